@@ -31,6 +31,7 @@ import scripts.lib.delivery.DeliveryCheck;
 import scripts.lib.delivery.DeliveryQuestions;
 import scripts.lib.delivery.JudgedTopics;
 import scripts.lib.delivery.LoadLedger;
+import scripts.lib.delivery.PowerCuts;
 import scripts.lib.topic.JUnitReport;
 import scripts.lib.topic.Verdict;
 import scripts.lib.word.*;
@@ -127,7 +128,10 @@ public class CheckDelivery implements Callable<Integer> {
     }
 
     private List<Verdict<?>> check(boolean isLoad) throws Exception {
-        if (isLoad) return List.copyOf(DeliveryCheck.checkLoad(common, files(), topics, false));
+        if (isLoad) {
+            boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(files().get(0), null);
+            return List.copyOf(DeliveryCheck.checkLoad(common, files(), topics, isAfterPowerCut));
+        }
         return DeliveryCheck.isWitnessed(files().get(0))
                 ? DeliveryCheck.checkClients(common, files(), eventsFrom, topics)
                 : List.copyOf(DeliveryCheck.checkEachTopic(common, files(), eventsFrom, topics));

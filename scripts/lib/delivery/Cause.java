@@ -10,8 +10,8 @@ import java.util.function.ToLongFunction;
  * shows a verdict shows its reasons.
  *
  * <p>The order is the policy: a cause explains what those before it leave unexplained. To add one, add it here, what it
- * is decided by to {@link Evidence}, and its texts {@code reason.NAME} and {@code advice.NAME} to both
- * delivery-messages files.
+ * is decided by to {@link Evidence}, and its texts {@code reason.NAME} and {@code advice.NAME}, of a loss also
+ * {@code those.NAME}, to both delivery-messages files.
  */
 public enum Cause {
     /** An idempotent client must number its batches: the broker takes the second of one number for the first again. */

@@ -1,5 +1,5 @@
 //SOURCES ConsumerCheck.java DeliveryChecker.java JudgedTopics.java LoadLedger.java OneOfSeveral.java
-//SOURCES ../topic/TopicReader.java
+//SOURCES PowerCuts.java ../topic/TopicReader.java
 
 package scripts.lib.delivery;
 
@@ -37,14 +37,15 @@ public final class DeliveryCheck {
                     .add(ledger);
         topics.requireKnown(byTopic.keySet());
         byTopic.keySet().removeIf(topic -> !topics.include(topic));
+        boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(ledgers.get(0), eventsFrom);
         if (byTopic.size() == 1)
-            return List.of(check(common, byTopic.values().iterator().next(), eventsFrom, false));
+            return List.of(check(common, byTopic.values().iterator().next(), eventsFrom, isAfterPowerCut));
         List<DeliveryVerdict> verdicts = new ArrayList<>();
         for (List<File> ofTopic : byTopic.values()) {
             DeliveryChecker checker = checker(common, eventsFrom);
             checker.load(ofTopic);
             OneOfSeveral.read(common, checker);
-            verdicts.add(judge(common, checker, false));
+            verdicts.add(judge(common, checker, isAfterPowerCut));
             if (checker.interrupted) break;
         }
         return verdicts;
@@ -69,7 +70,8 @@ public final class DeliveryCheck {
         topics.requireKnown(known);
         written.values().removeIf(checker -> !topics.include(checker.topic));
         consumers.committed().removeIf(committed -> !topics.include(committed.topic));
-        List<Verdict<?>> verdicts = new ArrayList<>(judge(common, written.values(), false));
+        boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(ledgers.get(0), eventsFrom);
+        List<Verdict<?>> verdicts = new ArrayList<>(judge(common, written.values(), isAfterPowerCut));
         boolean isInterrupted =
                 verdicts.stream().anyMatch(verdict -> verdict.outcome().interrupted());
         if (!isInterrupted) verdicts.addAll(ConsumerCheck.check(common, consumers));

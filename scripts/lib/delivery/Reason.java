@@ -80,6 +80,11 @@ public record Reason(Cause cause, long records) {
         return text(words) + " " + advice(words);
     }
 
+    /** Returns both for who has just said how many records it is about. */
+    public String sentencesOfThose(Messages words) {
+        return words.text("those." + cause.name) + " " + advice(words);
+    }
+
     private static List<Reason> reasons(Map<Cause, Long> records) {
         return records.entrySet().stream()
                 .map(cause -> new Reason(cause.getKey(), cause.getValue()))

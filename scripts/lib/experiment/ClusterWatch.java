@@ -1,7 +1,10 @@
 //SOURCES ExperimentCluster.java ../cluster/NodeSpec.java ../../WatchIsr.java ../leaders/LeaderWatch.java
+//SOURCES ../events/Event.java
 
 package scripts.lib.experiment;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicReference;
@@ -9,6 +12,7 @@ import java.util.function.*;
 import scripts.WatchIsr;
 import scripts.lib.cli.Cli;
 import scripts.lib.cluster.NodeSpec;
+import scripts.lib.events.Event;
 import scripts.lib.leaders.LeaderWatch;
 
 /** Watches the cluster beside the whole experiment, and waits for conditions. */
@@ -19,6 +23,9 @@ public class ClusterWatch {
     private final List<String> topics;
     private final Consumer<WatchIsr.Snapshot> listener;
     private final List<Future<?>> watches = new ArrayList<>();
+    /** When the controller of each epoch was elected, as outages has it. */
+    private final Map<Long, Instant> elections = new ConcurrentHashMap<>();
+
     private volatile WatchIsr.Snapshot snapshot;
 
     public ClusterWatch(ExperimentCluster cluster, List<String> topics, Consumer<WatchIsr.Snapshot> listener) {
@@ -36,7 +43,7 @@ public class ClusterWatch {
     public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
         List<String> args = new ArrayList<>();
         topics.forEach(topic -> args.addAll(List.of("--topic", topic)));
-        Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), cluster.common.listener);
+        Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
         LeaderWatch leaders = new LeaderWatch(common, Set.copyOf(topics), false);
         args.addAll(List.of("--interval", "100ms"));
         WatchIsr isrs = new WatchIsr();
@@ -44,6 +51,19 @@ public class ClusterWatch {
         watches.add(background.submit(() -> isrs.watch(this::seen, null)));
         watches.add(background.submit(leaders::watch));
         watches.add(background.submit(() -> watchNodes(broken, ended)));
+    }
+
+    private void ofLeaders(Map<String, Object> fields) {
+        Event event = new Event(fields);
+        if (event.type().equals("controller") && event.id("controller") >= 0)
+            elections.putIfAbsent(event.whole("epoch"), Event.instant(event.at()));
+        cluster.common.listener.accept(fields);
+    }
+
+    /** Returns how long ago the controller of an epoch was elected; zero if only a snapshot has shown it so far. */
+    public Duration sinceElection(long epoch) {
+        Instant now = Instant.now();
+        return Duration.between(elections.getOrDefault(epoch, now), now);
     }
 
     /** Takes a node for dead that is down at two looks: one that is being upgraded is back by then. */

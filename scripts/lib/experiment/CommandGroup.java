@@ -64,8 +64,7 @@ public final class CommandGroup implements ConsumingGroup {
         }
         String command = task.command().line();
         String why = program.ended()
-                .map(end ->
-                        cluster.words.text("program.ended-first", command, end.code(), end.output(), end.lastLine()))
+                .map(end -> end.atItsStart(command, cluster.words))
                 .orElseGet(() -> cluster.words.text(
                         "program.no-member", command, group, partitions, topic, FIRST.toSeconds(), task.output()));
         throw new Cli.Exit(Cli.INCOMPLETE, why);

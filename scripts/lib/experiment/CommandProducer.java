@@ -88,9 +88,7 @@ public final class CommandProducer implements ProducingClient {
     private Cli.Exit nothingWritten() {
         String command = task.command().line();
         return program.ended()
-                .map(end -> new Cli.Exit(
-                        Cli.INCOMPLETE,
-                        cluster.words.text("program.ended-first", command, end.code(), end.output(), end.lastLine())))
+                .map(end -> new Cli.Exit(Cli.INCOMPLETE, end.atItsStart(command, cluster.words)))
                 .orElseGet(() -> new Cli.Exit(
                         Cli.INCOMPLETE,
                         cluster.words.text("program.silent", command, topic, FIRST.toSeconds(), task.output())));

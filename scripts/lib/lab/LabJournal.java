@@ -170,7 +170,13 @@ public class LabJournal implements Closeable {
     }
 
     /** A System.nanoTime(), and the key of the text that says after what. */
-    record Since(long nanoTime, String key) {}
+    record Since(long nanoTime, String key) {
+        /** Returns what counts until something that is that long ago, and not until now, if it came after this. */
+        Since until(Duration ago) {
+            long later = nanoTime + ago.toNanos();
+            return later < System.nanoTime() ? new Since(later, key) : this;
+        }
+    }
 
     static double seconds(Duration duration) {
         return duration.toMillis() / 1e3;

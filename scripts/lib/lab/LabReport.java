@@ -11,7 +11,6 @@ import scripts.lib.cli.Cli;
 import scripts.lib.cli.TerminalWidth;
 import scripts.lib.host.FileSums;
 import scripts.lib.host.OwnFiles;
-import scripts.lib.outage.OutageFindings;
 import scripts.lib.outage.OutageTable;
 import scripts.lib.report.ReportRun;
 
@@ -46,7 +45,7 @@ public final class LabReport {
         account.outages().emitTo(journal::emit);
         LabNotebook.Head head = new LabNotebook.Head(run, end.text(), time);
         writeNotebooks(head);
-        print(account.outages(), verdict, end.text(), time);
+        print(verdict, end.text(), time);
     }
 
     /** Notes that the machine was busy, which explains long times, and returns it as a part of a sentence. */
@@ -105,20 +104,17 @@ public final class LabReport {
         }
     }
 
-    private void print(OutageFindings outages, LabVerdict verdict, String ended, String time) {
+    private void print(LabVerdict verdict, String ended, String time) throws IOException {
         if (common.json) return;
         String summary = journal.text("ended.took", time) + "\n" + journal.text("ended.run", folder) + "\n"
                 + journal.text("ended.page", folder.file("report.html"));
         if (width != TerminalWidth.NO_LIMIT) {
-            String text = new LabSummary(journal.words, width)
-                    .text(
-                            Cli.printable(verdict.withoutCounts(ended, journal.words)),
-                            verdict.checks(journal.words),
-                            outages.outages());
+            String text = new LabSummary(journal.words, width, account.incidents())
+                    .text(Cli.printable(verdict.withoutCounts(ended, journal.words)), verdict.checks(journal.words));
             common.out.printf(Locale.ROOT, "%n%s%n%n%s%n", text, summary);
             return;
         }
-        String table = new OutageTable(outages, OutageTable.Gaps.LONGEST, journal.words).moments(width);
+        String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);
         common.out.printf(Locale.ROOT, "%n%s%n%s%n%s%n", table, summary, Cli.printable(ended));
         if (common.out.checkError()) { // nobody reads the pipe any more
             (summary + "\n" + ended).lines().forEach(line -> common.say("%s", line));

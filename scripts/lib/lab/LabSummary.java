@@ -1,87 +1,95 @@
-//SOURCES LabConclusion.java ../cli/Messages.java ../cli/Screen.java ../outage/Gap.java ../outage/Outage.java
+//SOURCES ../cli/Cli.java ../cli/Messages.java ../cli/Screen.java ../report/Incident.java
 
 package scripts.lib.lab;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import scripts.lib.cli.Cli;
 import scripts.lib.cli.Messages;
 import scripts.lib.cli.Screen;
-import scripts.lib.outage.Gap;
-import scripts.lib.outage.Outage;
+import scripts.lib.report.Incident;
 
 /** How a run ended, as a terminal shows it: the verdict first, a line for each check, and a bar for each fault. */
 final class LabSummary {
     /** What bars are made of: without a quorum, an election, until there are leaders, and all else. */
     static final String FILLINGS = Screen.UNICODE ? "\u2588\u2593\u2592\u2591" : "#=-.";
 
-    private static final List<Gap.Phase> FILLED = List.of(Gap.Phase.QUORUM, Gap.Phase.ELECT, Gap.Phase.LEAD);
-    private static final int FAULTS = 5;
+    private static final List<String> FILLED = List.of("quorum", "elect", "lead");
     private static final String INDENT = "  ";
 
     private final Messages words;
     private final int width;
+    /** Those that have a bar. */
+    private final List<Incident> waits;
 
-    LabSummary(Messages words, int width) {
+    LabSummary(Messages words, int width, List<Incident> incidents) {
         this.words = words;
         this.width = width;
+        waits = Incident.worst(incidents).stream()
+                .filter(incident -> incident.seconds() > 0)
+                .toList();
     }
 
     /** @param checks what each of them found */
-    String text(String verdict, List<String> checks, List<Outage> outages) {
+    String text(String verdict, List<String> checks) {
         List<String> parts = new ArrayList<>(List.of(verdict));
-        if (!checks.isEmpty()) parts.add(INDENT + String.join("\n" + INDENT, checks));
-        List<Outage> longest = LabConclusion.longest(outages, FAULTS);
-        if (!longest.isEmpty()) parts.add(waits(longest));
+        for (List<String> lines : List.of(checks, ofWrites(), ofConsumers())) {
+            if (!lines.isEmpty()) parts.add(INDENT + String.join("\n" + INDENT, lines));
+        }
         return String.join("\n\n", parts);
     }
 
-    private String waits(List<Outage> outages) {
-        double longest = outages.stream()
-                .mapToDouble(outage -> outage.worst().ms())
-                .max()
-                .orElseThrow();
-        List<String> names = outages.stream()
-                .map(outage -> outage.number() + " " + outage.fault().in(words))
-                .toList();
-        int room = names.stream().mapToInt(String::length).max().orElseThrow();
-        List<String> lines = new ArrayList<>(List.of(words.text("ended.waits")));
-        for (int i = 0; i < names.size(); i++) {
-            Gap gap = outages.get(i).worst();
-            String seconds = words.text("outages.seconds", gap.ms() / 1e3);
-            String fault = String.format(Locale.ROOT, "%-" + room + "s %8s ", names.get(i), seconds);
-            int columns = Math.max(1, width - INDENT.length() - fault.length() - 1);
-            lines.add(fault + bar(gap, columns / longest));
-        }
-        lines.add(meanings(outages));
-        return INDENT + String.join("\n" + INDENT, lines);
+    private List<String> ofWrites() {
+        List<String> lines = lines(
+                "ended.waits",
+                waits.stream().filter(wait -> !wait.isOfConsumers()).toList());
+        String meanings = IntStream.range(0, FILLED.size())
+                .filter(i -> waits.stream().anyMatch(wait -> wait.has(FILLED.get(i))))
+                .mapToObj(i -> FILLINGS.charAt(i) + " " + words.text("phase." + FILLED.get(i)))
+                .collect(Collectors.joining(INDENT));
+        if (!meanings.isEmpty()) lines.add(meanings);
+        return lines;
     }
 
-    private static char fillingOf(Gap.Phase phase) {
-        int place = FILLED.indexOf(phase);
-        return FILLINGS.charAt(place < 0 ? FILLED.size() : place);
+    private List<String> ofConsumers() {
+        return lines(
+                "ended.waits-of-consumers",
+                waits.stream().filter(Incident::isOfConsumers).toList());
+    }
+
+    /** Returns a heading and a bar for each, on the scale of all; nothing if there are none. */
+    private List<String> lines(String heading, List<Incident> some) {
+        List<String> lines = new ArrayList<>();
+        if (some.isEmpty()) return lines;
+        double longest = waits.stream().mapToDouble(Incident::seconds).max().orElseThrow();
+        int room = waits.stream().mapToInt(wait -> name(wait).length()).max().orElseThrow();
+        lines.add(words.text(heading));
+        for (Incident wait : some) {
+            String seconds = words.text("outages.seconds", wait.seconds());
+            String time = wait.isOver() ? seconds : "> " + seconds;
+            String label = String.format(Locale.ROOT, "%-" + room + "s %9s ", name(wait), time);
+            int columns = Math.max(1, width - INDENT.length() - label.length() - 1);
+            lines.add(label + bar(wait, columns / longest));
+        }
+        return lines;
+    }
+
+    private static String name(Incident wait) {
+        return (wait.isFault() ? "" + wait.number() : "?") + " " + Cli.printable(wait.what());
     }
 
     /** Returns a bar whose parts end where they would in one that is drawn exactly. */
-    private static String bar(Gap gap, double columnsPerMs) {
+    private static String bar(Incident wait, double columnsPerSecond) {
         StringBuilder bar = new StringBuilder();
         double end = 0;
-        for (Map.Entry<Gap.Phase, Double> phase : gap.phases().ms().entrySet()) {
-            end += phase.getValue() * columnsPerMs;
-            while (bar.length() < Math.round(end)) bar.append(fillingOf(phase.getKey()));
+        for (Incident.Phase phase : wait.phases()) {
+            int place = FILLED.indexOf(phase.kind());
+            end += phase.seconds() * columnsPerSecond;
+            while (bar.length() < Math.round(end)) bar.append(FILLINGS.charAt(place < 0 ? FILLED.size() : place));
         }
         return bar.toString();
-    }
-
-    /** Says what the parts of the bars are. */
-    private String meanings(List<Outage> outages) {
-        return IntStream.range(0, FILLED.size())
-                .filter(i -> outages.stream()
-                        .anyMatch(outage -> outage.worst().phases().ms().containsKey(FILLED.get(i))))
-                .mapToObj(i -> FILLINGS.charAt(i) + " " + words.text("phase." + FILLED.get(i)))
-                .collect(Collectors.joining(INDENT));
     }
 }

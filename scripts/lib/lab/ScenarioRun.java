@@ -339,7 +339,8 @@ public final class ScenarioRun {
     private void awaitController(ScenarioAction a) throws Exception {
         WatchIsr.Snapshot s = watch.await(
                 a.target(), x -> x.controller() >= 0 && !faults.missing().contains(x.controller()));
-        journal.waited(since(), "seen.controller", s.controller(), s.quorum().epoch());
+        LabJournal.Since since = since().until(watch.sinceElection(s.quorum().epoch()));
+        journal.waited(since, "seen.controller", s.controller(), s.quorum().epoch());
     }
 
     private void awaitNoQuorum(ScenarioAction a) throws Exception {

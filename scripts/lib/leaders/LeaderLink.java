@@ -57,6 +57,9 @@ final class LeaderLink {
         void answered(LeaderLink link, AbstractResponse response);
 
         void lost(LeaderLink link);
+
+        /** It answers again, after it was lost. */
+        void found(LeaderLink link);
     }
 
     final Kind kind;
@@ -152,6 +155,7 @@ final class LeaderLink {
         answer = null;
         pending = false;
         if (response.hasResponse()) {
+            if (answered && !live) owner.found(this);
             live = true;
             answered = true;
             unreachable = false;

@@ -186,6 +186,11 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         if (link.kind == LeaderLink.Kind.CONTROLLER && link.node.id() == view.controller()) view.seeNoController();
     }
 
+    @Override
+    public void found(LeaderLink link) {
+        if (link.kind == LeaderLink.Kind.CONTROLLER) common.emit("voter-back", "node", link.node.id());
+    }
+
     void see(LeaderLink link, DescribeQuorumResponseData answer) {
         boolean byBroker = link.kind == LeaderLink.Kind.BY_BROKER;
         Optional<DescribeQuorumResponseData.PartitionData> leading = answer.topics().stream()

@@ -32,7 +32,7 @@ public record Gap(TopicPartition of, Instant from, Instant to, boolean ended, Ph
     }
 
     /** Reads what {@link #fields()} writes. @param otherwise when it began, where that is absent */
-    static Gap of(Event gap, long otherwise) {
+    public static Gap of(Event gap, long otherwise) {
         long from = gap.has("from") ? gap.time("from") : otherwise;
         long to = from + Math.round(gap.number("ms") * 1000);
         Map<Phase, Double> phases = new EnumMap<>(Phase.class);

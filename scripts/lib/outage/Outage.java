@@ -124,6 +124,10 @@ public record Outage(
         return remarks.stream().map(note -> note.in(ENGLISH)).toList();
     }
 
+    public boolean hasRemark(String key) {
+        return remarks.stream().anyMatch(remark -> remark.key.equals(key));
+    }
+
     /** Returns the longest time in which no partition acknowledged anything, or null. */
     Gap all() {
         return gaps.all;
@@ -260,6 +264,9 @@ public record Outage(
 
     /** Something that a reader has to know, in any language. What is said of a node has other words for links. */
     public record Note(String key, Object... args) {
+        /** The majority of the voters was not back when the stream ended. */
+        public static final String NO_QUORUM = "note.no-quorum";
+
         String in(Messages words) {
             boolean isOnLinks = args.length > 0 && args[0] instanceof LinkFault;
             return words.text(isOnLinks ? key + ".links" : key, args);

@@ -163,7 +163,8 @@ public final class OutageAnalysis {
         private List<SendTimes.Wait> firstWaits() {
             List<SendTimes.Wait> first = new ArrayList<>();
             waits.byPartition.forEach((partition, all) -> causes.connected(fault, partition, all)
-                    .filter(wait -> wait.length() >= NOTICEABLE && causes.isFirst(fault, wait.from()))
+                    .filter(wait -> wait.to() - Math.max(wait.from(), fault.at()) >= NOTICEABLE)
+                    .filter(wait -> causes.isFirst(fault, wait.from()))
                     .findFirst()
                     .ifPresent(first::add));
             List<SendTimes.Wait> atOnce = first.stream()

@@ -14,6 +14,7 @@ final class OutageMoments {
 
     final List<OutageStream.Fault> faults;
     private final List<OutageStream.Restored> restores;
+    private final List<OutageStream.Restored> votersBack;
     private final List<OutageStream.Controller> controllers;
     private final List<OutageStream.Isr> isrs;
     private final Map<TopicPartition, List<OutageStream.Leader>> leaders;
@@ -32,6 +33,7 @@ final class OutageMoments {
     OutageMoments(OutageStream stream) {
         faults = stream.faults();
         restores = stream.restores();
+        votersBack = stream.votersBack();
         controllers = stream.controllers();
         isrs = stream.isrs();
         leaders = stream.leaders();
@@ -137,14 +139,23 @@ final class OutageMoments {
                 .orElse(NEVER);
     }
 
-    /** Returns the nodes that were broken and not restored, and since when. */
-    private Map<Integer, Long> brokenAt(long at) {
-        Map<Integer, Long> broken = new HashMap<>();
+    /** Returns when a node that was started again answered as a controller; else when it was brought back, or null. */
+    private Long votesAgain(OutageStream.Fault fault) {
+        Long restored = restored(fault);
+        if (restored == null || !fault.endsProcess()) return restored;
+        return votersBack.stream()
+                .filter(back -> back.node() == fault.node() && back.at() > restored && back.at() < brokenAgain(fault))
+                .map(OutageStream.Restored::at)
+                .findFirst()
+                .orElse(restored);
+    }
+
+    /** Returns the nodes that were broken and not back. @param back returns when that of a fault was, or null */
+    private Set<Integer> brokenAt(long at, Function<OutageStream.Fault, Long> back) {
+        Set<Integer> broken = new HashSet<>();
         for (OutageStream.Fault fault : faults) {
-            Long restored = restored(fault);
-            boolean lasts = restored == null ? brokenAgain(fault) > at : restored > at;
-            if (fault.at() > at || !lasts) continue;
-            for (int node : fault.nodes()) broken.merge(node, fault.at(), Math::min);
+            if (fault.at() <= at && Objects.requireNonNullElse(back.apply(fault), brokenAgain(fault)) > at)
+                broken.addAll(fault.nodes());
         }
         return broken;
     }
@@ -189,12 +200,13 @@ final class OutageMoments {
         if (controllers.isEmpty()) return Optional.of(new Outage.Note("note.no-controller-watched"));
         if (election.before == null) return Optional.of(new Outage.Note("note.controller-unknown"));
         if (fault.nodes().contains(election.before.node()) || election.vacant) {
-            return Optional.of(new Outage.Note("note.not-elected"));
+            boolean staysLost = election.vacant && costsQuorum(brokenAt(NEVER - 1, this::restored));
+            return Optional.of(new Outage.Note(staysLost ? Outage.Note.NO_QUORUM : "note.not-elected"));
         }
         return Optional.of(new Outage.Note("note.no-election", fault.subject()));
     }
 
-    /** From the loss of the majority until enough nodes were brought back, no controller could be elected. */
+    /** From the loss of the majority until enough nodes were back, no controller could be elected. */
     record NoQuorum(long from, long to) {}
 
     /**
@@ -203,28 +215,39 @@ final class OutageMoments {
      */
     List<NoQuorum> noQuorum(OutageStream.Fault fault, long elected) {
         List<NoQuorum> found = new ArrayList<>();
+        Map<OutageStream.Fault, Long> back = votingBy(elected);
         Long lost = null;
-        for (long at : changesOfNodes(fault.at(), elected)) {
-            Map<Integer, Long> broken = brokenAt(at);
-            boolean isLost = broken.keySet().stream().filter(this::isVoter).count() >= votersToLose;
-            if (isLost) {
+        for (long at : changesOfNodes(fault.at(), elected, back)) {
+            if (costsQuorum(brokenAt(at, back::get))) {
                 lost = lost == null ? (Long) at : lost;
             } else if (lost != null) {
-                if (!livingControllerAt(at, brokenAt(at - 1))) found.add(new NoQuorum(lost, at));
+                if (!livingControllerAt(at, brokenAt(at - 1, back::get))) found.add(new NoQuorum(lost, at));
                 lost = null;
             }
         }
         return found;
     }
 
-    /** Returns when nodes were broken or brought back, from a fault until its election. */
-    private SortedSet<Long> changesOfNodes(long from, long elected) {
-        SortedSet<Long> changes = new TreeSet<>();
+    /** Returns when the node of each fault could vote again. An election proves that those that were started could. */
+    private Map<OutageStream.Fault, Long> votingBy(long elected) {
+        Map<OutageStream.Fault, Long> back = new HashMap<>();
         for (OutageStream.Fault fault : faults) {
-            changes.add(fault.at());
-            if (restored(fault) != null) changes.add(restored(fault));
+            Long restored = restored(fault);
+            if (restored != null) back.put(fault, Math.min(votesAgain(fault), Math.max(restored, elected - 1)));
         }
+        return back;
+    }
+
+    /** Returns when nodes were broken or back, from a fault until its election. */
+    private SortedSet<Long> changesOfNodes(long from, long elected, Map<OutageStream.Fault, Long> back) {
+        SortedSet<Long> changes = new TreeSet<>(back.values());
+        faults.forEach(fault -> changes.add(fault.at()));
         return changes.subSet(from, elected);
+    }
+
+    /** Returns whether the voters that are left without these nodes cannot elect anybody. */
+    private boolean costsQuorum(Set<Integer> broken) {
+        return broken.stream().filter(this::isVoter).count() >= votersToLose;
     }
 
     private boolean isVoter(int node) {
@@ -240,11 +263,11 @@ final class OutageMoments {
                 .orElse(-1);
     }
 
-    private boolean livingControllerAt(long at, Map<Integer, Long> broken) {
+    private boolean livingControllerAt(long at, Set<Integer> broken) {
         return controllers.stream()
                 .filter(seen -> seen.at() <= at)
                 .reduce((earlier, later) -> later)
-                .filter(last -> last.node() >= 0 && !broken.containsKey(last.node()))
+                .filter(last -> last.node() >= 0 && !broken.contains(last.node()))
                 .isPresent();
     }
 
@@ -257,7 +280,7 @@ final class OutageMoments {
         return faults.stream()
                 .filter(next -> next.at() > fault.at())
                 .mapToLong(next -> next.at() - 1)
-                .filter(before -> livingControllerAt(before, brokenAt(before)))
+                .filter(before -> livingControllerAt(before, brokenAt(before, this::restored)))
                 .findFirst()
                 .orElse(NEVER);
     }

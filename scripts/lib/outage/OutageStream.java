@@ -113,6 +113,9 @@ public final class OutageStream {
     private final NavigableSet<Long> steps = new TreeSet<>();
 
     private final Set<Restored> restores = new LinkedHashSet<>();
+    /** When controllers answered again: one that was started takes seconds until it can vote. */
+    private final Set<Restored> votersBack = new LinkedHashSet<>();
+
     private final LinkChanges links = new LinkChanges();
     private final Set<Controller> controllers = new LinkedHashSet<>();
     private final Set<Leader> leaders = new LinkedHashSet<>();
@@ -137,6 +140,7 @@ public final class OutageStream {
             entry("power-cut", e -> powerCuts.add(new Restored(e.id("node"), e.at()))),
             entry("phase", this::step),
             entry("restored", e -> restores.add(new Restored(e.id("node"), e.at()))),
+            entry("voter-back", e -> votersBack.add(new Restored(e.id("node"), e.at()))),
             entry("link", links::add),
             entry("controller", this::controller),
             entry("leader", this::leader),
@@ -307,6 +311,10 @@ public final class OutageStream {
 
     List<Restored> restores() {
         return sorted(restores, Restored::at);
+    }
+
+    List<Restored> votersBack() {
+        return sorted(votersBack, Restored::at);
     }
 
     List<Controller> controllers() {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import org.HdrHistogram.Histogram;
@@ -52,10 +53,15 @@ final class AckSummary {
         return histogram;
     }
 
+    /** Returns when the last one came; nothing if none did. */
+    Optional<Long> last() {
+        return count == 0 ? Optional.empty() : Optional.of(lastTime);
+    }
+
     /** Puts what the page draws of them, and says what of it is summed up. */
     void putInto(Map<String, Object> page, List<PageWords.Text> summedUp, LongToDoubleFunction seconds) {
         page.put("acks", count);
-        page.put("lastAck", count == 0 ? null : seconds.applyAsDouble(lastTime));
+        page.put("lastAck", last().map(seconds::applyAsDouble).orElse(null));
         page.put("rate", perSecond.forPage(seconds));
         if (perSecond.widthUs() > 1_000_000) {
             summedUp.add(PageWords.Text.of("acknowledgements are counted over {0} s", perSecond.widthUs() / 1_000_000));

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongToDoubleFunction;
 import java.util.stream.Collectors;
 import scripts.lib.events.Event;
 import scripts.lib.outage.Outage;
@@ -16,20 +15,19 @@ import scripts.lib.outage.Outage;
 final class Deeds {
     private static final long TOGETHER_US = 1_000_000;
 
+    private final RunModel run;
     private final PageWords words;
-    private final LongToDoubleFunction seconds;
     private final List<Map<String, Object>> deeds = new ArrayList<>();
 
-    private Deeds(PageWords words, LongToDoubleFunction seconds) {
+    private Deeds(RunModel run, PageWords words) {
+        this.run = run;
         this.words = words;
-        this.seconds = seconds;
     }
 
-    /** Returns them in the order of time. @param faults of nodes, links and members */
-    static List<Map<String, Object>> of(
-            RunModel run, List<Incident> faults, PageWords words, LongToDoubleFunction seconds) {
-        Deeds all = new Deeds(words, seconds);
-        for (Incident fault : faults) all.add(fault.at(), fault.what(), false);
+    /** Returns them in the order of time. */
+    static List<Map<String, Object>> of(RunModel run, List<Incident> incidents, PageWords words) {
+        Deeds all = new Deeds(run, words);
+        incidents.stream().filter(Incident::isFault).forEach(fault -> all.add(fault.at(), fault.what(), false));
         all.addStarts(run.restorations);
         run.costs.outages().forEach(all::addHealing);
         all.deeds.sort(Comparator.comparing(deed -> (Double) deed.get("t")));
@@ -45,19 +43,33 @@ final class Deeds {
         for (int from = 0, to = 0; from < starts.size(); from = to) {
             long first = starts.get(from).time();
             while (to < starts.size() && starts.get(to).time() - first <= TOGETHER_US) to++;
-            String nodes = starts.subList(from, to).stream()
-                    .map(start -> "" + start.node())
+            List<RunModel.Mark> together = starts.subList(from, to);
+            String nodes = together.stream()
+                    .map(RunModel.Mark::node)
                     .distinct()
+                    .sorted()
+                    .map(String::valueOf)
                     .collect(Collectors.joining(", "));
-            add(seconds.applyAsDouble(first), words.say("start {0|node|nodes} {1}", to - from, nodes), true);
+            String text = together.stream().allMatch(this::wasPaused)
+                    ? words.say("resume {0|node|nodes} {1}", to - from, nodes)
+                    : words.say("start {0|node|nodes} {1}", to - from, nodes);
+            add(run.seconds(first), text, true);
         }
+    }
+
+    private boolean wasPaused(RunModel.Mark start) {
+        return run.faults.stream()
+                .filter(fault -> fault.node() == start.node() && fault.time() <= start.time())
+                .reduce((earlier, later) -> later)
+                .filter(fault -> fault.mode().equals("pause"))
+                .isPresent();
     }
 
     private void addHealing(Outage outage) {
         boolean isHealed = outage.moments().restored() != null;
         outage.fault().links().filter(links -> isHealed).ifPresent(links -> {
             long at = Event.micros(outage.moments().restored());
-            add(seconds.applyAsDouble(at), words.say("heal {0}", links), true);
+            add(run.seconds(at), words.say("heal {0}", links), true);
         });
     }
 }

@@ -7,6 +7,7 @@ import java.util.*;
 import java.util.function.LongToDoubleFunction;
 import scripts.lib.cli.Messages;
 import scripts.lib.events.Event;
+import scripts.lib.outage.Gap;
 import scripts.lib.outage.Outage;
 import scripts.lib.outage.OutageAnalysis;
 import scripts.lib.outage.OutageFindings;
@@ -23,7 +24,17 @@ final class FaultCosts {
     static final String POWER_CUT = "power cut";
 
     private static final Set<String> TYPES = Set.of(
-            "experiment", "phase", "fault", "power-cut", "restored", "link", "controller", "leader", "isr", "stall");
+            "experiment",
+            "phase",
+            "fault",
+            "power-cut",
+            "restored",
+            "voter-back",
+            "link",
+            "controller",
+            "leader",
+            "isr",
+            "stall");
     private static final int MOST_EVENTS = 100_000;
     private static final int MOST_FAULTS = 100;
     private static final int MOST_REPORTED = 500;
@@ -32,6 +43,9 @@ final class FaultCosts {
 
     private OutageStream stream = new OutageStream();
     private final List<Outage> reported = new ArrayList<>();
+    /** The longest wait of writes that belongs to no fault, as outages has reported it. */
+    private Optional<Gap> unexplained = Optional.empty();
+
     private int events;
     private List<Outage> outages = List.of();
     private int eventsOfOutages;
@@ -67,6 +81,18 @@ final class FaultCosts {
     void reported(Event event) {
         Outage outage = Outage.of(event);
         if (reported.size() < MOST_REPORTED) reported.add(outage);
+    }
+
+    /** Takes a wait that outages connects with no fault. */
+    void reportedWait(Event event) {
+        if (event.has("group")) return;
+        Gap wait = Gap.of(event, event.time());
+        unexplained = unexplained.filter(longest -> longest.ms() >= wait.ms()).or(() -> Optional.of(wait));
+    }
+
+    /** Returns the longest wait of writes that belongs to no fault. */
+    Optional<Gap> unexplained() {
+        return isWhole ? findings().unattributed().stream().findFirst() : unexplained;
     }
 
     /** Returns all that a run comes to that has ended: what comes later does not change it. */

@@ -23,12 +23,10 @@ final class LongestWaits {
                 .toList();
         if (waits.isEmpty()) return withoutAny();
         List<String> sentences = new ArrayList<>();
-        List<Incident> ofWrites = waits.stream()
-                .filter(incident -> !incident.longest().isOfConsumers())
-                .toList();
-        List<Incident> ofRecords = waits.stream()
-                .filter(incident -> incident.longest().isOfConsumers())
-                .toList();
+        List<Incident> ofWrites =
+                waits.stream().filter(incident -> !incident.isOfConsumers()).toList();
+        List<Incident> ofRecords =
+                waits.stream().filter(incident -> incident.isOfConsumers()).toList();
         if (!ofWrites.isEmpty()) sentences.add(words.say("Writes waited {0}.", inWords(ofWrites)));
         if (!ofRecords.isEmpty()) sentences.add(words.say("Records waited for a consumer {0}.", inWords(ofRecords)));
         return sentences;

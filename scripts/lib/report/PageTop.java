@@ -80,15 +80,14 @@ final class PageTop {
     // ---- Where the time went ----
 
     private Html incidents(RunSummary run) {
-        List<Incident> shown = run.worstIncidents();
+        List<Incident> shown = Incident.worst(run.incidents());
         double longest = runs.stream()
                 .flatMap(other -> other.incidents().stream())
                 .mapToDouble(Incident::seconds)
                 .max()
                 .orElse(0);
         Html list = Html.of("ol").with("class", "incidents");
-        for (Incident incident : shown)
-            list.add(incident(incident, run.incidents().indexOf(incident) + 1, longest));
+        for (Incident incident : shown) list.add(incident(incident, longest));
         Html section = Html.of("section");
         Html title = Html.of(runs.size() == 1 ? "h2" : "h4", words.say("Where the time went") + " ");
         if (longest > 0) title.add(Html.of("small", words.say("of the partition that waited longest")));
@@ -122,20 +121,25 @@ final class PageTop {
                 .max()
                 .orElse(0);
         String these = words.say(
-                "These are the {0} of {1} faults that kept clients waiting for longest.", shown.size(), all.size());
+                "These are the {0} of {1} faults that kept clients waiting for longest.",
+                shown.stream().filter(Incident::isFault).count(),
+                all.stream().filter(Incident::isFault).count());
         String others = longest == 0
                 ? words.say("No other did.")
                 : words.say("Each of the others took {0} at most.", words.duration(longest));
         return these + " " + others;
     }
 
-    private Html incident(Incident incident, int number, double longest) {
+    private Html incident(Incident incident, double longest) {
         Html what = Html.of("a", incident.what())
                 .with("href", "#timeline")
                 .with("data-at", incident.at())
                 .with("data-seconds", incident.seconds());
-        Html title =
-                Html.of("p").add(Html.of("b", "" + number)).text(" ").add(what).text(" ");
+        Html title = Html.of("p")
+                .add(Html.of("b", incident.isFault() ? "" + incident.number() : "?"))
+                .text(" ")
+                .add(what)
+                .text(" ");
         Html item = Html.of("li");
         if (incident.phases().isEmpty()) {
             return item.add(title).add(Html.of("p", incident.remark()).with("class", "of"));

@@ -142,7 +142,7 @@ public final class ReportPage {
     }
 
     /** Returns the words of the language that all runs have; English ones if they differ. */
-    private static PageWords wordsOf(List<ReportRun> runs) throws IOException {
+    static PageWords wordsOf(List<ReportRun> runs) throws IOException {
         boolean areRussian = runs.stream().allMatch(run -> run.language().equals("ru"));
         return areRussian ? PageWords.russian(JSON.std.mapFrom(resource("report/page_ru.json"))) : PageWords.ENGLISH;
     }

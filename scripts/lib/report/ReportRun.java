@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -126,6 +127,12 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     /** Returns what the faults of a run cost that has ended. */
     public synchronized OutageFindings outages() {
         return model.costs.findings();
+    }
+
+    /** Returns the same with the faults of consumers, as the page has them, in the order of time. */
+    public synchronized List<Incident> incidents() throws IOException {
+        model.sort();
+        return Incidents.of(model, ReportPage.wordsOf(List.of(this)));
     }
 
     /** Returns how many records were acknowledged when. */

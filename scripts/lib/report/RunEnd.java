@@ -14,18 +14,9 @@ import scripts.lib.events.Event;
 /**
  * How the lab says that its run ended: what {@code verdict.json} has, also of a run that came to no verdict.
  *
- * @param sentence on it; of earlier releases, it begins with the outcome in capitals
- * @param brokeOff whether a step did not end
  * @param answers about a mystery; empty if there was none
  */
-record RunEnd(
-        String verdict,
-        String sentence,
-        String scenario,
-        String acks,
-        String acksOfLoad,
-        boolean brokeOff,
-        List<GivenAnswer> answers) {
+record RunEnd(Event json, List<GivenAnswer> answers) {
     private static final int MOST_BYTES = 1_000_000;
     private static final Set<String> OUTCOMES = Set.of("pass", "incomplete", "fail");
 
@@ -34,22 +25,42 @@ record RunEnd(
         Path file = folder.resolve("verdict.json");
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) return Optional.empty();
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(of(new Event(JSON.std.mapFrom(in.readNBytes(MOST_BYTES)))))
-                    .filter(end -> OUTCOMES.contains(end.verdict));
+            Event json = new Event(JSON.std.mapFrom(in.readNBytes(MOST_BYTES)));
+            List<GivenAnswer> answers =
+                    json.objects("answers").stream().map(GivenAnswer::of).toList();
+            return Optional.of(new RunEnd(json, answers)).filter(end -> OUTCOMES.contains(end.verdict()));
         } catch (IOException | IllegalArgumentException unreadable) {
             return Optional.empty();
         }
     }
 
-    private static RunEnd of(Event json) {
-        boolean brokeOff = json.objects("steps").stream().anyMatch(step -> step.denies("complete"));
-        return new RunEnd(
-                json.text("verdict"),
-                json.text("sentence", json.text("text", "")),
-                json.text("scenario", ""),
-                json.text("acks", ""),
-                json.object("load").map(load -> load.text("acks", "")).orElse(""),
-                brokeOff,
-                json.objects("answers").stream().map(GivenAnswer::of).toList());
+    String verdict() {
+        return json.text("verdict");
+    }
+
+    /** Returns what it says of the run; of earlier releases, that begins with the outcome in capitals. */
+    String sentence() {
+        return json.text("sentence", json.text("text", ""));
+    }
+
+    String scenario() {
+        return json.text("scenario", "");
+    }
+
+    String acks() {
+        return json.text("acks", "");
+    }
+
+    String acksOfLoad() {
+        return json.object("load").map(load -> load.text("acks", "")).orElse("");
+    }
+
+    Optional<Double> seconds() {
+        return json.value("tookMs") instanceof Number ms ? Optional.of(ms.doubleValue() / 1000) : Optional.empty();
+    }
+
+    /** Returns whether a step did not end. */
+    boolean brokeOff() {
+        return json.objects("steps").stream().anyMatch(step -> step.denies("complete"));
     }
 }

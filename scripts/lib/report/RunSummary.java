@@ -2,12 +2,8 @@ package scripts.lib.report;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import scripts.lib.events.Event;
 
 /**
@@ -26,25 +22,17 @@ record RunSummary(
         List<KeyFigure> figures,
         List<Incident> incidents,
         List<GivenAnswer> answers) {
-    private static final int MOST_INCIDENTS = 5;
-
-    /** @param page the run as its page gets it */
-    static RunSummary of(RunModel run, Optional<RunEnd> end, Map<String, Object> page, PageWords words) {
-        Incident.Writes writes = new Incident.Writes((Double) page.get("lastAck"), run.producers.silence(run.to) / 1e6);
-        List<Incident> incidents = new ArrayList<>(Incident.ofOutages(run, writes, words));
-        incidents.addAll(Incident.ofMembers(run.consumers, run.from, words));
-        incidents.sort(Comparator.comparingDouble(Incident::at));
+    static RunSummary of(String name, RunModel run, Optional<RunEnd> end, PageWords words) {
+        List<Incident> incidents = Incidents.of(run, words);
         List<KeyFigure> figures = KeyFigure.of(run, words);
         List<Check> others = new ArrayList<>();
-        if (!run.isChecked() && end.isPresent())
-            others.add(new Check(Tone.INCOMPLETE, words.say("nothing was checked")));
         if (!run.isChecked() && run.acks.count() > 0) others.add(figures.get(0).asCheck());
         new FaultSummary(run, words).check().ifPresent(others::add);
         if (run.busyMs > 0) others.add(busy(run, words));
         boolean hasOpenStep = run.steps.stream().anyMatch(step -> step.to() == null);
         return new RunSummary(
-                (String) page.get("name"),
-                time(run, words),
+                name,
+                time(run, end, words),
                 origin(new Event(run.setup), words),
                 end.map(RunEnd::brokeOff).orElse(hasOpenStep),
                 Setting.of(run, end, words),
@@ -71,19 +59,11 @@ record RunSummary(
                 || incidents.stream().map(Incident::remark).distinct().count() > 1;
     }
 
-    /** Returns the incidents that kept clients waiting for longest, in the order of time. */
-    List<Incident> worstIncidents() {
-        Set<Incident> worst = incidents.stream()
-                .sorted(Comparator.comparingDouble(Incident::seconds).reversed())
-                .limit(MOST_INCIDENTS)
-                .collect(Collectors.toSet());
-        return incidents.stream().filter(worst::contains).limit(MOST_INCIDENTS).toList();
-    }
-
-    /** Returns when it began, and how long it took. */
-    private static String time(RunModel run, PageWords words) {
+    /** Returns when it began, and how long it took: as the lab says, whose events go on until its nodes are down. */
+    private static String time(RunModel run, Optional<RunEnd> end, PageWords words) {
         if (run.events == 0) return "";
         String began = Instant.ofEpochSecond(run.from / 1_000_000).toString();
-        return began.substring(0, 16).replace('T', ' ') + " UTC \u00b7 " + words.duration((run.to - run.from) / 1e6);
+        double seconds = end.flatMap(RunEnd::seconds).orElse((run.to - run.from) / 1e6);
+        return began.substring(0, 16).replace('T', ' ') + " UTC \u00b7 " + words.duration(seconds);
     }
 }

@@ -105,6 +105,7 @@ const CONTROLLER_NOTES = {
   'note.no-controller-watched': say('not watched'),
   'note.controller-unknown': say('not known'),
   'note.not-elected': say('no election seen'),
+  'note.no-quorum': say('no quorum'),
   'note.no-election': say('the same'),
 };
 const IN_SYNC_NOTES = {

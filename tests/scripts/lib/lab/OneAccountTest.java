@@ -22,6 +22,7 @@ import scripts.lib.group.GroupEvent;
 import scripts.lib.group.GroupHistory;
 import scripts.lib.outage.Outage;
 import scripts.lib.outage.OutageAnalysis;
+import scripts.lib.report.ReportRun;
 import scripts.lib.report.ReportTest;
 import scripts.lib.topic.Findings;
 import scripts.lib.topic.JUnitReport;
@@ -111,6 +112,8 @@ class OneAccountTest {
         runs.put("own client", checked(nodeKilled("en"), ofClient, 5, 0, "Set acks=all."));
         runs.put("program's word", checked(nodeKilled("en"), 0, 0, ""));
         runs.get("program's word").verdict.word = saidButNotStored(7);
+        PlantedRun stuck = nodeKilled("en");
+        runs.put("stuck later", checked(stuck.ack(0, 80, 120), 0, 0, ""));
         runs.put("interrupted", brokenOff("ended.interrupted", 3));
         runs.put("died", brokenOff("ended.incomplete", 3, "Load test", "kafka02 ended by itself."));
         return runs;
@@ -134,6 +137,9 @@ class OneAccountTest {
         private final Planted planted;
         private final Path run;
         private final StringWriter terminal = new StringWriter();
+        /** What a terminal of 80 columns shows, and not a pipe. */
+        private String screen;
+
         private final Messages words;
 
         Accounts(Path folder, String name, Planted planted) throws Exception {
@@ -173,6 +179,9 @@ class OneAccountTest {
                 report.write(planted.verdict, new LabVerdict.End("classic", ended, Duration.ofSeconds(104)));
                 report.writePage();
             }
+            ReportRun account = ReportRun.ofEnded(run);
+            account.readNew();
+            screen = new LabSummary(words, 80, account.incidents()).text(ended, List.of());
             planted.verdict.addTo(junit, ended);
             junit.write("lab");
         }
@@ -302,6 +311,30 @@ class OneAccountTest {
             }
         }
         assertEquals(1, accounts.get("power cut").outages().size());
+    }
+
+    /** Also what was done to consumers, and a wait that is longer than that of any fault. */
+    @Test
+    void theTerminalHasTheBarsOfThePage() throws Exception {
+        for (Accounts of : accounts.values()) {
+            long bars = of.screen
+                    .lines()
+                    .filter(line -> line.matches("  [\\d?] .*"))
+                    .count();
+            Object waits = ReportTest.data(of.run.resolve("report.html")).get("waits");
+            assertEquals(ReportTest.list(waits).size(), bars, of.screen);
+        }
+        assertTrue(plain(accounts.get("member killed").screen).contains("1 kill m-1 11.30 s"));
+        Accounts stuck = accounts.get("stuck later");
+        assertTrue(plain(stuck.screen).contains("? critical_data-0, for no known reason 40.00 s"), stuck.screen);
+        assertTrue(stuck.top().contains("and up to 40.0 s for no known reason."), stuck.top());
+    }
+
+    @Test
+    void thePageTellsALossAndItsTimeOnce() throws Exception {
+        String top = texts(accounts.get("power cut")).get("page");
+        assertTrue(top.contains("1000003 acknowledged records are lost. Every node that had to have them"), top);
+        assertTrue(top.contains("1 min 44 s"), "as long as verdict.json says: " + top);
     }
 
     /** At its end, the lab knows every acknowledgement; who reads its files later knows what it has written. */

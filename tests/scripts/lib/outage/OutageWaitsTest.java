@@ -154,7 +154,7 @@ class OutageWaitsTest extends OutageEvents {
         assertEquals(
                 List.of(3, 1),
                 List.of(second.moments().elected().node(), second.fault().during()));
-        noted(second, "no quorum until a node was brought back, 3.00 s after");
+        noted(second, "no quorum until a node was back, 3.00 s after");
     }
 
     /**
@@ -194,7 +194,7 @@ class OutageWaitsTest extends OutageEvents {
                 .ack(0, 1000, 5150)
                 .only();
         assertEquals("50 3000 1000 50 50 -", phases(first.partitions().get(0)));
-        noted(first, "no quorum until a node was brought back, 3.00 s after");
+        noted(first, "no quorum until a node was back, 3.00 s after");
     }
 
     /** A broker and one of three dedicated controllers are dead: the other two elect a controller. */

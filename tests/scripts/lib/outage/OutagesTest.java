@@ -114,7 +114,7 @@ class OutagesTest extends OutageEvents {
                         second.moments().elected().epoch(),
                         second.since(second.moments().inSync())));
         assertNull(second.fault().during());
-        noted(second, "no quorum until a node was brought back, 10.00 s after");
+        noted(second, "no quorum until a node was back, 10.00 s after");
     }
 
     @Test
@@ -374,7 +374,7 @@ class OutagesTest extends OutageEvents {
                 .outages()
                 .get(0);
         assertEquals("50 4950 1050 1000 50 -", phases(first.partitions().get(0)));
-        noted(first, "no quorum until a node was brought back, 5.00 s after");
+        noted(first, "no quorum until a node was back, 5.00 s after");
     }
 
     /** With min.insync.replicas=2, a leader that is alone in the ISR acknowledges nothing by acks=all. */

@@ -47,7 +47,7 @@ class CheckResultsTest {
         assertSays(
                 Tone.FAIL,
                 "40 acknowledged records are lost.",
-                "Acknowledged with acks=1, when only the leader had to have them, and lost: 40. Set acks=all."
+                "With acks=1, only the leader had to have them. Set acks=all."
                         + " 40 of 200 records lost in audit and orders");
     }
 

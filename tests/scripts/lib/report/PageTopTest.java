@@ -287,7 +287,7 @@ class PageTopTest {
         assertBegins(
                 top(run),
                 "160 acknowledged records are lost.",
-                "Acknowledged with acks=1, when only the leader had to have them, and lost: 160. Set acks=all.");
+                "With acks=1, only the leader had to have them. Set acks=all.");
         Files.writeString(
                 folder.resolve("run/verdict.json"),
                 "{\"verdict\":\"fail\",\"text\":\"\",\"acks\":\"all\",\"load\":{\"acks\":\"1\"}}");

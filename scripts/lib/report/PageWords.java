@@ -1,5 +1,11 @@
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//FILES report/page_ru.json=page_ru.json
+
 package scripts.lib.report;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
+import java.io.InputStream;
 import java.text.NumberFormat;
 import java.util.List;
 import java.util.Locale;
@@ -27,6 +33,15 @@ public final class PageWords {
         this.language = language;
         this.locale = locale;
         this.translations = translations;
+    }
+
+    /** Returns those of a language, which is English if there are no others for it. */
+    static PageWords of(String language) throws IOException {
+        if (!language.equals("ru")) return ENGLISH;
+        try (InputStream in = PageWords.class.getClassLoader().getResourceAsStream("report/page_ru.json")) {
+            if (in == null) throw new IOException("page_ru.json is not on the class path");
+            return russian(JSON.std.mapFrom(in));
+        }
     }
 
     /** @param translations by the English text */

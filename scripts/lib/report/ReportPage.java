@@ -3,7 +3,6 @@
 //FILES report/colours.css=colours.css
 //FILES report/page.css=page.css
 //FILES report/top.css=top.css
-//FILES report/page_ru.json=page_ru.json
 //FILES report/state.js=state.js
 //FILES report/words.js=words.js
 //FILES report/text.js=text.js
@@ -142,9 +141,9 @@ public final class ReportPage {
     }
 
     /** Returns the words of the language that all runs have; English ones if they differ. */
-    static PageWords wordsOf(List<ReportRun> runs) throws IOException {
+    private static PageWords wordsOf(List<ReportRun> runs) throws IOException {
         boolean areRussian = runs.stream().allMatch(run -> run.language().equals("ru"));
-        return areRussian ? PageWords.russian(JSON.std.mapFrom(resource("report/page_ru.json"))) : PageWords.ENGLISH;
+        return PageWords.of(areRussian ? "ru" : "en");
     }
 
     /** Returns what the page says first: how a run went, or how several differ, and which of them broke off. */

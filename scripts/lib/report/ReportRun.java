@@ -132,7 +132,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     /** Returns the same with the faults of consumers, as the page has them, in the order of time. */
     public synchronized List<Incident> incidents() throws IOException {
         model.sort();
-        return Incidents.of(model, ReportPage.wordsOf(List.of(this)));
+        return Incidents.of(model, PageWords.of(model.language));
     }
 
     /** Returns how many records were acknowledged when. */

@@ -5,7 +5,7 @@
 PACKAGE = @confluentinc/kafka-javascript@1.11.1
 SOURCES = bin/package/deps/librdkafka
 
-all: node_modules bin/librdkafka-2.16.0
+all: node_modules bin/librdkafka-2.16.0 bin/sarama
 
 node_modules: package.json
 	npm install --no-package-lock
@@ -20,5 +20,9 @@ $(SOURCES)/src/librdkafka.a:
 
 bin/librdkafka-2.16.0: librdkafka.c $(SOURCES)/src/librdkafka.a
 	$(CC) -O2 -I$(SOURCES) -o $@ $^ -lssl -lcrypto -lz -lm -ldl -lpthread
+
+# With Debian's golang-github-shopify-sarama-dev.
+bin/sarama: sarama.go
+	GO111MODULE=off GOPATH=/usr/share/gocode go build -o $@ $<
 
 .PHONY: all

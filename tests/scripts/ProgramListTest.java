@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import support.Golden;
+import support.Repository;
 import support.TestCluster;
 
 /** Has two programs meet the same fault on a cluster of their own: one says what is so, and one does not. */
@@ -23,11 +24,10 @@ class ProgramListTest {
     @TempDir
     Path folder;
 
-    private TestCluster.Run matrix(Path list, String... more) {
+    private TestCluster.Run matrix(Path list, String fault) {
         List<String> args = new ArrayList<>(List.of("--programs", "" + list, "--stored", "stored (.+)"));
-        args.addAll(List.of("--fault", "isolate-leader", "--fault-duration", "1s", "--json"));
+        args.addAll(List.of("--fault", fault, "--fault-duration", "1s", "--json"));
         args.addAll(List.of("--out", "" + folder.resolve("m"), "--data-dir", "" + TestCluster.HOME.resolve("own/c")));
-        args.addAll(List.of(more));
         return TestCluster.run(FailoverMatrix::run, args.toArray(String[]::new));
     }
 
@@ -38,9 +38,8 @@ class ProgramListTest {
         String programs =
                 "honest: " + String.format(PROGRAM, "") + "\nhasty: " + String.format(PROGRAM, "1d;2p") + "\n";
         Path list = Files.writeString(folder.resolve("list"), programs);
-        TestCluster.Run run = matrix(list).exits(0);
-        Map<Object, Map<String, Object>> byName = TestCluster.ofType(run.events(), "program-run").stream()
-                .collect(Collectors.toMap(event -> event.get("name"), event -> event));
+        TestCluster.Run run = matrix(list, "isolate-leader").exits(0);
+        Map<Object, Map<String, Object>> byName = byName(run);
         Map<String, Object> honest = byName.get("honest");
         assertEquals(List.of("pass", 0, 0), counts(honest), run.toString());
         assertTrue((Integer) honest.get("saidBefore") >= 150, honest.toString());
@@ -48,11 +47,30 @@ class ProgramListTest {
         int batches = (Integer) hasty.get("said") / 50;
         assertEquals(List.of("fail", batches, batches), counts(hasty), run.toString());
         Golden.compare("failover-matrix-of-programs", run.code(), folder.resolve("m"));
-        TestCluster.Run again = matrix(list).exits(0);
+        TestCluster.Run again = matrix(list, "isolate-leader").exits(0);
         assertFalse(again.err().contains("1 of 1"), "it has been done: " + again.err());
     }
 
     private static List<Object> counts(Map<String, Object> run) {
         return List.of(run.get("verdict"), run.get("saidNotStored"), run.get("storedMoreOften"));
+    }
+
+    /** Both send again what got no answer: only the broker can tell that it has the record, by its number. */
+    @Test
+    void aLostAnswerIsACopyWithoutIdempotence() throws Exception {
+        assumeTrue(Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/confluent_kafka")), "no confluent_kafka");
+        String program = "/usr/bin/python3 " + Repository.ROOT.resolve("docs/clients/confluent-kafka.py") + " {topic}";
+        String programs = "plain: " + program + "\nidempotent: " + program + " enable.idempotence=true\n";
+        Path list = Files.writeString(folder.resolve("list"), programs);
+        Map<Object, Map<String, Object>> byName =
+                byName(matrix(list, "lose-answers").exits(0));
+        byName.values().forEach(run -> assertEquals(1, run.get("lostAnswers"), run.toString()));
+        assertEquals(List.of("pass", 0, 0), counts(byName.get("idempotent")));
+        assertTrue((Integer) byName.get("plain").get("storedMoreOften") > 0, byName.toString());
+    }
+
+    private static Map<Object, Map<String, Object>> byName(TestCluster.Run run) throws Exception {
+        return TestCluster.ofType(run.events(), "program-run").stream()
+                .collect(Collectors.toMap(event -> event.get("name"), event -> event));
     }
 }

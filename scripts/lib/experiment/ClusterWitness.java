@@ -13,7 +13,7 @@ import scripts.lib.cli.EventWriter;
 import scripts.lib.witness.*;
 
 /** A witness between some clients and the experiment's cluster. */
-final class ClusterWitness {
+public final class ClusterWitness {
     /** How long what ended clients have sent may take to the brokers. */
     private static final Duration LAST_WORDS = Duration.ofSeconds(10);
 
@@ -28,7 +28,7 @@ final class ClusterWitness {
      * @param ledgerFile gets what clients are told
      * @param listener gets the events of the witness
      */
-    ClusterWitness(ExperimentCluster cluster, Path ledgerFile, Consumer<Map<String, Object>> listener)
+    public ClusterWitness(ExperimentCluster cluster, Path ledgerFile, Consumer<Map<String, Object>> listener)
             throws Exception {
         Cli.Common common = cluster.connection("witness", cluster.err(), listener);
         common.writer = events;
@@ -38,16 +38,16 @@ final class ClusterWitness {
     }
 
     /** Returns the address for clients. */
-    String bootstrap() {
+    public String bootstrap() {
         return "localhost:" + proxy.port();
     }
 
-    WireEffect apply(WireFault fault) {
+    public WireEffect apply(WireFault fault) {
         return proxy.apply(fault);
     }
 
     /** Ends the connections, so that the ledger has an end. */
-    synchronized void close() throws Exception {
+    public synchronized void close() throws Exception {
         if (isClosed) return;
         proxy.awaitClients(LAST_WORDS);
         proxy.close();

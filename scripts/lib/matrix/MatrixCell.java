@@ -45,6 +45,8 @@ public record MatrixCell(Map<Setting, Object> values) {
         DISCONNECT_LEADER(Faults.Kind.DISCONNECT),
         /** The other nodes do not reach it, and clients do. */
         ISOLATE_LEADER(null),
+        /** No node is broken: now and then a connection ends before the client hears that its records are written. */
+        LOSE_ANSWERS(null),
         TWO_OF_THREE(Faults.Kind.KILL),
         POWER_OFF_LEADER(Faults.Kind.POWER_OFF),
         POWER_OFF_ALL(Faults.Kind.POWER_OFF),
@@ -56,7 +58,7 @@ public record MatrixCell(Map<Setting, Object> values) {
 
         static final Set<Fault> OF_CONSUMERS = EnumSet.of(KILL_LEADER, KILL_COORDINATOR, KILL_MEMBER, PAUSE_MEMBER);
 
-        /** What is done to the node; null: its links are cut. */
+        /** What is done to the node; null: it is what passes to and from it that is hurt. */
         final Faults.Kind kind;
 
         Fault(Faults.Kind kind) {

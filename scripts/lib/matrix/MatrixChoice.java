@@ -41,9 +41,9 @@ public final class MatrixChoice {
     private static final Set<Fault> WITHOUT_WRITES =
             EnumSet.of(PAUSE_LEADER, TWO_OF_THREE, POWER_OFF_ALL, POWER_OFF_LAST);
 
-    /** Faults of one node that leads a partition. */
-    private static final Set<Fault> OF_LEADERS =
-            EnumSet.of(ISOLATE_LEADER, KILL_LEADER, STOP_LEADER, PAUSE_LEADER, DISCONNECT_LEADER);
+    /** Faults that are the same for all programs of a list. */
+    private static final Set<Fault> OF_PROGRAMS =
+            EnumSet.of(ISOLATE_LEADER, KILL_LEADER, STOP_LEADER, PAUSE_LEADER, DISCONNECT_LEADER, LOSE_ANSWERS);
 
     @Option(
             names = "--acks",
@@ -90,7 +90,9 @@ public final class MatrixChoice {
             description =
                     "${COMPLETION-CANDIDATES}; disconnect needs Linux or Docker, isolate Linux, power-off the lab's"
                             + " own nodes; before power-off-last the other nodes are shut down (default: kill-leader)."
-                            + " With --consumers: kill-leader, or one of the last three (default: kill-member).")
+                            + " With --consumers: kill-leader, or one of the last three (default: kill-member)."
+                            + " With --programs: one of a leader, or lose-answers (default: isolate-leader,"
+                            + " kill-leader, lose-answers).")
     List<Fault> faults;
 
     @Option(
@@ -226,6 +228,7 @@ public final class MatrixChoice {
         require(
                 !OF_CONSUMERS.contains(fault) || fault == KILL_LEADER,
                 "--fault " + fault + " is for consumer groups: add --consumers.");
+        require(fault != LOSE_ANSWERS, "--fault " + fault + " is for a list of programs: add --programs.");
         require(cell.minIsr() >= 1 && cell.minIsr() <= 3, "--min-isr is 1, 2 or 3: the topics have three replicas.");
         require(
                 !cell.acksAll() && !cell.isOfOwnProducer() || cell.minIsr() < 3 || WITHOUT_WRITES.contains(fault),
@@ -240,13 +243,13 @@ public final class MatrixChoice {
                 !areSettingsChosen() && modes == null && protocols == null,
                 "--programs goes with --fault, --fault-duration and --repeat only: drop the other choices.");
         require(
-                OF_LEADERS.containsAll(faultsForPrograms()),
+                OF_PROGRAMS.containsAll(faultsForPrograms()),
                 "With --programs, --fault is one of "
-                        + OF_LEADERS.stream().map(Fault::toString).collect(Collectors.joining(", ")) + ".");
+                        + OF_PROGRAMS.stream().map(Fault::toString).collect(Collectors.joining(", ")) + ".");
     }
 
     List<Fault> faultsForPrograms() {
-        return Objects.requireNonNullElse(faults, List.of(ISOLATE_LEADER, KILL_LEADER));
+        return Objects.requireNonNullElse(faults, List.of(ISOLATE_LEADER, KILL_LEADER, LOSE_ANSWERS));
     }
 
     private Stream<MatrixCell> ofConsumers() {

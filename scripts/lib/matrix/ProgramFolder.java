@@ -83,6 +83,13 @@ public final class ProgramFolder implements MatrixResults {
         return log;
     }
 
+    /** Returns the file for what a witness saw of the program that has this log, which is not there yet. */
+    static Path ledgerBeside(Path log) throws IOException {
+        Path ledger = log.resolveSibling(log.getFileName().toString().replaceFirst("\\.log$", "-ledger.jsonl"));
+        Files.deleteIfExists(ledger);
+        return ledger;
+    }
+
     void add(List<ProgramRun> done) throws IOException {
         for (ProgramRun run : done) {
             put(run);

@@ -28,6 +28,9 @@ record ProgramRun(
     static final String SAID = "said";
     static final String LOST = SaidAnomaly.NOT_STORED.field();
     static final String TWICE = SaidAnomaly.MORE_OFTEN.field();
+    /** Only of the fault that loses them. */
+    private static final String LOST_ANSWERS = "lostAnswers";
+
     private static final List<String> COUNTS = List.of(BEFORE, SAID, LOST, TWICE);
 
     /** A run that is to be done. */
@@ -45,6 +48,12 @@ record ProgramRun(
         counts.put(TWICE, word.count(SaidAnomaly.MORE_OFTEN));
         Evidence evidence = new Evidence(word.outcome().findings().examples(), log);
         return new ProgramRun(plan, counts, history, word.verdict(), notes, evidence);
+    }
+
+    ProgramRun withLostAnswers(long answers) {
+        Map<String, Long> all = new LinkedHashMap<>(counts);
+        all.put(LOST_ANSWERS, answers);
+        return new ProgramRun(plan, all, history, verdict, notes, evidence);
     }
 
     long count(String field) {

@@ -42,21 +42,15 @@ final class ProgramTrial {
         cluster.start(timeouts);
         try (Admin admin = cluster.admin()) {
             start(admin);
-            int victim = victim(admin);
-            Map<String, Integer> led = partitionsLedBy(victim, admin);
-            Faults.Applied applied = cluster.fail(fault, "" + victim);
-            cluster.say("   %s for %d s: node %d", fault, plans.get(0).holdMs() / 1000, applied.node());
-            Thread.sleep(plans.get(0).holdMs()); // no condition to await: the fault has to last for this long
-            cluster.restoreAll();
-            cluster.await(String.join(",", led.keySet()), WatchIsr.Until.IN_SYNC);
+            Broken broken = fault == MatrixCell.Fault.LOSE_ANSWERS ? loseAnswers() : breakLeader(admin);
+            cluster.await(String.join(",", topics()), WatchIsr.Until.IN_SYNC);
             long whole = System.currentTimeMillis();
             Thread.sleep(Math.min(LONGEST_AFTER_MS, plans.get(0).holdMs()));
             long end = System.currentTimeMillis();
             endAll();
             cluster.say("   comparing what they said with their topics");
-            long began = applied.at().toEpochMilli();
-            return sideBySide(
-                    program -> program.judge(new ProgramHistory.Moments(led.get(program.topic), began, whole, end)));
+            return sideBySide(program -> program.judge(
+                    new ProgramHistory.Moments(broken.led.getOrDefault(program.topic, 0), broken.at, whole, end)));
         } finally {
             endAll();
             cluster.end();
@@ -77,7 +71,39 @@ final class ProgramTrial {
         programs.forEach(TriedProgram::expectFault);
     }
 
-    // ---- Whom to break ----
+    private List<String> topics() {
+        return programs.stream().map(program -> program.topic).toList();
+    }
+
+    // ---- The faults: each is undone when it returns ----
+
+    /** @param led the partition of each topic whose leader was broken */
+    private record Broken(long at, Map<String, Integer> led) {}
+
+    private Broken loseAnswers() throws InterruptedException {
+        ProgramRun.Plan plan = plans.get(0);
+        cluster.say("   %s for %d s: one every %d s", plan.fault(), plan.holdMs() / 1000, LostAnswers.EVERY_MS / 1000);
+        List<LostAnswers> all =
+                programs.stream().flatMap(program -> program.answers.stream()).toList();
+        long began = System.currentTimeMillis();
+        for (long left = plan.holdMs(); left > 0; left -= LostAnswers.EVERY_MS) {
+            all.forEach(LostAnswers::loseNext);
+            Thread.sleep(Math.min(left, LostAnswers.EVERY_MS));
+        }
+        all.forEach(LostAnswers::stop);
+        return new Broken(began, Map.of());
+    }
+
+    private Broken breakLeader(Admin admin) throws Exception {
+        ProgramRun.Plan plan = plans.get(0);
+        int victim = victim(admin);
+        Map<String, Integer> led = partitionsLedBy(victim, admin);
+        Faults.Applied applied = cluster.fail(plan.fault(), "" + victim);
+        cluster.say("   %s for %d s: node %d", plan.fault(), plan.holdMs() / 1000, applied.node());
+        Thread.sleep(plan.holdMs()); // no condition to await: the fault has to last for this long
+        cluster.restoreAll();
+        return new Broken(applied.at().toEpochMilli(), led);
+    }
 
     /** Returns a node that leads a partition of each topic, and is not the active controller. */
     private int victim(Admin admin) throws Exception {
@@ -90,10 +116,9 @@ final class ProgramTrial {
 
     /** Returns the partition of each topic that a node leads. */
     private Map<String, Integer> partitionsLedBy(int node, Admin admin) throws Exception {
-        List<String> topics = programs.stream().map(program -> program.topic).toList();
         Map<String, Integer> led = new TreeMap<>();
         for (TopicDescription topic :
-                admin.describeTopics(topics).allTopicNames().get().values()) {
+                admin.describeTopics(topics()).allTopicNames().get().values()) {
             for (TopicPartitionInfo partition : topic.partitions()) {
                 if (partition.leader().id() == node) led.put(topic.name(), partition.partition());
             }

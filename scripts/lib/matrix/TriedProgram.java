@@ -1,6 +1,6 @@
 //SOURCES MatrixCluster.java MatrixFolder.java ProgramHistory.java ProgramRun.java ../cli/Cli.java
 //SOURCES ../experiment/ProgramCommand.java ../experiment/RunningProgram.java ../word/ProgramListener.java
-//SOURCES ../word/StoredCheck.java
+//SOURCES LostAnswers.java ../word/StoredCheck.java
 
 package scripts.lib.matrix;
 
@@ -26,6 +26,9 @@ final class TriedProgram {
     private static final Duration QUIET = Duration.ofSeconds(5);
 
     final String topic;
+    /** Stands between it and the cluster, where that is its fault. */
+    final Optional<LostAnswers> answers;
+
     private final MatrixCluster cluster;
     private final ProgramRun.Plan plan;
     private final Path log;
@@ -46,7 +49,11 @@ final class TriedProgram {
         said = new SaidRecords("--stored", cluster.word.stored);
         listener = new ProgramListener(List.of(said));
         listener.follow(log);
-        Map<String, String> values = Map.of("topic", topic, "bootstrap", cluster.cluster.common.bootstrapServer);
+        answers = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
+                ? Optional.of(new LostAnswers(cluster.cluster, ProgramFolder.ledgerBeside(log)))
+                : Optional.empty();
+        String bootstrap = answers.map(LostAnswers::bootstrap).orElse(cluster.cluster.common.bootstrapServer);
+        Map<String, String> values = Map.of("topic", topic, "bootstrap", bootstrap);
         program = new RunningProgram(
                 new ProgramCommand("--programs", plan.program().command()), values, log);
     }
@@ -66,10 +73,11 @@ final class TriedProgram {
     }
 
     /** Ends it. What it says until then counts, too. */
-    void end() throws InterruptedException {
+    void end() throws Exception {
         ended = ended.or(program::ended);
         program.end();
         listener.end(REST_MS);
+        if (answers.isPresent()) answers.get().close();
     }
 
     /** Compares what it has said with its topic. */
@@ -80,13 +88,15 @@ final class TriedProgram {
         SaidVerdict word = StoredCheck.of(common, said, cluster.word.id(), topic, history::record);
         word.requireNotInterrupted();
         ProgramHistory.Result result = history.result(said.times(), moments);
-        return ProgramRun.of(
+        ProgramRun run = ProgramRun.of(
                 plan, before, word, result, notes(word), log.getFileName().toString());
+        return answers.map(lost -> run.withLostAnswers(lost.count())).orElse(run);
     }
 
     private List<String> notes(SaidVerdict word) {
         List<String> notes = new ArrayList<>(word.incomplete());
         if (before < ENOUGH) notes.add("only " + before + " records were stored when the fault began");
+        if (answers.filter(lost -> lost.count() == 0).isPresent()) notes.add("it had no answer that could be lost");
         ended.map(TriedProgram::describe).ifPresent(notes::add);
         return notes;
     }

@@ -54,7 +54,8 @@ class ProgramTableTest {
 
     @Test
     void thePageHasTheTablesOfItsRuns() throws Exception {
-        String page = Files.readString(Repository.ROOT.resolve("docs/clients.md"));
+        String page = Files.readString(Repository.ROOT.resolve("docs/clients.md"))
+                + Files.readString(Repository.ROOT.resolve("docs/clients/more-faults.md"));
         List<ProgramRun> runs = new ArrayList<>();
         for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/clients/runs.jsonl"))) {
             runs.add(ProgramRun.parse(JSON.std.mapFrom(line)));
@@ -62,7 +63,7 @@ class ProgramTableTest {
         List<String> tables = Stream.of(new ProgramTable(runs).markdown().split("\n\n"))
                 .filter(part -> part.startsWith("|"))
                 .toList();
-        assertEquals(2, tables.size());
+        assertEquals(3, tables.size());
         for (String table : tables) assertTrue(page.contains(table.strip()), table);
     }
 

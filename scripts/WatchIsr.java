@@ -431,6 +431,7 @@ public class WatchIsr implements Callable<Integer> {
 
         void close() {
             if (client != null) client.close(Duration.ZERO);
+            client = null;
         }
     }
 
@@ -445,7 +446,9 @@ public class WatchIsr implements Callable<Integer> {
         private final Map<Integer, Poll<Boolean>> ports = new TreeMap<>();
         private final Map<Integer, String> states = new TreeMap<>();
         private volatile String brokers = usable(), controllers = ""; // those that answer
-        private long offset = -1, advancedAt = System.nanoTime();
+        private volatile long offset = -1;
+        private int clientsTried;
+        private long advancedAt = System.nanoTime();
         private long movedAt = advancedAt; // the advance before the last: a single one may be a broker that knows more
 
         /** Returns the addresses to begin with. --until also waits for a cluster of which no broker listens yet. */
@@ -573,8 +576,13 @@ public class WatchIsr implements Callable<Integer> {
 
         private Metadata askMetadata() throws Exception {
             if (metadata.answers == 0 && metadata.failed > 0) brokers = usable();
+            // Until the quorum has answered, only another broker shows whether this one is cut off.
+            if (quorum.answer == null && needs(quorum.problem) == null && clientsTried < quorum.failed) {
+                clientsTried = quorum.failed;
+                metadata.close();
+            }
             Admin admin = client(metadata, "bootstrap.servers", brokers);
-            long known = quorum.answer == null ? -1 : quorum.answer.highWatermark();
+            long known = quorum.answer == null ? this.offset : quorum.answer.highWatermark();
             var features = admin.describeFeatures().featureMetadata().get();
             long offset = features.finalizedFeaturesEpoch().orElse(-1L);
             // A broker that is cut off goes on answering with what it knew; the next client may find another.

@@ -113,6 +113,9 @@ class HealthTest {
         String ports = TestCluster.run(WatchIsr::run, as("client", "--once")).out();
         assertTrue(ports.contains("ports: answers 1,2,3,11,12, refuses 13\n"), ports);
         startAgain("13");
+        kill("13", "--mode=pause");
+        assertFirstLine("a frozen voter", "client");
+        startAgain("13");
     }
 
     @Test

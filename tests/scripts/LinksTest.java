@@ -134,6 +134,26 @@ class LinksTest {
         TestCluster.await("all in sync", () -> isr().size() == 3);
     }
 
+    /** Brokers pass the question for the quorum on to it, and wait for 30 s. */
+    @Test
+    void anIsolatedControllerIsNoLostQuorum() throws Exception {
+        String former = TestCluster.run(FindController::run, "--timeout=30s")
+                .exits(0)
+                .out()
+                .strip();
+        String[] node = {former, "--data-dir", data.toString()};
+        TestCluster.run(KillNode::run, TestCluster.with(node, "--mode", "isolate"))
+                .exits(0);
+        try {
+            TestCluster.await("it is fenced", () -> isr().size() == 2);
+            String health = TestCluster.run(Health::run).exits(15).out();
+            assertTrue(health.startsWith("Voter " + former + " does not follow the active controller"), health);
+        } finally {
+            TestCluster.run(KillNode::run, TestCluster.with(node, "--restore")).exits(0);
+        }
+        TestCluster.await("all in sync", () -> isr().size() == 3);
+    }
+
     /** It has one connection, to a node that clients still reach, and that goes on with what it knew. */
     @Tag("soak")
     @Test

@@ -1,4 +1,4 @@
-//SOURCES NodeFault.java QuorumQuery.java ../cli/Endpoint.java
+//SOURCES NodeFault.java NodeProbe.java QuorumQuery.java ../cli/Endpoint.java
 
 package scripts.lib.health;
 
@@ -19,7 +19,6 @@ final class BrokerQuery {
     /** As long as two brokers may be silent before another one is asked. */
     private static final int LONGEST_MS = 10_000;
 
-    private static final int PORT_MS = 1_000;
     /** A broker fetches metadata twice a second. */
     private static final int FETCH_MS = 1_200;
     /** Of a log directory's disk, the part without which it counts as full. */
@@ -41,12 +40,24 @@ final class BrokerQuery {
     void ask(Callable<QuorumQuery> quorum) throws Exception {
         brokers = ClusterNodes.brokers(admin, LONGEST_MS);
         List<Node> unfenced = brokers.stream().filter(node -> !node.isFenced()).toList();
-        brokers.stream().filter(Node::isFenced).forEach(node -> faults.add(fault(NodeFault.Kind.DEAD_BROKER, node)));
+        List<Future<NodeFault>> fenced = brokers.stream()
+                .filter(Node::isFenced)
+                .map(node -> pool.submit(() -> ofFenced(node)))
+                .toList();
         List<Node> answering = answering(unfenced);
         List<Node> silent = new ArrayList<>(unfenced);
         silent.removeAll(answering);
         if (!silent.isEmpty()) lookAgain(silent, quorum.call());
         askDirectories(answering.stream().map(Node::id).toList());
+        for (Future<NodeFault> fault : fenced) faults.add(fault.get());
+    }
+
+    /** The controller has not heard from it, which does not say that it is dead. */
+    private static NodeFault ofFenced(Node node) {
+        NodeFault dead = fault(NodeFault.Kind.DEAD_BROKER, node);
+        if (!NodeProbe.listens(dead.where())) return dead;
+        boolean answers = Endpoint.answers(node.host(), node.port(), NodeProbe.PORT_MS);
+        return fault(answers ? NodeFault.Kind.FENCED_BROKER : NodeFault.Kind.SILENT_BROKER, node);
     }
 
     List<NodeFault> faults() {
@@ -74,7 +85,7 @@ final class BrokerQuery {
     private List<Node> answering(List<Node> nodes) throws Exception {
         Map<Node, Future<Boolean>> answers = new LinkedHashMap<>();
         for (Node node : nodes) {
-            answers.put(node, pool.submit(() -> Endpoint.answers(node.host(), node.port(), PORT_MS)));
+            answers.put(node, pool.submit(() -> Endpoint.answers(node.host(), node.port(), NodeProbe.PORT_MS)));
         }
         List<Node> answering = new ArrayList<>();
         for (var answer : answers.entrySet()) if (answer.getValue().get()) answering.add(answer.getKey());

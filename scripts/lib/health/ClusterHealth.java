@@ -66,11 +66,16 @@ public record ClusterHealth(
         boolean isLed = state != PartitionState.NO_LEADER;
         List<Integer> wanted = isLed || partition.eligible().isEmpty() ? partition.missing(dead) : partition.eligible();
         List<Integer> down = wanted.stream().filter(dead::contains).toList();
-        if (!down.isEmpty()) return "start node " + commas(down);
+        if (!down.isEmpty()) return (areGone(down) ? "start node " : "bring back node ") + commas(down);
         if (quorum.isLost()) return "start a voter";
         List<Integer> broken = wanted.stream().filter(withoutDisk::contains).toList();
         if (!broken.isEmpty()) return "see to the disk of node " + commas(broken);
         return isLed ? "wait for node " + commas(wanted) + " to catch up" : "wait for the election";
+    }
+
+    private boolean areGone(List<Integer> brokers) {
+        return nodes(nodeFaults.stream().filter(fault -> fault.kind() == NodeFault.Kind.DEAD_BROKER))
+                .containsAll(brokers);
     }
 
     static String commas(Collection<Integer> ids) {

@@ -44,9 +44,9 @@ final class HealthSummary {
                 .map(NodeFault::node)
                 .distinct()
                 .toList();
-        boolean isSaid = kind == NodeFault.Kind.DEAD_VOTER && health.quorum().isLost();
+        boolean isSaid = kind.isOfVoter() && health.quorum().isLost();
         if (nodes.isEmpty() || isSaid) return Optional.empty();
-        return Optional.of(kind.clause(nodes) + (kind == NodeFault.Kind.DEAD_VOTER ? spareVoters() : ""));
+        return Optional.of(kind.clause(nodes) + (kind.isOfVoter() ? spareVoters() : ""));
     }
 
     private String spareVoters() {

@@ -17,8 +17,18 @@ public record NodeFault(Kind kind, int node, String where) {
                 "advertise addresses that cannot be reached from here",
                 "correct advertised.listeners"),
         DEAD_VOTER("voter", "is dead", "are dead", "start node %d"),
+        ABSENT_VOTER(
+                "voter",
+                "does not follow the active controller",
+                "do not follow the active controller",
+                "see why node %d does not reach it"),
         DEAD_BROKER("broker", "is dead", "are dead", "start node %d"),
-        SILENT_BROKER("broker", "does not answer", "do not answer", "start node %d"),
+        SILENT_BROKER("broker", "does not answer", "do not answer", "resume or restart node %d"),
+        FENCED_BROKER(
+                "broker",
+                "is fenced, and still answers clients",
+                "are fenced, and still answer clients",
+                "see why node %d does not reach the controllers"),
         OFFLINE_DIRECTORY(
                 "broker",
                 "has an offline log directory",
@@ -40,7 +50,11 @@ public record NodeFault(Kind kind, int node, String where) {
 
         /** Returns whether the broker's replicas are gone as long as this lasts. */
         boolean isDead() {
-            return this == DEAD_BROKER || this == SILENT_BROKER;
+            return this == DEAD_BROKER || this == SILENT_BROKER || this == FENCED_BROKER;
+        }
+
+        boolean isOfVoter() {
+            return this == DEAD_VOTER || this == ABSENT_VOTER;
         }
 
         boolean isOfDisk() {

@@ -37,15 +37,7 @@ final class QuorumQuery implements AutoCloseable {
         admin = common.admin(settings);
         try {
             if (isFollowed(admin)) return health();
-            Optional<QuorumHealth> lost = findController();
-            if (lost.isPresent()) return lost.get();
-            Admin another = common.admin(); // the first may stay with a broker that does not answer
-            try {
-                if (isFollowed(another)) return health();
-            } finally {
-                another.close(Duration.ZERO);
-            }
-            return new QuorumHealth(-1, List.of(), List.of(), "no active controller: an election may be running");
+            return findController();
         } catch (UnsupportedVersionException withZooKeeper) {
             return QuorumHealth.UNKNOWN;
         } catch (ClusterAuthorizationException e) {
@@ -99,8 +91,8 @@ final class QuorumQuery implements AutoCloseable {
         return new QuorumHealth(answer.leaderId(), voters, List.copyOf(Voters.followers(answer)), "");
     }
 
-    /** Returns the quorum if it is lost, and nothing if there is an active controller after all. */
-    private Optional<QuorumHealth> findController() throws Exception {
+    /** Returns the quorum as find-controller sees it, which asks others, and finds out who is missing. */
+    private QuorumHealth findController() throws Exception {
         List<Map<String, Object>> events = new ArrayList<>();
         List<String> options = new ArrayList<>(List.of("-b", common.bootstrapServer, "--timeout", "3s"));
         if (common.commandConfig != null) options.addAll(List.of("--command-config", "" + common.commandConfig));
@@ -108,7 +100,8 @@ final class QuorumQuery implements AutoCloseable {
         script.common.configure(script, common.err, events::add, options);
         try {
             script.call();
-            return Optional.empty();
+            answer = script.found.orElse(null);
+            return answer == null ? QuorumHealth.UNKNOWN : health();
         } catch (FindController.Exit exit) {
             if (exit.code != Cli.NO_CONTROLLER) throw exit;
             List<Integer> answering = ids(events, "answering");
@@ -118,7 +111,7 @@ final class QuorumQuery implements AutoCloseable {
             String sentence = exit.getMessage().replaceFirst("\\.$", "");
             if (voters.isEmpty())
                 sentence = new ConfiguredControllers(admin).missing().orElse(sentence);
-            return Optional.of(new QuorumHealth(-1, voters, answering, sentence));
+            return new QuorumHealth(-1, voters, answering, sentence);
         }
     }
 

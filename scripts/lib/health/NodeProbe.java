@@ -1,0 +1,24 @@
+package scripts.lib.health;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import org.apache.kafka.common.utils.Utils;
+
+/** Tells a node that is gone from one that is frozen or cut off, whose process still has its port. */
+final class NodeProbe {
+    static final int PORT_MS = 1_000;
+
+    private NodeProbe() {}
+
+    /** Returns whether a connection is accepted. @param address empty: unknown */
+    static boolean listens(String address) {
+        if (address.isEmpty()) return false;
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), PORT_MS);
+            return true;
+        } catch (IOException gone) {
+            return false;
+        }
+    }
+}

@@ -198,6 +198,28 @@ class ClusterTest {
         assertFalse(status.err().contains("cluster down"), "nobody is told to end it: " + status.err());
     }
 
+    /** Two students, with no other settings than their homes. */
+    @Test
+    @Order(6)
+    void aKillInOneHomeLeavesTheOthersNodesAlone() throws Exception {
+        TestCluster.healthy();
+        Map<Integer, Object> ours = TestCluster.pids();
+        int controller = TestCluster.controller();
+        Path home = TestCluster.HOME.resolve("neighbour");
+        Path theirs = home.resolve("cluster");
+        try {
+            cluster(theirs, "up", "--timeouts", "fast").exits(0);
+            TestCluster.Child kill =
+                    TestCluster.child(Map.of("KRAFT_LAB_HOME", "" + home), KillNode.class, "controller");
+            assertEquals(0, kill.awaitExit(), kill.text());
+            assertEquals(2, TestCluster.processesOf(theirs).size(), kill.text());
+            for (int node : ours.keySet()) assertTrue(TestCluster.runs(node), kill.text());
+            assertEquals(List.of(ours, controller), List.of(TestCluster.pids(), TestCluster.controller()));
+        } finally {
+            cluster(theirs, "delete", "--force");
+        }
+    }
+
     @Test
     @Order(7)
     void dataOfTwoClustersIsRefused() throws Exception {

@@ -5,9 +5,10 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.io.File;
 import java.nio.file.*;
 import java.util.*;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.*;
 import java.util.function.UnaryOperator;
 import java.util.regex.*;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,11 +20,47 @@ import support.TestCluster;
 @Order(95)
 @Tag("shell")
 public class NotebookTest {
+    private static final List<String> PRINTED =
+            List.of("Up in ", "48 of 48", "exit code 11", "PASS: ", "Down: 3 nodes ended");
+
     @Tag("soak")
     @Test
     void everyCommandOfTheNotebookRuns(@TempDir Path folder) throws Exception {
         TestCluster.down();
-        run(folder, text -> text, List.of("Up in ", "48 of 48", "exit code 11", "PASS: ", "Down: 3 nodes ended"));
+        run(folder, text -> text, PRINTED);
+    }
+
+    /** They begin at the same moment, with no other settings than their homes. */
+    @Tag("soak")
+    @Test
+    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    void threeStudentsDoItOnOneMachine(@TempDir Path folder) throws Exception {
+        TestCluster.down();
+        List<Callable<Set<String>>> students = new ArrayList<>();
+        for (String name : List.of("ann", "ben", "cleo")) {
+            Path own = Files.createDirectory(folder.resolve(name));
+            students.add(() -> {
+                run(own, text -> text, PRINTED);
+                return addresses(Files.readString(own.resolve("output")));
+            });
+        }
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try {
+            Set<String> all = new HashSet<>();
+            for (Future<Set<String>> student : threads.invokeAll(students)) all.addAll(student.get());
+            assertEquals(3, all.size(), "each had nodes of their own: " + all);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    /** Returns where the clusters are that were started. */
+    private static Set<String> addresses(String printed) {
+        return Pattern.compile("(?m)^Up in .*?(localhost:\\d+)")
+                .matcher(printed)
+                .results()
+                .map(up -> up.group(1))
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -57,7 +94,7 @@ public class NotebookTest {
         bash.environment().remove("KAFKA_BOOTSTRAP");
         Process process = bash.start();
         try {
-            assertTrue(process.waitFor(8, TimeUnit.MINUTES), () -> "not done in 8 minutes: " + tail(output));
+            assertTrue(process.waitFor(12, TimeUnit.MINUTES), () -> "not done in 12 minutes: " + tail(output));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             TestCluster.run(

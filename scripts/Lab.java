@@ -238,6 +238,7 @@ public class Lab implements Callable<Integer> {
         faults = new Faults(cluster, List.of(LOAD, CRITICAL, PROBED));
         watch = new ClusterWatch(cluster, List.of(LOAD, CRITICAL), this::show);
         producer = new LabProducer(journal, CRITICAL, ownProducer, scenario.needsWitness());
+        if (riddle != null && ownProducer == null) producer.acks = riddle.acks();
         consumers = new LabConsumers(journal, CRITICAL, ownGroup);
         common.patience = KillNode.undoPatience(common.timeout);
         interrupts = new Interrupts(() -> common.say("%s", text("ended.cleaning-up")), this::nameUndone);

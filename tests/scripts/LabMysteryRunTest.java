@@ -2,118 +2,91 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.*;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.io.InputStream;
+import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import scripts.lib.cluster.LocalCluster;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import support.TestCluster;
 
-/** Solves a mystery on a real cluster, with nothing but the commands that a student has. */
+/** Solves each kind of mystery on a real cluster, with nothing but the commands that a student has. */
 @Order(91)
 @Tag("lab")
 @Tag("soak")
 class LabMysteryRunTest {
-    /** Draws the death of a node that is not the active controller, after a few seconds. */
-    private static final String SEED = "8";
-
     private final Path data = TestCluster.HOME.resolve("mystery");
-    private final Path out = TestCluster.HOME.resolve("mystery-run");
+    private final StringWriter printed = new StringWriter();
+
+    @TempDir
+    Path out;
 
     /** Why the solver found nothing; null if it did. */
     private volatile Throwable problem;
 
-    @BeforeEach
-    void portsAreFree() throws Exception {
+    @ParameterizedTest
+    @CsvSource({
+        "8, A node died that was not, 0",
+        "24, The active controller died, 0",
+        "13, A node froze, 0",
+        "11, Two nodes died, 0",
+        "20, A node was cut off, 0",
+        "17, A node was cut off, 13", // with acks=1
+        "32, A node no longer reaches another, 0",
+        "23, The network between two nodes, 0"
+    })
+    void whoLooksAroundSolvesIt(String seed, String solution, int code) throws Exception {
         TestCluster.down();
+        Lab lab = new Lab();
+        lab.answers = new Answers();
+        String[] args = {"--mystery", "--seed=" + seed, "--timeouts=fast", "--out=" + out, "--data-dir=" + data};
+        int ended = lab.common.run(lab, new PrintWriter(printed, true), new PrintWriter(printed, true), args);
+        String all = printed.toString();
+        assertNull(problem, () -> all + "\n" + problem);
+        assertEquals(
+                5, all.lines().filter(line -> line.startsWith("   Right: ")).count(), all);
+        assertTrue(all.contains("Right: What happened? " + solution), all);
+        assertEquals(code, ended, all);
+        String beforeTheAnswers = all.substring(0, all.indexOf("What happened?"));
+        assertFalse(beforeTheAnswers.matches("(?is).*\\b(kill|killed|sigkill|fault|cut)\\b.*"), beforeTheAnswers);
+        assertTrue(hasFault(), "told in the end");
+        assertTrue(Files.readString(out.resolve("notebook.md")).contains("lab --mystery --seed " + seed));
+        TestCluster.run(Grade::run, "" + out, "--out", "" + out.resolve("grades.html"))
+                .exits(0);
     }
 
-    @Test
-    void whoLooksAroundSolvesIt() throws Exception {
-        TestCluster.Run run = TestCluster.run(
-                (stdout, stderr, args) -> {
-                    Lab lab = new Lab();
-                    lab.answers = new Solver();
-                    return lab.common.run(lab, stdout, stderr, args);
-                },
-                "--mystery",
-                "--seed",
-                SEED,
-                "--timeouts",
-                "fast",
-                "--out",
-                out.toString(),
-                "--data-dir",
-                data.toString());
-        assertNull(problem, () -> run + "\n" + problem);
-        run.exits(0);
-        String last = run.out().lines().reduce((a, b) -> b).orElse("");
-        assertTrue(last.startsWith("PASS: the mystery is solved, all 5 answers are right"), run.out());
-        String beforeTheAnswers = run.out().substring(0, run.out().indexOf("What happened?"));
-        assertFalse(beforeTheAnswers.matches("(?is).*\\b(kill|killed|sigkill|fault)\\b.*"), beforeTheAnswers);
-
-        Map<String, Object> verdict =
-                JSON.std.mapFrom(out.resolve("verdict.json").toFile());
-        assertEquals(5, ((List<?>) verdict.get("answers")).size());
-        assertTrue(events().contains("\"type\":\"fault\""), "told in the end");
-        assertTrue(Files.readString(out.resolve("notebook.md")).contains("lab --mystery --seed " + SEED));
-    }
-
-    private String events() throws IOException {
-        return Files.readString(out.resolve("events.jsonl"));
+    private boolean hasFault() throws IOException {
+        return Pattern.compile("\"type\":\"(fault|link)\"")
+                .matcher(Files.readString(out.resolve("events.jsonl")))
+                .find();
     }
 
     /** Looks for the answers when the first of them is read: then the evidence is there. */
-    private final class Solver extends InputStream {
-        private InputStream answers;
+    private final class Answers extends InputStream {
+        private InputStream typed;
 
         @Override
         public int read() throws IOException {
-            if (answers == null) answers = new ByteArrayInputStream(answers().getBytes(StandardCharsets.UTF_8));
-            return answers.read();
+            if (typed == null) typed = new ByteArrayInputStream(solve().getBytes(StandardCharsets.UTF_8));
+            return typed.read();
         }
 
         /** The lab goes on without answers, and the test says why. */
-        private String answers() throws IOException {
+        private String solve() {
             try {
-                return solve();
-            } catch (AssertionError e) {
+                String status = TestCluster.cluster(data, "status").exits(0).out();
+                assertEquals(
+                        3, Pattern.compile("unknown").matcher(status).results().count(), status);
+                assertFalse(hasFault(), "kept back");
+                return new MysterySolver(data, printed.toString()).answers();
+            } catch (Exception | AssertionError e) {
                 problem = e;
                 return "";
             }
-        }
-
-        private String solve() throws IOException {
-            String status = TestCluster.cluster(data, "status").exits(0).out();
-            assertEquals(3, Pattern.compile("unknown").matcher(status).results().count(), status);
-            assertFalse(events().contains("\"type\":\"fault\""), "kept back");
-
-            String bootstrap = new LocalCluster(data).shape().bootstrap();
-            String seen =
-                    TestCluster.run(WatchIsr::run, "--once", "-b", bootstrap).out();
-            String dead = find("refuses (\\d)", seen);
-            String survivor = find("answers (\\d)", seen);
-            String log =
-                    TestCluster.cluster(data, "logs", survivor, "--explain").out();
-            String when = find("(\\S{8})\\S* The session of broker " + dead + " timed out", log);
-            return String.join("\n", "1", "kafka0" + dead, when, "2", "1", "");
-        }
-
-        private static String find(String pattern, String text) {
-            Matcher found = Pattern.compile(pattern).matcher(text);
-            assertTrue(found.find(), pattern + " is not in " + text);
-            return found.group(1);
         }
     }
 }

@@ -22,6 +22,8 @@ import support.TestCluster;
 class JupyterTest {
     private static final String ENGLISH = "docs/lab.ipynb";
     private static final String RUSSIAN = "docs/lab-ru.ipynb";
+    private static final String MYSTERY = "docs/mystery.ipynb";
+    private static final String MYSTERY_IN_RUSSIAN = "docs/mystery-ru.ipynb";
 
     @TempDir
     Path folder;
@@ -42,13 +44,33 @@ class JupyterTest {
     @ParameterizedTest
     @ValueSource(strings = {ENGLISH, RUSSIAN})
     void everyCellRuns(String name) throws Exception {
+        String ran = run(name, withSmallLoad(Files.readString(Repository.ROOT.resolve(name))));
+        for (String expected : List.of("in-sync replicas 48 of 48", "exit code 11", "PASS: ", "image/svg+xml"))
+            assertTrue(ran.contains(expected), expected + " expected in " + ran);
+        assertFalse(
+                Files.exists(folder.resolve("runs/notebook/home/cluster/kafka01")), "the last cell deletes the data");
+    }
+
+    /** Seed 8 kills a node that is not the active controller; the other questions stay open. */
+    @Tag("soak")
+    @Test
+    void aMysteryIsAnsweredInCells() throws Exception {
+        String text = Files.readString(Repository.ROOT.resolve(MYSTERY))
+                .replace("OPTIONS = []", "OPTIONS = ['--seed', '8']")
+                .replaceFirst("answer\\(....\\)\"", "answer(1)\"");
+        String ran = run(MYSTERY, text);
+        for (String expected : List.of("is dead", "was fenced", "1 of 5 answers about the mystery", "exit code 15"))
+            assertTrue(ran.contains(expected), expected + " expected in " + ran);
+    }
+
+    /** Returns a notebook with what its cells have printed. */
+    private String run(String name, String text) throws Exception {
         String python = python();
         TestCluster.down(); // frees its ports
         for (String needed : List.of("jbang", "jbang-catalog.json", "scripts", "compose"))
             Files.createSymbolicLink(folder.resolve(needed), Repository.ROOT.resolve(needed));
         Files.createDirectory(folder.resolve("docs"));
-        Path notebook =
-                Files.writeString(folder.resolve(name), withSmallLoad(Files.readString(Repository.ROOT.resolve(name))));
+        Path notebook = Files.writeString(folder.resolve(name), text);
         ProcessBuilder convert = new ProcessBuilder(
                         python, "-m", "nbconvert", "--to", "notebook", "--execute", "--inplace", name)
                 .directory(folder.toFile())
@@ -61,11 +83,7 @@ class JupyterTest {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
         }
         assertEquals(0, process.exitValue(), Files.readString(folder.resolve("said")));
-        String ran = Files.readString(notebook);
-        for (String expected : List.of("in-sync replicas 48 of 48", "exit code 11", "PASS: ", "image/svg+xml"))
-            assertTrue(ran.contains(expected), expected + " expected in " + ran);
-        assertFalse(
-                Files.exists(folder.resolve("runs/notebook/home/cluster/kafka01")), "the last cell deletes the data");
+        return Files.readString(notebook);
     }
 
     /** Returns a notebook, or its first cell, as somebody with a slow machine edits it. */
@@ -89,6 +107,8 @@ class JupyterTest {
     void bothLanguagesHaveTheSameCode() throws Exception {
         assertEquals(sources(ENGLISH, "code"), sources(RUSSIAN, "code"));
         assertEquals(headings(ENGLISH), headings(RUSSIAN), "the numbers of the sections");
+        String code = "" + sources(MYSTERY, "code");
+        assertEquals(code.replace("\"en\"", "\"ru\""), "" + sources(MYSTERY_IN_RUSSIAN, "code"));
     }
 
     private static List<String> headings(String name) throws Exception {
@@ -100,7 +120,7 @@ class JupyterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {ENGLISH, RUSSIAN})
+    @ValueSource(strings = {ENGLISH, RUSSIAN, MYSTERY, MYSTERY_IN_RUSSIAN})
     void linksResolve(String name) throws Exception {
         String text = String.join("\n", sources(name, "markdown"));
         List<String> links = Pattern.compile("\\]\\(([^)]+)\\)")
@@ -114,7 +134,7 @@ class JupyterTest {
 
     /** What it printed belongs to whoever ran it. */
     @ParameterizedTest
-    @ValueSource(strings = {ENGLISH, RUSSIAN})
+    @ValueSource(strings = {ENGLISH, RUSSIAN, MYSTERY, MYSTERY_IN_RUSSIAN})
     void itHasNoOutput(String name) throws Exception {
         for (Map<?, ?> cell : cells(name)) {
             Object outputs = cell.get("outputs"); // none of a cell with text

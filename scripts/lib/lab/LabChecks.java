@@ -97,6 +97,7 @@ public final class LabChecks {
                 new LabDelivery(producer.client.check(connection("check-delivery"), faults.mayHaveLostAcknowledged()));
         for (DeliveryVerdict topic : delivery.verdicts()) topic.requireNotInterrupted();
         verdict.delivery = delivery;
+        verdict.acks = producer.acks;
         if (verdict.program.isPresent()) verdict.sent = withOutcomes(verdict.sent, delivery.worst());
         for (DeliveryVerdict topic : delivery.verdicts()) {
             String name = delivery.verdicts().size() == 1 ? "" : topic.topic() + ": ";
@@ -145,6 +146,7 @@ public final class LabChecks {
             return (journal.text("check.incomplete", String.join("; ", delivery.incomplete())) + " " + reasons).strip();
         }
         String warnings = delivery.warnings(journal.words);
+        if (verdict.acks.equals("1")) warnings = journal.text("warning.leader-alone");
         if (!warnings.isEmpty()) return journal.text("check.lucky", (reasons + " " + warnings).strip());
         if (!reasons.isEmpty()) return reasons;
         ClusterRoles roles = cluster.roles();

@@ -129,21 +129,25 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
 
     // ---- verdict.json ----
 
-    /** Adds what was found of the worst topic, and then the verdict on each, with its reasons. */
-    void addTo(EventFields json, Messages words) {
-        addTo(json, worst());
+    /**
+     * Adds what was found of the worst topic, and then the verdict on each, with its reasons.
+     *
+     * @param acks of the lab's own producer
+     */
+    void addTo(EventFields json, String acks, Messages words) {
+        addTo(json, worst(), acks);
         json.with(
                 "topics",
                 verdicts.stream()
-                        .map(verdict -> addTo(new EventFields().with("verdict", verdict.verdict()), verdict)
+                        .map(verdict -> addTo(new EventFields().with("verdict", verdict.verdict()), verdict, acks)
                                 .with("reasons", Reason.fields(verdict.reasons(), words))
                                 .with("incomplete", verdict.incomplete()))
                         .toList());
     }
 
-    private static EventFields addTo(EventFields json, DeliveryVerdict verdict) {
+    private static EventFields addTo(EventFields json, DeliveryVerdict verdict, String acks) {
         return json.with("topic", verdict.topic())
-                .with("acks", verdict.acks().orElse("all")) // of a program; the lab's own producer has this
+                .with("acks", verdict.acks().orElse(acks))
                 .with("acknowledged", verdict.acknowledged())
                 .withCounts(verdict.outcome().findings().counts(), Anomaly::field);
     }

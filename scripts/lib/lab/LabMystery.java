@@ -65,7 +65,7 @@ public final class LabMystery {
             }
             out.println();
             say(out, "mystery.questions");
-            answers.ask(in, out);
+            answers.ask(in, out, cluster.roles().nodes());
         } finally {
             journal.reveal();
         }

@@ -20,6 +20,8 @@ public final class LabProducer {
     private volatile int sendErrors;
     private boolean isEndSaid;
     private List<Long> latencies = new ArrayList<>();
+    /** Of the lab's own. */
+    public String acks = "all";
     /** Is there as soon as its step begins. */
     ProducingClient client;
 
@@ -49,14 +51,18 @@ public final class LabProducer {
 
     private void beginOwn(ExperimentCluster cluster, double rate, Path ledger, ExecutorService background)
             throws Exception {
-        String command = "resilient-producer --rate " + LabJournal.plain(rate) + " --ledger ledger.jsonl";
+        boolean isSafe = acks.equals("all");
+        String options = "--rate " + LabJournal.plain(rate) + (isSafe ? "" : " --acks " + acks);
+        String command = "resilient-producer " + options + " --ledger ledger.jsonl";
         journal.begin(journal.text("producer.title"), command);
         journal.ask("producer.question");
-        OwnProducer own = new OwnProducer(cluster, new OwnProducer.Load(topic, rate, ledger, "all", true, isWitnessed));
+        OwnProducer own =
+                new OwnProducer(cluster, new OwnProducer.Load(topic, rate, ledger, acks, isSafe, isWitnessed));
         own.runId = journal.identity.run();
         client = own;
         client.start(background);
-        journal.say("producer.each", LabJournal.plain(1000 / rate), client.partitions());
+        String each = isSafe ? "producer.each" : "producer.each-acks-1";
+        journal.say(each, LabJournal.plain(1000 / rate), client.partitions());
         journal.end(journal.text("producer.means"));
     }
 

@@ -48,6 +48,9 @@ public final class LabVerdict {
     /** Whether the group is a program of the user's own. */
     public boolean isGroupOwn;
 
+    /** Of the lab's own producer; those of a program are in its verdicts. */
+    String acks = "all";
+
     LabDelivery delivery;
     /** Whether what a program of the user's own says to be stored is there; null: it was not asked. */
     SaidVerdict word;
@@ -125,7 +128,8 @@ public final class LabVerdict {
         if (exitCode() == 0) return words.text("verdict.pass", counts);
         if (isMostlyOfLoad() || delivery != null && delivery.hasFailed()) {
             Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
-            return (words.text("verdict.fail", found(words), counts, ledger) + " " + reasons(words)).strip();
+            String solved = answers.isEmpty() ? "" : " " + words.text("mystery.means", rightAnswers(), answers.size());
+            return (words.text("verdict.fail", found(words), counts, ledger) + " " + reasons(words)).strip() + solved;
         }
         if (word != null && word.exitCode() == Cli.ANOMALY)
             return words.text("verdict.fail-word", word.count(SaidAnomaly.NOT_STORED), counts);
@@ -282,7 +286,7 @@ public final class LabVerdict {
             json.with("sent", sent.sent()).with("indeterminate", sent.indeterminate());
             json.with("longestGapMs", sent.longestGap().length().toMillis());
         }
-        if (delivery != null) delivery.addTo(json, journal.words);
+        if (delivery != null) delivery.addTo(json, acks, journal.words);
         program.ifPresent(own -> json.with("program", own.fields()));
         if (word != null) json.with("word", word.fields());
         if (readers != null)

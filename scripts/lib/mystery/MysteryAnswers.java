@@ -54,8 +54,8 @@ public final class MysteryAnswers {
         this.words = words;
     }
 
-    /** Asks each question, until the input ends. An empty line leaves one open. */
-    public void ask(InputStream in, PrintWriter out) throws InterruptedException {
+    /** Asks each question, until the input ends. An empty line leaves one open. @param nodes that there are */
+    public void ask(InputStream in, PrintWriter out, Collection<Integer> nodes) throws InterruptedException {
         TypedLines lines = new TypedLines(in);
         for (Question question : Question.values()) {
             out.println();
@@ -65,6 +65,10 @@ public final class MysteryAnswers {
             for (int i = 0; i < choices.size(); i++)
                 out.printf(Locale.ROOT, "   %3d  %s%n", i + 1, words.text(choices.get(i)));
             Optional<String> answer = answer(question, lines, out);
+            while (question == Question.NODES && !nodes.containsAll(Question.numbers(answer.orElse("")))) {
+                out.println("   " + words.text("mystery.again-node", commas(nodes)));
+                answer = answer(question, lines, out);
+            }
             if (answer.isEmpty()) return;
             if (!answer.get().isEmpty()) typed.put(question, answer.get());
         }
@@ -161,10 +165,14 @@ public final class MysteryAnswers {
 
     private String solution(Question question, MysteryFacts facts, long lost) {
         return switch (question) {
-            case NODES -> facts.nodes().stream().map(String::valueOf).collect(Collectors.joining(", "));
+            case NODES -> commas(facts.nodes());
             case TIME -> facts.began().truncatedTo(ChronoUnit.SECONDS).toString();
             default -> words.text(question.solution(facts, lost));
         };
+    }
+
+    private static String commas(Collection<Integer> nodes) {
+        return nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     private String reason(Question question, MysteryFacts facts, long lost) {
@@ -172,7 +180,7 @@ public final class MysteryAnswers {
             case WHAT -> words.text("why." + facts.riddle());
             case NODES, TIME -> "";
             case LOST -> words.text(lost > 0 ? "why.lost" : "why.none-lost", lost);
-            case REMEDY -> words.text("why." + facts.riddle().remedy);
+            case REMEDY -> words.text("why." + facts.remedy(lost));
         };
     }
 }

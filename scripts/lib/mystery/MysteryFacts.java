@@ -41,6 +41,11 @@ public final class MysteryFacts {
         return riddle;
     }
 
+    /** Returns what would have helped most. @param lost acknowledged records that the checks did not find */
+    Remedy remedy(long lost) {
+        return lost > 0 ? Remedy.ACKS : riddle.remedy;
+    }
+
     /** Returns the nodes that were broken; of links, those that all of them have in common. */
     synchronized Set<Integer> nodes() {
         if (links.isEmpty()) return new TreeSet<>(broken);

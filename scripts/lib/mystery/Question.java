@@ -80,13 +80,13 @@ enum Question {
         return switch (this) {
             case WHAT -> "riddle." + facts.riddle();
             case LOST -> lost > 0 ? "lost.yes" : "lost.no";
-            case REMEDY -> "remedy." + facts.riddle().remedy;
+            case REMEDY -> "remedy." + facts.remedy(lost);
             default -> throw new IllegalStateException(this + " has no choices");
         };
     }
 
     /** Returns the nodes of "2", "kafka02", "1 and 3" or "1->3". */
-    private static Set<Integer> numbers(String typed) {
+    static Set<Integer> numbers(String typed) {
         return Pattern.compile("\\d{1,6}")
                 .matcher(typed)
                 .results()

@@ -2,13 +2,14 @@ package scripts.lib.mystery;
 
 import java.util.Locale;
 
-/** What shortens an outage. */
+/** What shortens an outage, or prevents a loss. */
 enum Remedy {
     SESSION,
     CLIENT,
     LAG,
     VOTERS,
-    LINK;
+    LINK,
+    ACKS;
 
     @Override
     public String toString() {

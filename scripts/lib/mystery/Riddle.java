@@ -43,7 +43,7 @@ public enum Riddle {
     /** From 1, dead nodes, to 3, links; between them are nodes that live and do not answer all. */
     private final int level;
 
-    /** What would have shortened the longest wait of a partition most. */
+    /** What would have shortened the longest wait of a partition most; a loss counts for more than that. */
     final Remedy remedy;
 
     private final String name;
@@ -56,8 +56,13 @@ public enum Riddle {
         this.lines = List.of(lines);
     }
 
-    /** A riddle, and how many seconds the cluster is whole before. */
-    public record Drawn(Riddle riddle, int seconds) {
+    /**
+     * A riddle, and how it is set.
+     *
+     * @param seconds for which the cluster is whole before
+     * @param acks of the producer
+     */
+    public record Drawn(Riddle riddle, int seconds, String acks) {
         /** Returns the scenario that carries it out, and restores nothing. */
         public List<String> scenario() {
             List<String> all = new ArrayList<>(riddle.lines);
@@ -84,7 +89,14 @@ public enum Riddle {
                             + " links, which only nodes of the lab's own have that run as processes.");
         long name = student.strip().toLowerCase(Locale.ROOT).hashCode();
         SplittableRandom random = new SplittableRandom(seed * 31 + name);
-        return new Drawn(possible.get(random.nextInt(possible.size())), random.nextInt(SOONEST, LATEST + 1));
+        Riddle riddle = possible.get(random.nextInt(possible.size()));
+        int seconds = random.nextInt(SOONEST, LATEST + 1);
+        return new Drawn(riddle, seconds, riddle.mayHaveAcks1() && random.nextBoolean() ? "1" : "all");
+    }
+
+    /** With acks=1 a leader that is cut off loses records. A dead broker has it, too, so that it gives nothing away. */
+    private boolean mayHaveAcks1() {
+        return this == CUT_OFF || this == DEAD_BROKER;
     }
 
     /** Only nodes that the lab runs as processes have links that can be cut. */

@@ -54,6 +54,17 @@ class MysteryTest {
         assertTrue(drawn.values().stream().allMatch(times -> times > 60 && times < 140), drawn.toString());
     }
 
+    /** Else the question for a loss would always have the same answer. */
+    @Test
+    void someLoseRecordsAndAcksDoNotSayWhich() {
+        Set<Riddle> withAcks1 = LongStream.range(0, 200)
+                .mapToObj(seed -> Riddle.draw(seed, "", EMBEDDED, null))
+                .filter(drawn -> drawn.acks().equals("1"))
+                .map(Riddle.Drawn::riddle)
+                .collect(Collectors.toSet());
+        assertEquals(Set.of(Riddle.CUT_OFF, Riddle.DEAD_BROKER), withAcks1);
+    }
+
     @Test
     void studentsWithOneSeedHaveDifferentOnes() {
         Set<Riddle.Drawn> drawn = Stream.of("Ann", "Ben", "Cleo", "Dan", "Eve", "Finn", "Gus", "Hal")
@@ -91,8 +102,8 @@ class MysteryTest {
 
     private static List<MysteryAnswers.Judged> judge(MysteryFacts facts, long lost, String typed) throws Exception {
         MysteryAnswers answers = new MysteryAnswers(EN);
-        answers.ask(
-                new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8)), new PrintWriter(Writer.nullWriter()));
+        InputStream in = new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8));
+        answers.ask(in, new PrintWriter(Writer.nullWriter()), List.of(1, 2, 3));
         return answers.judge(facts, lost);
     }
 
@@ -107,12 +118,12 @@ class MysteryTest {
         "'2,3,23:59:57,2,1', 0, right right right right right",
         "'2,kafka03,00:00:05,2,1', 0, right right right right right",
         "'2,3,23:59:57,No,1', 0, right right right right right",
-        "'2,3,23:59:57,y,1', 5, right right right right right",
+        "'2,3,23:59:57,y,6', 5, right right right right right",
         "'1,2,23:59:40,1,2', 0, wrong wrong wrong wrong wrong",
-        "'2,2 3,23:59:57,2,1', 5, right wrong right wrong right",
+        "'2,2 3,23:59:57,2,1', 5, right wrong right wrong wrong",
         "'2,,,1', 5, right open open right open",
         "'', 0, open open open open open",
-        "'9,what?,2,nobody,3,noon,23:59:57,maybe,2,0,1', 0, right right right right right"
+        "'9,what?,2,nobody,7,3,noon,23:59:57,maybe,2,0,1', 0, right right right right right"
     })
     void eachAnswerIsJudgedByWhatHappened(String typed, long lost, String expected) throws Exception {
         MysteryFacts facts = facts(Riddle.DEAD_CONTROLLER, List.of(fault(3)));

@@ -46,13 +46,17 @@ final class WitnessedProducer {
     private static final class Numbered {
         private final long[] records;
         private final int[] sequences;
+        /** Whether an earlier batch may have been written under the same number. */
+        private final boolean wasTaken;
+
         private boolean isAcknowledged;
         /** Whether a broker has refused to write it, which leaves its number to another batch. */
         private boolean isRefused;
         /** Whether its records are among those that may come again. */
         private boolean isOpen;
 
-        Numbered(long[] records, int[] sequences) {
+        Numbered(long[] records, int[] sequences, boolean wasTaken) {
+            this.wasTaken = wasTaken;
             this.records = records;
             this.sequences = sequences;
         }
@@ -72,6 +76,7 @@ final class WitnessedProducer {
         lastSent = now;
         Numbered before = numbered.getOrDefault(batch.partition(), Map.of()).get(batch.number());
         boolean isSame = before != null && Arrays.equals(before.records, batch.records());
+        boolean isNumberTaken = before != null && !isSame && (!before.isRefused || before.wasTaken);
         int[] sequences;
         if (isSame) {
             closeAgain(batch, before);
@@ -79,12 +84,11 @@ final class WitnessedProducer {
         } else if (batch.isIdempotent()) {
             sequences = number(batch, i -> 0);
             numbered.computeIfAbsent(batch.partition(), p -> lastBatches())
-                    .put(batch.number(), new Numbered(batch.records(), sequences));
+                    .put(batch.number(), new Numbered(batch.records(), sequences, isNumberTaken));
         } else {
             while (!waiting.isEmpty() && waiting.peek().at + IMPATIENT_US <= now) isLate(waiting.remove());
             sequences = number(batch, i -> late.take(batch.recordInTime(i), batch.partition()));
         }
-        boolean isNumberTaken = before != null && !isSame && !before.isRefused;
         Sending sending = new Sending(batch, sequences, now, isNumberTaken);
         if (!batch.isIdempotent()) waiting.add(sending);
         return sending;

@@ -51,8 +51,14 @@ class WitnessedProducerTest {
         assertFalse(producer.send(numbered(0, 7, 8), 0).hasReusedNumber(), "the same records");
         WitnessedProducer.Sending other = producer.send(numbered(0, 9, 10), 0);
         assertTrue(other.hasReusedNumber());
-        producer.count(other, Outcome.of(Errors.MESSAGE_TOO_LARGE.code(), -1), 1);
-        assertFalse(producer.send(numbered(0, 11, 12), 0).hasReusedNumber(), "it was refused, so that it is free");
+        producer.count(other, Outcome.of(Errors.OUT_OF_ORDER_SEQUENCE_NUMBER.code(), -1), 1);
+        assertTrue(producer.send(numbered(0, 11, 12), 0).hasReusedNumber(), "the first one may still have it");
+    }
+
+    @Test
+    void theNumberOfARefusedBatchIsFree() {
+        producer.count(producer.send(numbered(0, 9, 10), 0), Outcome.of(Errors.MESSAGE_TOO_LARGE.code(), -1), 1);
+        assertFalse(producer.send(numbered(0, 11, 12), 0).hasReusedNumber());
     }
 
     /** As kafkajs does with records without keys. */

@@ -127,11 +127,17 @@ class FailoverMatrixTest {
 
     @Test
     @Order(2)
-    void programsOfAListMeetTheFaultsOfLeaders() throws Exception {
+    void programsOfAListMeetTheSameFaults() throws Exception {
         String programs = Files.writeString(folder.resolve("list"), "one: cat {topic}\ntwo: cat {topic} -n\n")
                 .toString();
         assertEquals(
-                List.of("isolate-leader one", "isolate-leader two", "kill-leader one", "kill-leader two"),
+                List.of(
+                        "isolate-leader one",
+                        "isolate-leader two",
+                        "kill-leader one",
+                        "kill-leader two",
+                        "lose-answers one",
+                        "lose-answers two"),
                 list("--programs", programs, "--stored", "(.+)"));
         for (String bad : List.of(
                 "",

@@ -91,12 +91,9 @@ public enum Riddle {
         SplittableRandom random = new SplittableRandom(seed * 31 + name);
         Riddle riddle = possible.get(random.nextInt(possible.size()));
         int seconds = random.nextInt(SOONEST, LATEST + 1);
-        return new Drawn(riddle, seconds, riddle.mayHaveAcks1() && random.nextBoolean() ? "1" : "all");
-    }
-
-    /** With acks=1 a leader that is cut off loses records. A dead broker has it, too, so that it gives nothing away. */
-    private boolean mayHaveAcks1() {
-        return this == CUT_OFF || this == DEAD_BROKER;
+        // With acks=1 a leader that is cut off is sure to lose records; a dead one only may, and nobody could tell.
+        boolean isUnsafe = riddle == CUT_OFF && random.nextBoolean();
+        return new Drawn(riddle, seconds, isUnsafe ? "1" : "all");
     }
 
     /** Only nodes that the lab runs as processes have links that can be cut. */

@@ -56,13 +56,13 @@ class MysteryTest {
 
     /** Else the question for a loss would always have the same answer. */
     @Test
-    void someLoseRecordsAndAcksDoNotSayWhich() {
+    void someAreSureToLoseRecords() {
         Set<Riddle> withAcks1 = LongStream.range(0, 200)
                 .mapToObj(seed -> Riddle.draw(seed, "", EMBEDDED, null))
                 .filter(drawn -> drawn.acks().equals("1"))
                 .map(Riddle.Drawn::riddle)
                 .collect(Collectors.toSet());
-        assertEquals(Set.of(Riddle.CUT_OFF, Riddle.DEAD_BROKER), withAcks1);
+        assertEquals(Set.of(Riddle.CUT_OFF), withAcks1);
     }
 
     @Test

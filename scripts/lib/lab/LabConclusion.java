@@ -62,6 +62,8 @@ final class LabConclusion {
     /** Returns what its worst gap mostly waited for, as the messages name it: a cut link has its own. */
     private static String mainPhase(Outage outage) {
         Gap.Phase phase = longestPhase(outage.worst());
+        if (outage.isWorstALaterWait()) return "later";
+        if (phase == Gap.Phase.OPEN && outage.hasRemark(Outage.Note.NO_QUORUM)) return "open-quorum";
         boolean hadNoQuorum = outage.worst().phases().ms().getOrDefault(Gap.Phase.QUORUM, 0.0) > 0;
         if (phase == Gap.Phase.ELECT
                 && hadNoQuorum

@@ -143,6 +143,15 @@ public record Outage(
         return gaps.partitions.stream().max(Comparator.comparing(Gap::ms)).orElse(null);
     }
 
+    /** Returns whether the longest gap began when writes had gone on again: nothing that was seen says why. */
+    public boolean isWorstALaterWait() {
+        Gap worst = worst();
+        return worst != null
+                && moments.firstAck != null
+                && !worst.from().isBefore(moments.firstAck)
+                && worst.phases().ms().keySet().equals(Set.of(Gap.Phase.ACK));
+    }
+
     /** Returns how many milliseconds after the fault a moment was; null for null. */
     public Double since(Instant moment) {
         return GroupOutage.since(fault.applied(), moment);

@@ -164,13 +164,19 @@ public final class OutageAnalysis {
             List<SendTimes.Wait> first = new ArrayList<>();
             waits.byPartition.forEach((partition, all) -> causes.connected(fault, partition, all)
                     .filter(wait -> wait.to() - Math.max(wait.from(), fault.at()) >= NOTICEABLE)
-                    .filter(wait -> causes.isFirst(fault, wait.from()))
+                    .filter(wait -> causes.isFirst(fault, wait.from()) && !isOfReturn(wait))
                     .findFirst()
                     .ifPresent(first::add));
             List<SendTimes.Wait> atOnce = first.stream()
                     .filter(wait -> causes.isAtOnce(fault, wait.from()))
                     .toList();
             return atOnce.isEmpty() ? first : atOnce;
+        }
+
+        /** Returns whether a partition took writes for as long as the fault lasted, and waited only after that. */
+        private boolean isOfReturn(SendTimes.Wait wait) {
+            Long restored = moments.restored(fault);
+            return restored != null && wait.from() >= restored && wait.previous() - fault.at() > SHORT;
         }
 
         /** Returns whether a partition waited because of the fault, and not only when its node was back. */

@@ -82,7 +82,10 @@ final class Incidents {
                         : words.say("without a quorum, until a node was back");
             case ELECT -> words.say("to elect a controller");
             case LEAD -> untilLed(outage.moments(), mode);
-            case ACK -> words.say("until the first acknowledgement");
+            case ACK ->
+                outage.isWorstALaterWait()
+                        ? words.say("once more, after writes had gone on again")
+                        : words.say("until the first acknowledgement");
             default ->
                 outage.hasRemark(Outage.Note.NO_QUORUM)
                         ? words.say("without a quorum, and not over")
@@ -141,22 +144,33 @@ final class Incidents {
                     together.get(i).stream().map(ConsumerGroups.Fault::member).toList());
             String mode = first.state().equals("killed") ? "kill" : "pause";
             String what = mode.equals("kill") ? words.say("kill {0}", names) : words.say("pause {0}", names);
-            String state = FaultSummary.stateOfMembers(together.get(i).size(), mode, words);
+            Optional<LongestGaps.Gap> stall = stall(first.time(), next);
+            Wait longest = stall.map(gap -> new Wait(run.seconds(gap.from()), phasesOf(gap, first.time(), next)))
+                    .orElse(new Wait(run.seconds(first.time()), List.of()));
+            int broken = together.get(i).size()
+                    + stall.map(gap -> countFaults(gap.from(), first)).orElse(0);
+            String state = FaultSummary.stateOfMembers(broken, mode, words);
             String remark = first.time() > run.consumers.processedUntil()
                     ? words.say("not every partition had records processed after it")
                     : words.say("no record waited for a second");
-            all.add(new Incident(++number, what, state, run.seconds(first.time()), stall(first.time(), next), remark));
+            all.add(new Incident(++number, what, state, run.seconds(first.time()), longest, remark));
         }
     }
 
     /** Returns the longest stall that is nearer to a fault than to the next one. */
-    private Wait stall(long at, long next) {
+    private Optional<LongestGaps.Gap> stall(long at, long next) {
         return run.consumers
                 .stalls()
                 .filter(stall -> stall.to() > at && stall.from() - at < next - stall.from())
-                .max(Comparator.comparingLong(stall -> stall.to() - Math.max(stall.from(), at)))
-                .map(stall -> new Wait(run.seconds(stall.from()), phasesOf(stall, at)))
-                .orElse(new Wait(run.seconds(at), List.of()));
+                .max(Comparator.comparingLong(stall -> stall.to() - Math.max(stall.from(), at)));
+    }
+
+    /** Returns to how many members the same was done before a fault, since a stall began. */
+    private int countFaults(long from, ConsumerGroups.Fault last) {
+        return (int) run.consumers.faults().stream()
+                .filter(fault -> fault.state().equals(last.state()) && fault.time() < last.time())
+                .filter(fault -> fault.time() >= from - TOGETHER_SECONDS * 1e6)
+                .count();
     }
 
     /** Joins what was done at once. */
@@ -174,10 +188,16 @@ final class Incidents {
         return all;
     }
 
-    /** Divides a stall, which may have begun before the fault: of a member that dies, one hears later. */
-    private List<Phase> phasesOf(LongestGaps.Gap stall, long fault) {
+    /**
+     * Divides a stall, which may have begun before the fault: of a member that dies, one hears later. What goes on for
+     * long after the next fault is the cost of that one.
+     */
+    private List<Phase> phasesOf(LongestGaps.Gap stall, long fault, long next) {
         double before = Math.max(0, fault - stall.from()) / 1e6;
-        Phase owner = new Phase("owner", stall.length() / 1e6 - before, words.say("until its records were processed"));
+        boolean goesOn = (stall.to() - next) / 1e6 > TOGETHER_SECONDS;
+        Phase owner = goesOn
+                ? new Phase("owner", (next - stall.from()) / 1e6 - before, words.say("until the next fault"))
+                : new Phase("owner", stall.length() / 1e6 - before, words.say("until its records were processed"));
         return before == 0
                 ? List.of(owner)
                 : List.of(new Phase("before", before, words.say("before the fault")), owner);

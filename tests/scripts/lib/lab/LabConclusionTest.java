@@ -38,4 +38,27 @@ class LabConclusionTest {
         for (String conclusion : List.of(english, new LabConclusion(LabJournal.messages("ru")).of(outages)))
             assertTrue(conclusion.contains("`replica.lag.time.max.ms`"), conclusion);
     }
+
+    private static String conclusion(PlantedRun run, Path folder) throws Exception {
+        List<Outage> outages = OutageAnalysis.of(run.write(folder).toFile()).outages();
+        return new LabConclusion(LabJournal.messages("en")).of(outages);
+    }
+
+    /** The client had found the leader: it has heard from it. */
+    @Test
+    void aWaitAfterWritesWentOnGetsNoAdvice(@TempDir Path folder) throws Exception {
+        PlantedRun run = new PlantedRun().controller(0, 2, 7).led(1, 0, 1, 3, 1, 2, 3);
+        run.ack(0, 3, 3.01).fault(4, 1, "kill").led(7, 0, 2, 4, 2, 3);
+        String conclusion = conclusion(run.ack(0, 4.1, 7.2).ack(0, 7.3, 120), folder);
+        assertTrue(conclusion.contains("after writes had gone on again"), conclusion);
+        assertFalse(conclusion.contains("request.timeout.ms"), conclusion);
+    }
+
+    @Test
+    void aWaitThatDidNotEndNamesTheLostQuorum(@TempDir Path folder) throws Exception {
+        PlantedRun run = new PlantedRun().controller(0, 1, 7).led(0.5, 0, 1, 7, 1, 3);
+        run.fault(1, 2, "kill").ack(0, 3, 3.01).fault(4, 1, "kill").controller(4.1, -1, -1);
+        String conclusion = conclusion(run.stall(0, 4, 12).with("ended", false), folder);
+        assertTrue(conclusion.contains("without a quorum, and the wait had not ended"), conclusion);
+    }
 }

@@ -22,6 +22,7 @@ import scripts.lib.group.GroupEvent;
 import scripts.lib.group.GroupHistory;
 import scripts.lib.outage.Outage;
 import scripts.lib.outage.OutageAnalysis;
+import scripts.lib.report.Incident;
 import scripts.lib.report.ReportRun;
 import scripts.lib.report.ReportTest;
 import scripts.lib.topic.Findings;
@@ -328,6 +329,19 @@ class OneAccountTest {
         Accounts stuck = accounts.get("stuck later");
         assertTrue(plain(stuck.screen).contains("? critical_data-0, for no known reason 40.00 s"), stuck.screen);
         assertTrue(stuck.top().contains("and up to 40.0 s for no known reason."), stuck.top());
+    }
+
+    /** The partition of a killed member is given to one that is killed, too. */
+    @Test
+    void oneStallIsNotTheCostOfTwoFaults(@TempDir Path folder) throws Exception {
+        PlantedRun run = new PlantedRun().assignment(1, "m-1", "assigned", 0).processed(9, 8.9, 0, 5);
+        run.member(10, "m-1", "member", "state", "killed").assignment(19.9, "m-2", "assigned", 0);
+        run.member(20, "m-2", "member", "state", "killed").assignment(29.9, "m-3", "assigned", 0);
+        List<Incident> faults = run.processed(30.1, 10, 0, 200).in(folder).incidents();
+        assertEquals(
+                List.of(10L, 20L),
+                faults.stream().map(fault -> Math.round(fault.seconds())).toList());
+        assertEquals("when 2 consumers were killed", faults.get(1).state());
     }
 
     @Test

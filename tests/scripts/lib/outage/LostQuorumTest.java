@@ -54,4 +54,14 @@ class LostQuorumTest {
         PlantedRun run = twoDead().ack(0, 3, 3.01).ack(0, 3.8, 4.1).ack(1, 3, 3.02);
         assertNull(last(run.stall(1, 4, 12).with("ended", false)).moments().firstAck());
     }
+
+    /** As with acks=1 and a leader that is cut off: it was writable all the time. */
+    @Test
+    void norIsOneThatBeginsWhenTheFaultIsOver() throws Exception {
+        PlantedRun run = new PlantedRun().controller(0, 2, 7).led(0.5, 0, 1, 7, 1, 2, 3);
+        run.links(4, "cut", 0, "1->2", "2->1", "1->3", "3->1").led(8, 0, 2, 8, 2, 3);
+        for (double at = 3; at < 13; at += 0.1) run.ack(0, at, at + 0.01);
+        run.links(13, "up", 0, "1->2", "2->1", "1->3", "3->1").ack(0, 13.1, 13.7);
+        assertNull(last(run).moments().firstAck());
+    }
 }

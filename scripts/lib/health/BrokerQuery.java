@@ -68,6 +68,15 @@ final class BrokerQuery {
         return brokers.stream().map(Node::id).toList();
     }
 
+    /** Returns where a broker is; empty if none of that id is listed. */
+    String address(int id) {
+        return brokers.stream()
+                .filter(node -> node.id() == id)
+                .map(node -> Utils.formatAddress(node.host(), node.port()))
+                .findFirst()
+                .orElse("");
+    }
+
     /** Returns the topics that have a replica on a disk, also those that the principal may not describe. */
     Set<String> topicsOnDisk() {
         return topicsOnDisk;

@@ -1,4 +1,4 @@
-//SOURCES BrokerQuery.java ClusterHealth.java PartitionQuery.java QuorumQuery.java
+//SOURCES AbsentVoter.java BrokerQuery.java ClusterHealth.java PartitionQuery.java QuorumQuery.java
 
 package scripts.lib.health;
 
@@ -50,7 +50,11 @@ public final class HealthQuery {
             Map<Integer, Boolean> holders = partitionQuery.replicaNodes();
             List<NodeFault> faults = new ArrayList<>(brokerQuery.faults());
             faults.addAll(unlisted(brokerQuery.ids(), holders));
-            for (int voter : quorum.get().dead()) faults.add(ofVoter(voter, quorumQuery.address(voter), faults));
+            for (int voter : quorum.get().dead()) {
+                boolean isOutOfSync = !holders.getOrDefault(voter, true);
+                AbsentVoter absent = new AbsentVoter(voter, quorumQuery.address(voter), brokerQuery.address(voter));
+                absent.addTo(faults, isOutOfSync);
+            }
             faults.sort(Comparator.comparing(NodeFault::kind).thenComparing(NodeFault::node));
             Set<Integer> brokers = new TreeSet<>(brokerQuery.ids());
             brokers.addAll(holders.keySet());
@@ -61,16 +65,6 @@ public final class HealthQuery {
             pool.shutdownNow();
             admin.close(Duration.ZERO);
         }
-    }
-
-    /** A controller's own port may not be reachable from here: of a node that is both, the broker's counts. */
-    private static NodeFault ofVoter(int voter, String address, List<NodeFault> ofBrokers) {
-        boolean isAlive = ofBrokers.stream()
-                .filter(fault -> fault.node() == voter && fault.kind().isDead())
-                .findFirst()
-                .map(broker -> broker.kind() != NodeFault.Kind.DEAD_BROKER && NodeProbe.listens(broker.where()))
-                .orElseGet(() -> NodeProbe.listens(address));
-        return new NodeFault(isAlive ? NodeFault.Kind.ABSENT_VOTER : NodeFault.Kind.DEAD_VOTER, voter, address);
     }
 
     /** A partition whose replicas are all in sync has min ISR, whatever that is. */

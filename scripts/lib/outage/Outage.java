@@ -147,6 +147,7 @@ public record Outage(
     public boolean isWorstALaterWait() {
         Gap worst = worst();
         return worst != null
+                && !fault.first().isSlowness()
                 && moments.firstAck != null
                 && !worst.from().isBefore(moments.firstAck)
                 && worst.phases().ms().keySet().equals(Set.of(Gap.Phase.ACK));
@@ -240,6 +241,11 @@ public record Outage(
 
         public Instant applied() {
             return OutageStream.instant(first().at());
+        }
+
+        /** Returns when the last of its nodes was broken: a step may wait for an election between two. */
+        public Instant completed() {
+            return OutageStream.instant(causes.get(causes.size() - 1).at());
         }
 
         /** Returns the links that were cut or slowed, as scenarios name them; nothing if a node was. */

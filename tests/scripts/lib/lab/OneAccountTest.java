@@ -345,6 +345,14 @@ class OneAccountTest {
     }
 
     @Test
+    void aStepThatKillsOneNodeAfterAnotherLeavesTwoDown(@TempDir Path folder) throws Exception {
+        PlantedRun run = new PlantedRun().experiment("majority").phase(3, "Kill the majority", "start");
+        run.controller(1, 1, 7).fault(4, 1, "kill").controller(6, 2, 8).fault(7, 2, "kill");
+        assertEquals(
+                "when 2 of 3 nodes were down", run.in(folder).incidents().get(0).state());
+    }
+
+    @Test
     void thePageTellsALossAndItsTimeOnce() throws Exception {
         String top = texts(accounts.get("power cut")).get("page");
         assertTrue(top.contains("1000003 acknowledged records are lost. Every node that had to have them"), top);

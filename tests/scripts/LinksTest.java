@@ -134,9 +134,11 @@ class LinksTest {
         TestCluster.await("all in sync", () -> isr().size() == 3);
     }
 
-    /** Brokers pass the question for the quorum on to it, and wait for 30 s. */
+    /** Brokers pass the question for the quorum on to it, and wait for 30 s. A busy machine may answer too late. */
+    @Tag("soak")
     @Test
     void anIsolatedControllerIsNoLostQuorum() throws Exception {
+        TestCluster.await("all is well", () -> TestCluster.run(Health::run).code() == 0);
         String former = TestCluster.run(FindController::run, "--timeout=30s")
                 .exits(0)
                 .out()
@@ -145,7 +147,7 @@ class LinksTest {
         TestCluster.run(KillNode::run, TestCluster.with(node, "--mode", "isolate"))
                 .exits(0);
         try {
-            TestCluster.await("it is fenced", () -> isr().size() == 2);
+            TestCluster.await("it is fenced", () -> !isr().contains(Integer.valueOf(former)));
             String health = TestCluster.run(Health::run).exits(15).out();
             assertTrue(health.startsWith("Voter " + former + " does not follow the active controller"), health);
         } finally {

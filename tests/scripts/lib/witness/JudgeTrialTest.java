@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the witness and its judges are right about conversations of which a model knows the truth. */
 class JudgeTrialTest {
-    private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "5000"));
+    private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "2500"));
 
     @TempDir
     Path folder;

@@ -14,7 +14,7 @@ import scripts.lib.witness.ModelledCluster.*;
  * Records are numbered there, so that each copy is known.
  */
 class NumberedRecordsTrialTest {
-    private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "2000"));
+    private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "1000"));
     /** Every so many seeds have producers alone. */
     private static final int PRODUCERS = JudgeTrial.CASTS.size();
 

@@ -52,9 +52,10 @@ public final class NodeEnd {
 
     /** Returns the reason in a few words, without a full stop. */
     String reason() throws IOException {
-        String reason = Stream.of(ofBoot(), ofDisk(), ofJvm(), ofKafka(), ofSignal(), ofKernel())
+        String reason = Stream.of(ofBoot(), ofDisk(), ofJvm(), ofKafka(), ofSignal())
                 .flatMap(Optional::stream)
                 .findFirst()
+                .or(this::ofKernel) // only then, as it starts a process
                 .orElse("its log has no reason, so it may have been killed, as for lack of memory");
         String printable = Cli.printable(reason.replaceFirst("\\.$", ""));
         return printable.length() > 200 ? printable.substring(0, 200) + "..." : printable;

@@ -7,7 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.*;
 import java.util.stream.Stream;
 import scripts.lib.cli.Cli;
@@ -241,12 +244,16 @@ public final class LocalProcess {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try {
-                boolean ended = process.waitFor(2, TimeUnit.SECONDS);
-                return ended ? new String(process.getInputStream().readAllBytes(), UTF_8) : "";
+                // Read while it runs: it does not end before somebody has taken what a pipe has no room for.
+                FutureTask<byte[]> printed = new FutureTask<>(process.getInputStream()::readAllBytes);
+                Thread reader = new Thread(printed, "output");
+                reader.setDaemon(true);
+                reader.start();
+                return new String(printed.get(2, TimeUnit.SECONDS), UTF_8);
             } finally {
                 process.destroyForcibly();
             }
-        } catch (IOException noSuchCommand) {
+        } catch (IOException | ExecutionException | TimeoutException none) {
             return "";
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

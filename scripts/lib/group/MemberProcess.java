@@ -41,6 +41,7 @@ public final class MemberProcess implements RunningMember {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m"));
         command.addAll(Jvm.LIGHT);
+        command.addAll(Jvm.sharedArchive());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);

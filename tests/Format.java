@@ -21,7 +21,10 @@ import com.sun.source.util.*;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.*;
 import java.util.concurrent.Callable;
 import java.util.regex.*;
@@ -80,17 +83,59 @@ class Format implements Callable<Integer> {
                 Block.nested("OutputReader", "watch"),
                 Block.nested("ClientHints", "take properties"),
                 Block.nested("Printer", "measure"));
+        Formatted known = new Formatted();
         for (Path file : files.isEmpty() ? sources(Path.of("")) : files) {
             String text = Files.readString(file);
             String copied = text;
             for (Block block : blocks) copied = block.copyInto(copied, file);
-            String formatted = Guards.onOneLine(format(copied));
+            String formatted = known.contains(copied) ? copied : Guards.onOneLine(format(copied));
+            if (formatted.equals(copied)) known.add(copied);
             if (formatted.equals(text)) continue;
             changed.add(file);
             if (!check) Files.writeString(file, formatted);
             out.println(file);
         }
+        known.keep(files.isEmpty());
         return check && !changed.isEmpty() ? 15 : 0;
+    }
+
+    /** The checksums of texts that this formatter has left as they were: all sources take half a minute. */
+    private static final class Formatted {
+        private static final Path FILE = Path.of(System.getProperty("user.home"), ".kraft-lab", "cache", "formatted");
+
+        /** What decides the format: this source, with the formatter's version in it, and the JDK's parser. */
+        private final String rules = Files.readString(Path.of("tests", "Format.java")) + Runtime.version();
+
+        private final Set<String> before = new HashSet<>();
+        private final Set<String> now = new TreeSet<>();
+
+        Formatted() throws IOException {
+            if (Files.isReadable(FILE)) before.addAll(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
+        }
+
+        boolean contains(String text) throws NoSuchAlgorithmException {
+            return before.contains(checksum(text));
+        }
+
+        void add(String text) throws NoSuchAlgorithmException {
+            now.add(checksum(text));
+        }
+
+        private String checksum(String text) throws NoSuchAlgorithmException {
+            byte[] bytes = (rules + text).getBytes(StandardCharsets.UTF_8);
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+        }
+
+        /** @param areAll whether all sources were seen, so that the earlier checksums can go */
+        void keep(boolean areAll) {
+            if (!areAll) now.addAll(before);
+            try {
+                Files.createDirectories(FILE.getParent());
+                Files.write(FILE, now);
+            } catch (IOException readOnly) {
+                // the next time takes as long
+            }
+        }
     }
 
     /** A text that several steps carry, between two comments, and the imports that it needs. */

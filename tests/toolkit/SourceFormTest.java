@@ -12,6 +12,7 @@ import java.util.regex.*;
 import java.util.stream.*;
 import javax.tools.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
 import support.Repository;
@@ -150,10 +151,14 @@ class SourceFormTest {
     /** Also the copies of the blocks. */
     @Tag("slow")
     @Test
-    void sourcesAreFormatted() throws Exception {
+    void sourcesAreFormatted(@TempDir Path folder) throws Exception {
+        String formatted = Files.readString(REPO.resolve("tests/support/TestRun.java"));
+        Path planted = Files.writeString(folder.resolve("TestRun.java"), formatted.replace(" {", "  {"));
         TestCluster.Run format = AloneTest.jbang(REPO, "format", "--check");
         assertEquals("", format.out(), "not formatted; ./jbang format does it");
         assertEquals(0, format.code(), format.err());
+        TestCluster.Run changed = AloneTest.jbang(REPO, "format", "--check", planted.toString());
+        assertEquals(planted + "\n", changed.exits(15).out(), "what was formatted before it was changed");
     }
 
     // ---- What all sources have in common ----

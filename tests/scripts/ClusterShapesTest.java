@@ -108,7 +108,7 @@ class ClusterShapesTest {
         stopProducer();
         watching.cancel(true);
         assertEquals(8, TestCluster.ofType(List.copyOf(events), "leader").size(), "no leader has changed");
-        killNode("" + before, "--restore");
+        killNode("" + before, "--restore", TestCluster.PATIENT);
     }
 
     @Order(3)
@@ -156,7 +156,7 @@ class ClusterShapesTest {
         killNode("13");
         TestCluster.Run refused = cluster(data, "remove-controller", "12").exits(12);
         assertTrue(refused.err().startsWith("Refused: without kafka12, 1 of 2 voters"), refused.err());
-        killNode("13", "--restore");
+        killNode("13", "--restore", TestCluster.PATIENT);
         cluster(data, "remove-controller", "13").exits(0);
         cluster(data, "remove-controller", "12").exits(0);
         assertEquals(
@@ -176,7 +176,7 @@ class ClusterShapesTest {
             killNode("controller");
             TestCluster.await("another controller", () -> controller() != node);
             gaps.add(stopProducer());
-            killNode("" + node, "--restore");
+            killNode("" + node, "--restore", TestCluster.PATIENT);
         }
         Collections.sort(gaps);
         System.out.println("Longest gaps, ms: " + gaps);

@@ -12,6 +12,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.junit.jupiter.api.*;
 import scripts.lib.cli.Endpoint;
+import scripts.lib.cluster.KafkaJvm;
 import support.TestCluster;
 import support.TestRun;
 
@@ -46,15 +47,11 @@ class DedicatedFaultsTest {
                 101,
                 "process.roles=broker\nlisteners=PLAINTEXT://127.0.0.1:" + broker
                         + "\nadvertised.listeners=PLAINTEXT://" + bootstrap + "\n");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Files.writeString(
-                temp.resolve("java.args"),
-                "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx256m -cp \"" + System.getProperty("java.class.path")
-                        + "\"\n");
+        String kafka = "'" + String.join("' '", KafkaJvm.command()) + "' ";
         Files.writeString(
                 temp.resolve("start"),
-                java + " @" + temp + "/java.args kafka.Kafka " + temp + "/$1.properties > " + temp
-                        + "/$1.log 2>&1 < /dev/null & echo $! > " + temp + "/$1.pid\n");
+                kafka + temp + "/$1.properties > " + temp + "/$1.log 2>&1 < /dev/null & echo $! > " + temp
+                        + "/$1.pid\n");
         for (int id : List.of(3000, 101))
             assertEquals(
                     0,
@@ -118,7 +115,8 @@ class DedicatedFaultsTest {
 
     private static TestCluster.Run startNode(String... args) {
         return TestCluster.run(
-                KillNode::run, TestCluster.with(args, "--restore", "-b", bootstrap, "--start-command", start));
+                KillNode::run,
+                TestCluster.with(args, "--restore", TestCluster.PATIENT, "-b", bootstrap, "--start-command", start));
     }
 
     private static void says(TestCluster.Run run, int code, String sentence) {

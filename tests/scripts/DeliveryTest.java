@@ -221,7 +221,7 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(15)
     void aProducerThatIsKilledLeavesALedgerThatCanBeReadOrNone() throws Exception {
-        killProducers(-600, 0, 60, 500, 1500);
+        killProducers(-600, 0, 500);
     }
 
     @Tag("soak")

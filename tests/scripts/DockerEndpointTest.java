@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.host.LocalProcess;
+import support.ChildArchive;
 import support.TestCluster;
 
 /** Checks, without an engine, which Docker endpoint kill-node uses and how it reports one it cannot reach. */
@@ -35,9 +36,8 @@ class DockerEndpointTest {
     private Ended killNode(List<String> prefix, String classPath, Map<String, String> environment, String... options)
             throws Exception {
         List<String> command = new ArrayList<>(prefix);
+        command.addAll(ChildArchive.java());
         command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
                 "-Duser.home=" + home,
                 "-cp",
                 classPath,
@@ -235,11 +235,9 @@ class DockerEndpointTest {
     private Process startLab(HttpServer engine, Path bin, Path out) throws Exception {
         List<String> command = new ArrayList<>(LocalProcess.detached());
         command.addAll(TestCluster.signalled());
+        command.addAll(ChildArchive.java());
         command.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Duser.home=" + home,
-                "-cp",
-                System.getProperty("java.class.path"),
                 "scripts.Lab",
                 "--runtime",
                 "docker",

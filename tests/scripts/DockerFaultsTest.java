@@ -37,7 +37,7 @@ class DockerFaultsTest {
     }
 
     private static TestCluster.Run startNode(int id) {
-        return TestCluster.run(KillNode::run, "" + id, "--restore", "--runtime", "docker");
+        return TestCluster.run(KillNode::run, "" + id, "--restore", TestCluster.PATIENT, "--runtime", "docker");
     }
 
     private static String state(int id) {
@@ -330,7 +330,7 @@ class DockerFaultsTest {
         assertTrue(broken.err().startsWith("Runtime: embedded\n"), broken.err());
         Files.delete(file); // as cluster down does
         TestCluster.Run clear =
-                TestCluster.run(KillNode::run, "all", "--restore", "--timeout", "60s", "--data-dir", data.toString());
+                TestCluster.run(KillNode::run, "all", "--restore", TestCluster.PATIENT, "--data-dir", data.toString());
         assertEquals(0, clear.code(), clear.toString());
         assertTrue(clear.err().startsWith("Runtime: docker\n"), clear.err());
         for (int id : NodeSpec.IDS) {

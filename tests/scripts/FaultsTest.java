@@ -321,7 +321,7 @@ class FaultsTest {
         int id = TestCluster.follower();
         Object pid = TestCluster.pids().get(id);
         long start = System.nanoTime();
-        TestCluster.Run run = TestCluster.killNode("" + id, "--for", "2s", "--json");
+        TestCluster.Run run = TestCluster.killNode("" + id, "--for", "2s", "--json", TestCluster.PATIENT);
         assertEquals(0, run.code(), run.toString());
         assertTrue(System.nanoTime() - start > Duration.ofSeconds(2).toNanos());
         assertEquals(

@@ -8,6 +8,7 @@ import java.util.*;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import support.ChildArchive;
 import support.OddCluster;
 import support.PlantedBrokers;
 
@@ -31,8 +32,7 @@ class FindControllerTest {
 
     /** Returns what it prints to both streams. */
     private String ask(String bootstrap, String... options) throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command = new ArrayList<>(List.of(java, "-cp", System.getProperty("java.class.path")));
+        List<String> command = new ArrayList<>(ChildArchive.java());
         command.add(FindController.class.getName());
         command.addAll(List.of(options));
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

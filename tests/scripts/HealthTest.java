@@ -72,7 +72,7 @@ class HealthTest {
     }
 
     private void startAgain(String... nodes) {
-        assertSucceeds(KillNode::run, TestCluster.with(nodes, "--restore", "--data-dir=" + data));
+        assertSucceeds(KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + data));
     }
 
     /** Waits until health prints the first line that the table has for a fault, and ends with its exit code. */

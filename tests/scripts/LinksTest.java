@@ -115,7 +115,7 @@ class LinksTest {
         TestCluster.await("a smaller ISR", () -> isr().size() == 2);
         TestCluster.Run status = cluster(data, "status");
         assertTrue(status.out().contains("disconnected"), status.out());
-        TestCluster.Run back = TestCluster.run(KillNode::run, TestCluster.with(node, "--restore"));
+        TestCluster.Run back = TestCluster.run(KillNode::run, TestCluster.with(node, "--restore", TestCluster.PATIENT));
         assertEquals("kafka02 restored\n", back.out(), back.err());
         TestCluster.await("all in sync", () -> isr().size() == 3);
     }
@@ -129,7 +129,7 @@ class LinksTest {
         assertTrue(Endpoint.answers("localhost", 29292, 5000), "as clients do");
         TestCluster.Run status = cluster(data, "status");
         assertTrue(status.out().contains("isolated"), status.out());
-        TestCluster.Run back = TestCluster.run(KillNode::run, TestCluster.with(node, "--restore"));
+        TestCluster.Run back = TestCluster.run(KillNode::run, TestCluster.with(node, "--restore", TestCluster.PATIENT));
         assertEquals("kafka02 restored\n", back.out(), back.err());
         TestCluster.await("all in sync", () -> isr().size() == 3);
     }
@@ -151,7 +151,8 @@ class LinksTest {
             String health = TestCluster.run(Health::run).exits(15).out();
             assertTrue(health.startsWith("Voter " + former + " does not follow the active controller"), health);
         } finally {
-            TestCluster.run(KillNode::run, TestCluster.with(node, "--restore")).exits(0);
+            TestCluster.run(KillNode::run, TestCluster.with(node, "--restore", TestCluster.PATIENT))
+                    .exits(0);
         }
         TestCluster.await("all in sync", () -> isr().size() == 3);
     }

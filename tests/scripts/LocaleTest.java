@@ -18,6 +18,7 @@ import scripts.lib.cluster.SettingsFixture;
 import scripts.lib.cluster.Timeouts;
 import scripts.lib.probe.ProbeAnswer;
 import scripts.lib.probe.ProbeTable;
+import support.ChildArchive;
 import support.Repository;
 import support.TestCluster;
 import toolkit.ContractTest;
@@ -156,18 +157,11 @@ class LocaleTest {
     }
 
     private static Process child(Path folder, String language, String country) {
+        List<String> command = new ArrayList<>(ChildArchive.java());
+        command.addAll(List.of("-Duser.language=" + language, "-Duser.country=" + country));
+        command.addAll(List.of(LocaleTest.class.getName(), folder.toString()));
         try {
-            return new ProcessBuilder(
-                            Path.of(System.getProperty("java.home"), "bin", "java")
-                                    .toString(),
-                            "-XX:TieredStopAtLevel=1",
-                            "-XX:+UseSerialGC",
-                            "-Duser.language=" + language,
-                            "-Duser.country=" + country,
-                            "-cp",
-                            System.getProperty("java.class.path"),
-                            LocaleTest.class.getName(),
-                            folder.toString())
+            return new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(folder.resolve(language).toFile())
                     .start();

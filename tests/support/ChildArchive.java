@@ -3,17 +3,27 @@ package support;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.*;
+import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import scripts.KillNode;
+import scripts.Lab;
+import scripts.PerfTest;
+import scripts.ResilientConsumer;
 import scripts.ResilientProducer;
+import scripts.WatchIsr;
+import scripts.lib.cli.Jvm;
+import scripts.lib.cluster.ClassArchive;
 
 /**
- * A CDS archive beside the tests' jar: with it, the JVMs of the scripts that tests start as children, some hundred,
- * need less CPU time to start.
+ * A CDS archive beside the tests' jar: with it, lanes and the scripts that tests start as children, some hundred, need
+ * less CPU time to start.
  */
 public class ChildArchive {
     private static final Path FILE = Path.of(ChildArchive.class
@@ -23,21 +33,17 @@ public class ChildArchive {
                     .getPath())
             .resolveSibling("children.jsa");
 
-    /** Returns the command of a script's JVM up to the class. */
+    /** Returns the command of a script's JVM, up to further options or the class. */
     public static List<String> java() {
         return java(Files.exists(FILE) ? "-XX:SharedArchiveFile=" + FILE : "-Xshare:auto");
     }
 
     private static List<String> java(String archive) {
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                archive,
-                "-Xlog:disable",
-                "-Xlog:all=error:stderr",
-                "-cp",
-                System.getProperty("java.class.path"));
+        List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
+        command.addAll(Jvm.LIGHT);
+        command.addAll(List.of(archive, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        return command;
     }
 
     /** Creates it in the background if it is missing. Until then, and without it, the tests run as well. */
@@ -72,8 +78,9 @@ public class ChildArchive {
     /** Loads the classes that most scripts need. */
     public static void main(String... args) throws Exception {
         PrintWriter nowhere = new PrintWriter(java.io.Writer.nullWriter());
-        KillNode.run(nowhere, nowhere, "--help");
-        ResilientProducer.run(nowhere, nowhere, "--help");
+        List<TestCluster.Script> scripts = List.of(
+                KillNode::run, PerfTest::run, WatchIsr::run, ResilientProducer::run, ResilientConsumer::run, Lab::run);
+        for (TestCluster.Script script : scripts) script.run(nowhere, nowhere, "--help");
         // An Admin that is closed waits for its last question to be given up.
         Map<String, Object> noCluster = Map.of(
                 "bootstrap.servers",
@@ -85,7 +92,11 @@ public class ChildArchive {
                 "default.api.timeout.ms",
                 1000);
         try (Admin admin = Admin.create(noCluster);
-                var producer = new KafkaProducer<>(noCluster, new ByteArraySerializer(), new ByteArraySerializer())) {
+                var producer = new KafkaProducer<>(noCluster, new ByteArraySerializer(), new ByteArraySerializer());
+                var consumer =
+                        new KafkaConsumer<>(noCluster, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
+            consumer.assign(List.of(new TopicPartition("none", 0)));
+            consumer.poll(Duration.ofMillis(100));
             admin.describeCluster().nodes().get(1, TimeUnit.SECONDS);
         } catch (TimeoutException expected) {
             // there is none

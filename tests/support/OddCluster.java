@@ -19,6 +19,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoters;
 import scripts.lib.cli.Endpoint;
+import scripts.lib.cluster.KafkaJvm;
 
 /**
  * A cluster that differs from the lab's, on its own loopback ports: dedicated controllers, or one node with listeners
@@ -156,11 +157,8 @@ public class OddCluster implements AutoCloseable {
                 .setMetadataLogDirectory(data.toString())
                 .addDirectory(data.toString())
                 .run();
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        List<String> command =
-                new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of("kafka.Kafka", config.toString()));
+        List<String> command = KafkaJvm.command();
+        command.add(config.toString());
         File log = folder.resolve(node + ".log").toFile();
         nodes.put(
                 node,

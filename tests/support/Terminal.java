@@ -37,17 +37,9 @@ public class Terminal implements AutoCloseable {
             throws Exception {
         List<String> command = new ArrayList<>(List.of("env"));
         command.addAll(TestCluster.signalled().stream().skip(1).toList());
-        command.addAll(List.of(
-                "-u",
-                "COLUMNS",
-                "KRAFT_LAB_HOME=" + TestCluster.HOME,
-                environment,
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                System.getProperty("java.class.path"),
-                script.getName()));
+        command.addAll(List.of("-u", "COLUMNS", "KRAFT_LAB_HOME=" + TestCluster.HOME, environment));
+        command.addAll(ChildArchive.java());
+        command.add(script.getName());
         command.addAll(List.of(args));
         return new Terminal(
                 width,

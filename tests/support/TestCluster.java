@@ -39,6 +39,9 @@ import toolkit.EventSchema;
 public class TestCluster {
     private static final String MARK = "-Dkraft-lab.node=";
     public static final Duration PATIENCE = Duration.ofSeconds(120);
+    /** For what starts a node: beside other tests, that can take longer than the 30 s that scripts wait. */
+    public static final String PATIENT = "--timeout=" + PATIENCE.toSeconds() + "s";
+
     private static volatile boolean ending;
     private static boolean ours;
     private static int children;
@@ -190,7 +193,7 @@ public class TestCluster {
     }
 
     public static Run startNode(String... args) {
-        return killNode(with(args, "--restore"));
+        return killNode(with(args, "--restore", PATIENT));
     }
 
     public static String[] with(String[] args, String... more) {

@@ -2,7 +2,6 @@ package support;
 
 import java.io.*;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.stream.Stream;
@@ -33,7 +32,7 @@ public class TestLane {
     private static final String COMPUTING = "!" + PROCESSES + REST;
     /** What takes longest is first, so that all are done at about the same time. */
     private static final List<String> SHARED =
-            List.of("records", "faults", COMPUTING, "shell", "shapes", PROCESSES + REST, "lab", "screen");
+            List.of("records", "faults", COMPUTING, PROCESSES + REST, "shapes", "shell", "lab", "screen");
     /** Only one of three takes these, before it joins the others: Docker has one set of ports. */
     private static final List<String> FIRST = List.of(TIMED, DOCKER);
 
@@ -126,11 +125,10 @@ public class TestLane {
     private static TestLane start(String tag, List<String> args) throws IOException {
         boolean onACluster = ON_A_CLUSTER.contains(tag);
         List<String> command = new ArrayList<>(onACluster ? ISOLATED : List.of());
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         // Even the tests that compute end before the optimizing compiler would pay, and the brokers need the cores.
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "AllTests", OPTION + tag));
+        command.addAll(ChildArchive.java());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.addAll(List.of("AllTests", OPTION + tag));
         command.addAll(args);
         ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
         builder.redirectError(ProcessBuilder.Redirect.INHERIT);

@@ -40,7 +40,7 @@ class AliasTest {
         130 | controller       | watch-leaders
         130 | http://127.0.0.1 | dashboard --port 0
         0   | ok               | probe
-        0   | Sent: 9          | resilient-producer --topic t --count 9 --ledger sent.jsonl --events run.jsonl
+        0   | Sent: 9          | resilient-producer --topic t --count 9 --rate 9 --ledger sent.jsonl --events run.jsonl
         0   | Processed 117    | resilient-consumer --topic t --ledger read.jsonl --until-caught-up
         0   | PASS             | check-delivery sent.jsonl
         0   | PASS             | check-processing read.jsonl
@@ -49,10 +49,10 @@ class AliasTest {
         0   | t                | check-replicas --topic t
         0   | kafka01 killed   | kill-node 1 --force --events run.jsonl
         0   | kill node 1      | outages run.jsonl
-        0   | kafka01 restored | start-node 1
+        0   | kafka01 restored | start-node 1 --timeout 2m
         15  | No rate          | find-max-rate --topic t --record-size 9 --slo avg=1us --step 1s --from 4
         0   | acks=all         | compare-settings --topic t --record-size 9 --rounds 2 --duration 1s \
-        --setting acks=1 --setting acks=all
+        --throughput 99 --setting acks=1 --setting acks=all
         0   | PASS             | lab --scenario pause.txt --records 99 --out run
         0   | report.html      | report run
         0   | Files agree: 1   | grade run

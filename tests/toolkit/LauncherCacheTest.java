@@ -15,6 +15,7 @@ import org.junit.jupiter.api.*;
  * command's outcome.
  */
 @Tag("slow")
+@Tag("processes")
 class LauncherCacheTest extends LauncherFixture {
     /** Answers with a file, as curl does: an error page is written too, unless -f forbids it. */
     private static final String CURL = """

@@ -17,6 +17,7 @@ import support.Repository;
  * codes unchanged; and that it lists the commands, and suggests one for a mistyped name, without a JVM.
  */
 @Tag("slow")
+@Tag("processes")
 class LauncherTest extends LauncherFixture {
     @Test
     void argumentsArriveUntouched() throws Exception {

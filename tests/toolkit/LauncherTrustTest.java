@@ -14,6 +14,7 @@ import org.junit.jupiter.api.*;
  * change what the script receives.
  */
 @Tag("slow")
+@Tag("processes")
 class LauncherTrustTest extends LauncherFixture {
     private static final Pattern ASSIGNED =
             Pattern.compile("(?<![\\w$%-])([A-Za-z_]\\w+)\\+?=|read -r(?: -d '')? (\\w+)|^\\s*for (\\w+) in ");

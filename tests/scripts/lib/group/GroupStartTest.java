@@ -123,6 +123,7 @@ class GroupStartTest {
         }
     }
 
+    @Tag("soak") // it waits for share groups, twice
     @Test
     void aShareGroupGivesItsNameUnlessItReadsOtherTopics() throws Exception {
         share(topic);

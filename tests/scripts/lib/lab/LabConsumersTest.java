@@ -92,6 +92,7 @@ class LabConsumersTest {
                 .asMap();
     }
 
+    @Tag("soak") // GroupStartTest has where a group begins
     @Test
     void eachHasTheGroupLabAndCountsWhatItsOwnRunHasWritten() throws Exception {
         for (int records : List.of(60, 40)) {

@@ -64,7 +64,8 @@ class OutagesClusterTest {
                 script,
                 TestCluster.quiet(),
                 events::add,
-                List.of(TestCluster.with(args, "--data-dir", TestCluster.DATA, "-b", Cli.Common.LAB_NODES)));
+                List.of(TestCluster.with(
+                        args, "--data-dir", TestCluster.DATA, TestCluster.PATIENT, "-b", Cli.Common.LAB_NODES)));
         assertDoesNotThrow(() -> {
             if (List.of(args).contains("--restore")) script.restoreNodes(script.runtime());
             else script.breakNodes(script.runtime());

@@ -115,6 +115,8 @@ class PerfJudgedTest {
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             }
+            // As a buffer that is full: hundreds of thousands would not all be given up by the end of the run.
+            if (left.size() > 10_000) LockSupport.parkNanos(1_000_000);
             left.add(callback);
             return null;
         }

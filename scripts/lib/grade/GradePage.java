@@ -147,19 +147,19 @@ public final class GradePage {
     /** Returns each question with how many were right, and the answers that were not. */
     private Html answers() {
         Map<String, List<String>> wrong = new LinkedHashMap<>();
-        Map<String, int[]> counts = new LinkedHashMap<>();
+        Map<String, Integer> asked = new LinkedHashMap<>();
         for (Grades.Entry entry : grades.entries) {
             for (MysteryAnswers.Judged answer : entry.run().answers()) {
-                int[] count = counts.computeIfAbsent(answer.question(), question -> new int[2]);
-                count[0]++;
-                if (answer.isRight()) count[1]++;
-                List<String> others = wrong.computeIfAbsent(answer.question(), question -> new ArrayList<>());
+                String question = answer.questionIn(words);
+                asked.merge(question, 1, Integer::sum);
+                List<String> others = wrong.computeIfAbsent(question, none -> new ArrayList<>());
                 if (!answer.isRight()) others.add(entry.name() + ": " + answer.line(words));
             }
         }
         Html section = Html.of("section").add(Html.of("h2", words.text("grade.questions")));
-        counts.forEach((question, count) -> {
-            section.add(Html.of("h3", question + " " + words.text("grade.right", count[1], count[0])));
+        asked.forEach((question, times) -> {
+            int right = times - wrong.get(question).size();
+            section.add(Html.of("h3", question + " " + words.text("grade.right", right, times)));
             Html list = Html.of("ul");
             wrong.get(question).forEach(line -> list.add(Html.of("li", line)));
             section.add(list);

@@ -35,6 +35,16 @@ public final class MysteryAnswers {
                     : words.text("mystery.wrong", question, answer, solution);
         }
 
+        /** Returns the question in another language; as it is, if it is none of a mystery. */
+        public String questionIn(Messages words) {
+            for (String language : List.of("en", "ru")) {
+                Messages asked = Messages.of(language, "mystery-messages");
+                for (Question each : Question.values())
+                    if (asked.text("ask." + each).equals(question)) return words.text("ask." + each);
+            }
+            return question;
+        }
+
         /** Returns what verdict.json has of it. */
         public Map<String, Object> fields() {
             Map<String, Object> fields = new LinkedHashMap<>();

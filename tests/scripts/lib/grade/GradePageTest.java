@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -17,9 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.Grade;
 import scripts.Report;
 import scripts.lib.lab.PlantedSubmission;
+import scripts.lib.mystery.MysteryAnswers;
 import support.TestCluster;
 
-/** Tests where the page of a class is written. */
+/** Tests where the page of a class is written, and how it counts answers. */
 class GradePageTest {
     private static final String BEGINNING = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
 
@@ -77,6 +81,25 @@ class GradePageTest {
         for (int time = 1; time <= 2; time++) gradeTo(link);
         assertTrue(Files.isSymbolicLink(link));
         assertTrue(Files.readString(page).startsWith(BEGINNING));
+    }
+
+    @Test
+    void aQuestionIsOneInBothLanguages() throws Exception {
+        Path russian = new PlantedSubmission(2, "Boris", "ru").write(folder.resolve("russian"));
+        answer(run, "en", true);
+        answer(russian, "ru", false);
+        Path page = folder.resolve("grades.html");
+        TestCluster.run(Grade::run, "" + run, "" + russian, "--out", "" + page);
+        String html = Files.readString(page);
+        assertTrue(html.matches("(?s).*<h3>[^<]+\\? 1 \\S+ 2</h3>.*"), html);
+    }
+
+    private static void answer(Path run, String language, boolean isRight) throws Exception {
+        String question = Grades.messages(language).text("ask.what");
+        Map<String, Object> verdict =
+                JSON.std.mapFrom(run.resolve("verdict.json").toFile());
+        verdict.put("answers", List.of(new MysteryAnswers.Judged(question, "this", isRight, "that", "").fields()));
+        JSON.std.write(verdict, run.resolve("verdict.json").toFile());
     }
 
     @Test

@@ -253,10 +253,15 @@ public record Outage(
             return first().subject() instanceof LinkFault links ? Optional.of(links.toString()) : Optional.empty();
         }
 
+        /** Returns by how much its links were slow; 0 for any other fault. */
+        public long delayMs() {
+            return first().subject() instanceof LinkFault links ? links.delayMs() : 0;
+        }
+
         public String in(Messages words) {
             if (links().isPresent()) {
                 String key = first().links().isOne() ? "link." + mode() : "links." + mode();
-                return words.text(key, links().get(), first().links().delayMs());
+                return words.text(key, links().get(), delayMs());
             }
             String nodes = nodes().stream().map(String::valueOf).collect(Collectors.joining(", "));
             if (!MODES.contains(mode())) return mode() + " " + nodes;

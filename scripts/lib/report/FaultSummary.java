@@ -2,6 +2,7 @@ package scripts.lib.report;
 
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.events.Event;
 import scripts.lib.outage.Outage;
 
 /** What was broken in a run: how much of the cluster at a time, how often in all, and whether it is back. */
@@ -18,11 +19,12 @@ final class FaultSummary {
 
     // ---- At a time ----
 
-    /** Returns how the cluster was after a fault. @param at in seconds of the run */
-    String stateAt(double at, String mode) {
+    /** Returns how the cluster was after a fault. */
+    String stateAfter(Outage.Fault fault) {
+        String mode = FaultCosts.modeOf(fault);
         if (mode.startsWith("cut")) return words.say("when links between nodes were cut");
-        if (mode.equals("slow")) return words.say("when links between nodes were slow");
-        long broken = countBroken(run.from + Math.round(at * 1e6) + TOGETHER_US);
+        if (mode.equals("slow")) return words.say("when links between nodes were slow by {0} ms", fault.delayMs());
+        long broken = countBroken(Event.micros(fault.completed()) + TOGETHER_US);
         if (!(run.setup.get("nodes") instanceof Number all)) {
             return words.say("when {0} {0|node was|nodes were} broken", broken);
         }

@@ -50,8 +50,7 @@ final class Incidents {
                 ? openSince(at, outage)
                 : new Wait(run.seconds(Event.micros(worst.from())), phasesOf(outage, worst, mode));
         String what = FaultCosts.nameOf(outage.fault(), words);
-        double completed = run.seconds(Event.micros(outage.fault().completed()));
-        String state = new FaultSummary(run, words).stateAt(completed, mode);
+        String state = new FaultSummary(run, words).stateAfter(outage.fault());
         all.add(new Incident(outage.number(), what, state, at, longest, remarkOn(outage, at)));
     }
 

@@ -56,6 +56,13 @@ class PageTopTest {
     // ---- The main thing ----
 
     @Test
+    void aSlowLinkIsNamedWithItsDelay() throws Exception {
+        PlantedRun run = new PlantedRun().begin("fast", "all", 0).writes(3).links(12, "slow", 800, "1->2");
+        run.ack(0, 12.1, 14.1).ack(0, 14.2, 14.3).links(15, "up", 0, "1->2").stall(0, 12, 14.1);
+        assertBegins(top(run.checked(0, 0)), "Writes waited up to ", "when links between nodes were slow by 800 ms");
+    }
+
+    @Test
     void aRunThatPassedSaysTheSumThatMatters() throws Exception {
         PlantedRun run = new PlantedRun().experiment("classic").delivery("pass", 982, 0);
         run.load("pass", 1_000_000, 0).processing("pass", "at-least-once");

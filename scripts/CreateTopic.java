@@ -864,7 +864,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Connects to the first address of a node's name that accepts it, as clients do. */
-        private static Socket connect(Node node, int timeoutMs) throws IOException {
+        public static Socket connect(Node node, int timeoutMs) throws IOException {
             IOException refusal = null;
             for (InetAddress address : InetAddress.getAllByName(node.host())) {
                 Socket socket = new Socket();

@@ -70,7 +70,10 @@ public record ClusterHealth(
         if (quorum.isLost()) return "start a voter";
         List<Integer> broken = wanted.stream().filter(withoutDisk::contains).toList();
         if (!broken.isEmpty()) return "see to the disk of node " + commas(broken);
-        return isLed ? "wait for node " + commas(wanted) + " to catch up" : "wait for the election";
+        // From here, a replica that catches up looks like one that does not reach its leader.
+        return isLed
+                ? "wait for node " + commas(wanted) + ", or check its link to the leader"
+                : "wait for the election";
     }
 
     private boolean areGone(List<Integer> brokers) {

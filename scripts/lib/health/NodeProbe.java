@@ -1,9 +1,11 @@
+//SOURCES ../cli/Endpoint.java
+
 package scripts.lib.health;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
+import scripts.lib.cli.Endpoint;
 
 /** Tells a node that is gone from one that is frozen or cut off, whose process still has its port. */
 final class NodeProbe {
@@ -14,8 +16,9 @@ final class NodeProbe {
     /** Returns whether a connection is accepted. @param address empty: unknown */
     static boolean listens(String address) {
         if (address.isEmpty()) return false;
-        try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(Utils.getHost(address), Utils.getPort(address)), PORT_MS);
+        try {
+            Endpoint.connect(new Node(-1, Utils.getHost(address), Utils.getPort(address)), PORT_MS)
+                    .close();
             return true;
         } catch (IOException gone) {
             return false;

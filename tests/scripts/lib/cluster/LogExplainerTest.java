@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.cli.Messages;
+import support.CpuTime;
 
 /** Explains lines of the kinds that Kafka logs, as nodes and containers write them. */
 class LogExplainerTest {
@@ -330,13 +331,14 @@ class LogExplainerTest {
     void aLongLogTakesAsLongAsItsLines() {
         LogExplainer explainer = new LogExplainer(Messages.of("en", LogExplainer.BUNDLE));
         Instant begin = Instant.parse("2026-12-20T10:00:00Z");
-        assertTimeout(Duration.ofSeconds(20), () -> {
+        int sentences = CpuTime.assertWithin(Duration.ofSeconds(20), () -> {
             for (int i = 0; i < 60_000; i++) {
                 String time = begin.plusSeconds(i).toString().replace("Z", ".000Z") + " x";
                 explainer.read(time + BROKER + inSync("orders-" + i % 50, i / 50 % 2 == 0 ? "1, 2" : "1, 2, 3"));
             }
-            assertEquals(59_950, explainer.sentences().size());
+            return explainer.sentences().size();
         });
+        assertEquals(59_950, sentences);
     }
 
     @Test

@@ -8,6 +8,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import support.CpuTime;
 
 /** Tests what is printed of planted clusters, also of large ones. */
 class HealthScreenTest {
@@ -58,7 +59,7 @@ class HealthScreenTest {
     void aLargeClusterIsOneScreenInNoTime(int dead) {
         ClusterHealth health = large(dead);
         lines(health); // loads the classes
-        assertTimeout(Duration.ofSeconds(1), () -> lines(health));
+        CpuTime.assertWithin(Duration.ofSeconds(1), () -> lines(health));
         List<String> lines = new HealthScreen(health).lines(Optional.of(RestartForecast.of(health, 6)));
         assertTrue(lines.size() <= SCREEN_LINES, lines.size() + " lines:\n" + String.join("\n", lines));
         List<String> wide =
@@ -90,7 +91,7 @@ class HealthScreenTest {
     void aReplicaThatCatchesUpAfterARestartIsWaitedFor() {
         List<String> lines = lines(cluster(List.of(), partition(0, 1, 2), partition(1, 1, 2, 3)));
         assertEquals("1 partition has exactly min ISR left.", lines.get(0));
-        assertTrue(lines.get(3).endsWith("wait for node 3 to catch up"), lines.get(3));
+        assertTrue(lines.get(3).endsWith("wait for node 3, or check its link to the leader"), lines.get(3));
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.*;
 import org.junit.jupiter.api.*;
 import scripts.lib.events.Event;
+import support.CpuTime;
 
 /** Finds an outage among 600,000 acknowledgements with 64 MB of heap: five million take half a gigabyte. */
 @Order(13)
@@ -40,7 +41,7 @@ class OutageScaleTest {
             if (sent % 1000 == 900) stream.add(event(sent, "restored", Map.of("node", 1)));
             stream.add(event(sent + 5, "ack", Map.of("topic", "t", "partition", sent % 3, "latencyUs", 5000)));
         }
-        OutageFindings found = assertTimeout(Duration.ofSeconds(15), () -> OutageAnalysis.of(stream));
+        OutageFindings found = CpuTime.assertWithin(Duration.ofSeconds(15), () -> OutageAnalysis.of(stream));
         assertEquals(300, found.outages().size());
     }
 

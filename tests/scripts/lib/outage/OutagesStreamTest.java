@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.IOException;
 import java.nio.file.*;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import java.util.stream.*;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.Outages;
 import scripts.ResilientProducer;
 import scripts.lib.events.Event;
+import support.CpuTime;
 import support.Golden;
 import support.TestCluster;
 
@@ -271,12 +273,11 @@ class OutagesStreamTest extends OutageEvents {
             stream.add(new Event(ack));
         }
         stream.add(new Event(Map.of("ts", time(10_000), "type", "fault", "node", 1, "mode", "kill")));
-        long began = System.nanoTime();
+        OutageFindings found = CpuTime.assertWithin(Duration.ofSeconds(10), () -> OutageAnalysis.of(stream));
         assertEquals(
                 0.4,
-                OutageAnalysis.of(stream).outages().get(0).worst().ms(),
+                found.outages().get(0).worst().ms(),
                 1e-6,
                 "each partition acknowledges every 0.4 ms, and there is always one that waits");
-        assertTrue(System.nanoTime() - began < 10e9, "took " + (System.nanoTime() - began) / 1e9 + " s");
     }
 }

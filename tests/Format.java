@@ -71,7 +71,29 @@ class Format implements Callable<Integer> {
     public Integer call() throws Exception {
         PrintWriter out = spec.commandLine().getOut();
         List<Path> changed = new ArrayList<>();
-        List<Block> blocks = List.of(
+        List<Block> blocks = List.of();
+        Formatted known = new Formatted();
+        for (Path file : files.isEmpty() ? sources(Path.of("")) : files) {
+            String text = Files.readString(file);
+            if (known.contains(text)) continue;
+            if (blocks.isEmpty() && text.contains(Block.MARK)) blocks = blocks();
+            String copied = text;
+            for (Block block : blocks) copied = block.copyInto(copied, file);
+            String formatted = Guards.onOneLine(format(copied));
+            if (formatted.equals(text)) {
+                known.add(text);
+                continue;
+            }
+            changed.add(file);
+            if (!check) Files.writeString(file, formatted);
+            out.println(file);
+        }
+        known.keep(files.isEmpty());
+        return check && !changed.isEmpty() ? 15 : 0;
+    }
+
+    private static List<Block> blocks() throws Exception {
+        return List.of(
                 Block.common(),
                 Block.nested("ClusterNodes", "ask for nodes"),
                 Block.nested("Voters", "ask for the quorum"),
@@ -83,20 +105,6 @@ class Format implements Callable<Integer> {
                 Block.nested("OutputReader", "watch"),
                 Block.nested("ClientHints", "take properties"),
                 Block.nested("Printer", "measure"));
-        Formatted known = new Formatted();
-        for (Path file : files.isEmpty() ? sources(Path.of("")) : files) {
-            String text = Files.readString(file);
-            String copied = text;
-            for (Block block : blocks) copied = block.copyInto(copied, file);
-            String formatted = known.contains(copied) ? copied : Guards.onOneLine(format(copied));
-            if (formatted.equals(copied)) known.add(copied);
-            if (formatted.equals(text)) continue;
-            changed.add(file);
-            if (!check) Files.writeString(file, formatted);
-            out.println(file);
-        }
-        known.keep(files.isEmpty());
-        return check && !changed.isEmpty() ? 15 : 0;
     }
 
     /** The checksums of texts that this formatter has left as they were: all sources take half a minute. */
@@ -106,15 +114,23 @@ class Format implements Callable<Integer> {
         /** What decides the format: this source, with the formatter's version in it, and the JDK's parser. */
         private final String rules = Files.readString(Path.of("tests", "Format.java")) + Runtime.version();
 
+        /** What decides a step's copies. */
+        private final StringBuilder masters = new StringBuilder();
+
         private final Set<String> before = new HashSet<>();
         private final Set<String> now = new TreeSet<>();
 
         Formatted() throws IOException {
+            try (Stream<Path> files = Files.list(Block.CLI)) {
+                for (Path master : files.sorted().toList()) masters.append(Files.readString(master));
+            }
             if (Files.isReadable(FILE)) before.addAll(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
         }
 
         boolean contains(String text) throws NoSuchAlgorithmException {
-            return before.contains(checksum(text));
+            String checksum = checksum(text);
+            if (before.contains(checksum)) now.add(checksum);
+            return now.contains(checksum);
         }
 
         void add(String text) throws NoSuchAlgorithmException {
@@ -122,7 +138,7 @@ class Format implements Callable<Integer> {
         }
 
         private String checksum(String text) throws NoSuchAlgorithmException {
-            byte[] bytes = (rules + text).getBytes(StandardCharsets.UTF_8);
+            byte[] bytes = (rules + (text.contains(Block.MARK) ? masters : "") + text).getBytes(StandardCharsets.UTF_8);
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
         }
 
@@ -140,7 +156,10 @@ class Format implements Callable<Integer> {
 
     /** A text that several steps carry, between two comments, and the imports that it needs. */
     record Block(Path master, String text, String begin, String end) {
-        private static final Path CLI = Path.of("scripts", "lib", "cli");
+        /** What each source has that carries one. */
+        static final String MARK = "\n    // ---- Common to the ";
+
+        static final Path CLI = Path.of("scripts", "lib", "cli");
         private static final Pattern IMPORT = Pattern.compile("(?m)^(import .*\\.)[\\w*]+;\n");
 
         /** Returns the block that all steps have: a part of Cli, and the classes that it needs. */

@@ -350,6 +350,7 @@ class FaultsTest {
      * A paused node does not handle SIGTERM until it resumes, and a controller drains: the interrupt may come in the
      * middle of the stop.
      */
+    @Tag("soak") // CI has a stop, and Ctrl-C during a kill
     @Test
     @Order(9)
     void anInterruptedStopForAWhileIsUndoneToo() throws Exception {

@@ -32,7 +32,7 @@ public class TestLane {
     private static final String COMPUTING = "!" + PROCESSES + REST;
     /** What takes longest is first, so that all are done at about the same time. */
     private static final List<String> SHARED =
-            List.of("records", "faults", COMPUTING, PROCESSES + REST, "shapes", "shell", "lab", "screen");
+            List.of("records", "faults | screen", COMPUTING, PROCESSES + REST, "shapes", "shell", "lab");
     /** Only one of three takes these, before it joins the others: Docker has one set of ports. */
     private static final List<String> FIRST = List.of(TIMED, DOCKER);
 
@@ -122,8 +122,13 @@ public class TestLane {
         return tag == null ? shared.poll() : tag;
     }
 
+    /** @param tag of a lane, or several that share a cluster */
+    private static boolean isOnACluster(String tag) {
+        return ON_A_CLUSTER.containsAll(List.of(tag.split(" \\| ")));
+    }
+
     private static TestLane start(String tag, List<String> args) throws IOException {
-        boolean onACluster = ON_A_CLUSTER.contains(tag);
+        boolean onACluster = isOnACluster(tag);
         List<String> command = new ArrayList<>(onACluster ? ISOLATED : List.of());
         // Even the tests that compute end before the optimizing compiler would pay, and the brokers need the cores.
         command.addAll(ChildArchive.java());
@@ -212,7 +217,7 @@ public class TestLane {
 
     /** unshare ignores SIGTERM, and so what it has started gets it. */
     private void interrupt() {
-        if (ON_A_CLUSTER.contains(tag)) process.children().forEach(ProcessHandle::destroy);
+        if (isOnACluster(tag)) process.children().forEach(ProcessHandle::destroy);
         else process.destroy();
     }
 

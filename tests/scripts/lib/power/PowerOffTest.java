@@ -285,6 +285,7 @@ class PowerOffTest {
         assertEquals(DiskCut.State.MADE, cut.state());
     }
 
+    @Tag("soak") // CI has a whole cut
     @Test
     void aHalfMadeCutIsRefusedByStartNodeAndCompletedByPowerOff() throws Exception {
         TestCluster.healthy();

@@ -410,8 +410,8 @@ public class ProcessingCheckTest {
 
     // ---- Memory ----
 
+    @Tag("soak") // ScaleTest has ten million for the other check
     @Test
-    @Tag("slow")
     void aMillionRecordsThatWereNotedOneByOneTake64Megabytes() throws Exception {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -454,6 +454,7 @@ class BrowserTest {
         return Pattern.compile("/Type /Page\\b").matcher(text).results().count();
     }
 
+    @Tag("soak") // ReportSizeTest has the size of such a page
     @Test
     void aDayAndMillionsOpenAtOnce() throws Exception {
         Path big = folder.resolve("big.jsonl");

@@ -32,7 +32,7 @@ public class TestLane {
     private static final String COMPUTING = "!" + PROCESSES + REST;
     /** What takes longest is first, so that all are done at about the same time. */
     private static final List<String> SHARED =
-            List.of("records", "faults | screen", COMPUTING, PROCESSES + REST, "shapes", "shell", "lab");
+            List.of("records", "faults | screen", COMPUTING, PROCESSES + REST, "shell", "shapes", "lab");
     /** Only one of three takes these, before it joins the others: Docker has one set of ports. */
     private static final List<String> FIRST = List.of(TIMED, DOCKER);
 

@@ -122,7 +122,8 @@ class Format implements Callable<Integer> {
 
         Formatted() throws IOException {
             try (Stream<Path> files = Files.list(Block.CLI)) {
-                for (Path master : files.sorted().toList()) masters.append(Files.readString(master));
+                for (Path master : files.sorted().toList())
+                    if (master.toString().endsWith(".java")) masters.append(Files.readString(master));
             }
             if (Files.isReadable(FILE)) before.addAll(Files.readAllLines(FILE, StandardCharsets.ISO_8859_1));
         }
@@ -146,10 +147,9 @@ class Format implements Callable<Integer> {
         void keep(boolean areAll) {
             if (!areAll) now.addAll(before);
             try {
-                Files.createDirectories(FILE.getParent());
                 Files.write(FILE, now);
-            } catch (IOException readOnly) {
-                // the next time takes as long
+            } catch (IOException notKept) {
+                // The next time takes as long. The folder comes with the first cluster, or the first test.
             }
         }
     }

@@ -181,7 +181,6 @@ class DockerFaultsTest {
         return id;
     }
 
-    @Tag("soak") // FaultsTest has the same with processes
     @Test
     @Order(3)
     void stopLetsTheNodeShutDownInOrder() throws Exception {

@@ -147,16 +147,7 @@ class ProbeTest {
     @Test
     @Order(1)
     void healthyAllOfItWorksAndNothingIsLeft() throws Exception {
-        TestCluster.healthy();
-        TestCluster.createTopic(TOPIC, "--partitions", "3", "--if-not-exists");
-        // What --all leaves, as its description says: the transactional id, and the internal topics, which the
-        // comparison from here on has.
-        Asked all = Asked.probe(null, "--all");
-        assertEquals(Map.of(0, "ok"), all.of("transaction"), all.toString());
-        TestCluster.await(
-                "the id of the real transaction",
-                () -> State.now().transactionalIds.equals(Set.of(Probe.MARK)));
-
+        probeAll();
         State before = State.now();
         assertTrue(
                 before.topics.containsAll(List.of("__consumer_offsets", "__transaction_state", TOPIC))
@@ -201,6 +192,19 @@ class ProbeTest {
         onlyMarkedRecordsCame(before);
     }
 
+    /** Gives a healthy cluster the topic, and what a probe leaves. */
+    static void probeAll() throws Exception {
+        TestCluster.healthy();
+        TestCluster.createTopic(TOPIC, "--partitions", "3", "--if-not-exists");
+        // What --all leaves, as its description says: the transactional id, and the internal topics, which the
+        // comparison from here on has.
+        Asked all = Asked.probe(null, "--all");
+        assertEquals(Map.of(0, "ok"), all.of("transaction"), all.toString());
+        TestCluster.await(
+                "the id of the real transaction",
+                () -> State.now().transactionalIds.equals(Set.of(Probe.MARK)));
+    }
+
     /** The records of a named topic stay, and can be told. */
     static void onlyMarkedRecordsCame(State before) throws Exception {
         TestCluster.await("only records in " + TOPIC, () -> {
@@ -233,7 +237,7 @@ class ProbeTest {
     @Test
     @Order(2)
     void withOneNodeKilledTheOthersDoIt() throws Exception {
-        TestCluster.healthy();
+        probeAll();
         State before = State.now();
         int dead = TestCluster.follower();
         assertEquals(0, TestCluster.killNode("" + dead).code());

@@ -8,7 +8,6 @@ import java.time.Instant;
 import java.util.*;
 import org.junit.jupiter.api.*;
 import scripts.lib.cluster.NodeSpec;
-import scripts.lib.probe.Probe;
 import support.TestCluster;
 
 /** One loss of the quorum, and what scripts print of it: while two of three nodes are dead, and when they are back. */
@@ -25,13 +24,8 @@ class QuorumLossTest {
 
     @BeforeAll
     static void loseTheQuorum() throws Exception {
-        TestCluster.healthy();
+        ProbeTest.probeAll();
         TestCluster.createTopic("test_topic", "--if-not-exists");
-        TestCluster.createTopic(ProbeTest.TOPIC, "--partitions", "3", "--if-not-exists");
-        ProbeTest.Asked.probe(null, "--all"); // the internal topics are there from here on
-        TestCluster.await(
-                "the id of the real transaction",
-                () -> ProbeTest.State.now().transactionalIds().equals(Set.of(Probe.MARK)));
         before = ProbeTest.State.now();
 
         first = TestCluster.follower();

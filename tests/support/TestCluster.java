@@ -27,6 +27,7 @@ import scripts.lib.cluster.ClusterOptions;
 import scripts.lib.cluster.EmbeddedCluster;
 import scripts.lib.cluster.NodeSpec;
 import scripts.lib.host.LocalProcess;
+import scripts.lib.host.OwnFiles;
 import toolkit.EventSchema;
 
 /**
@@ -58,9 +59,9 @@ public class TestCluster {
         try {
             Path home = Files.createTempDirectory("kraft-lab-test").toRealPath();
             // The CDS archive is created once, also for children and the other lanes.
-            Files.createSymbolicLink(
-                    home.resolve("cache"),
-                    Files.createDirectories(Path.of(System.getProperty("user.home"), ".kraft-lab", "cache")));
+            Path cache = Path.of(System.getProperty("user.home"), ".kraft-lab", "cache");
+            OwnFiles.makeFolders(cache);
+            Files.createSymbolicLink(home.resolve("cache"), cache);
             Runtime.getRuntime().addShutdownHook(new Thread(TestCluster::end));
             return home;
         } catch (IOException e) {

@@ -312,12 +312,25 @@ public class KillNode implements Callable<Integer> {
     private void awaitBack(NodeRuntime runtime, List<Target> nodes) throws Exception {
         long deadline = System.nanoTime() + common.timeout.toNanos();
         for (Target node : nodes) {
-            while (isSilent(node)) {
+            while (isSilent(node) || runtime instanceof External && isAnother(node)) {
                 NodeFile file = runtime instanceof Embedded here ? here.file(node) : null;
                 if (file != null && file.process().isEmpty())
                     throw new Exit(FAILED, node.name + " has ended by itself: " + file.json.get("log") + " says why.");
                 waitBriefly(deadline, node.name + " does not answer yet; to start, it needs a quorum");
             }
+        }
+    }
+
+    /** Returns whether the Kafka at a node's port does not list it. Behind a login or TLS, any Kafka counts as it. */
+    boolean isAnother(Target node) {
+        String protocol = common.client().getProperty("security.protocol", "PLAINTEXT");
+        if (!node.isBroker() || !protocol.equals("PLAINTEXT")) return false;
+        var brokers = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+        try {
+            var answer = (MetadataResponse) Endpoint.ask(new Node(node.id, node.host, node.port), brokers, 1000);
+            return !answer.brokersById().containsKey(node.id);
+        } catch (IOException | RuntimeException unknown) {
+            return false;
         }
     }
 

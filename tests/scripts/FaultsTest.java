@@ -430,7 +430,7 @@ class FaultsTest {
             assertEquals(15, run.code(), run.toString());
             assertTrue(run.err().contains("does not answer yet") && run.out().isEmpty(), run.toString());
             run = TestCluster.run(WatchIsr::run, "--once");
-            assertTrue(run.out().contains("silent " + id), run.toString());
+            assertTrue(run.out().matches("(?s).*\nbrokers [^" + id + "\n]+\n.*"), run.toString());
         }
         TestCluster.Run run = TestCluster.startNode(node, "--events", "/dev/full");
         assertTrue(run.err().contains(NodeSpec.name(id) + " is restored, but: " + full), run.toString());

@@ -341,4 +341,16 @@ class KillNodeTest {
                 Set.copyOf(lines(child).subList(0, 3)));
         assertEquals(List.of("left"), lines(child).subList(3, 4));
     }
+
+    /** FaultsTest has the whole command, in the soak. */
+    @Test
+    void aKafkaThatDoesNotListANodeIsNotThatNode() throws Exception {
+        KillNode script = new KillNode();
+        script.common.configure(script, TestCluster.quiet(), event -> {}, List.of("3", "-b", "localhost:1"));
+        try (ReachTest.Planted sevenAndEight = new ReachTest.Planted(ReachTest.Kind.LOST)) {
+            int port = sevenAndEight.server.getLocalPort();
+            assertTrue(script.isAnother(KillNode.External.target(3, "localhost", port, "broker")));
+            assertFalse(script.isAnother(KillNode.External.target(7, "localhost", port, "broker")));
+        }
+    }
 }

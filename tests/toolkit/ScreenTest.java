@@ -20,6 +20,7 @@ import scripts.Outages;
 import scripts.PerfTest;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
+import scripts.lib.cli.Messages;
 import scripts.lib.host.OwnFiles;
 import scripts.lib.lab.LabChartsTest;
 import scripts.lib.lab.LabJournal;
@@ -360,13 +361,13 @@ public class ScreenTest {
                         && s.contains(kill + " | ")
                         && Pattern.compile("(?m)^-{59}$").matcher(s).results().count() == 1);
         terminal.resize(200);
+        Messages russian = LabJournal.messages("ru");
+        Pattern lost = Pattern.compile(russian.text("screen.quorum-lost", "[\\d:]+") + "\n.*\n"
+                + russian.text("screen.up", "\\d") + " \\| " + russian.text("screen.refuses", "\\d,\\d") + "\n");
         terminal.await(
                 "the wider view",
                 s -> Pattern.compile("(?m)^-{199}$").matcher(s).results().count() == 1
-                        && Pattern.compile(
-                                        "quorum lost, metadata frozen since [\\d:]+ \\| up \\d \\| refuses \\d,\\d\n")
-                                .matcher(s)
-                                .find());
+                        && lost.matcher(s).find());
         terminal.await("its end", Duration.ofMinutes(3), s -> s.contains("EXIT 0"));
         String all = terminal.history();
         assertTrue(all.contains("\nPASS: "), all);

@@ -76,7 +76,7 @@ class SourceFormTest {
     private static final int STEP_LINES = 439;
     /** KillNode knows three ways to run nodes; PerfTest also takes what its earlier releases took. */
     private static final Map<String, Integer> LARGE_STEPS =
-            Map.of("KillNode.java", 1061, "PerfTest.java", 1587, "ResilientProducer.java", 769, "WatchIsr.java", 727);
+            Map.of("KillNode.java", 1074, "PerfTest.java", 1587, "ResilientProducer.java", 769, "WatchIsr.java", 727);
 
     private static final int BLOCK_LINES = 427;
     /** The blocks that steps have in common; sourcesAreFormatted() finds where they differ from their masters. */

@@ -231,10 +231,10 @@ class ConsumerPerfTest {
 
     private static void flipABit(Path log) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-            long middle = file.length() / 2;
-            file.seek(middle);
+            long inValue = file.length() - 2; // of the last record: elsewhere it may be of a length
+            file.seek(inValue);
             int before = file.read();
-            file.seek(middle);
+            file.seek(inValue);
             file.write(before ^ 1);
         }
     }

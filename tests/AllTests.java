@@ -71,7 +71,7 @@ class AllTests {
         System.exit(n.failed == 0 && n.passed > 0 ? 0 : 1);
     }
 
-    /** Ends here if help was asked for, or an option is unknown: all the tests take long. */
+    /** Ends here if help was asked for, or an option is unknown: a full run takes many minutes. */
     private static void explain(List<String> options) {
         boolean wantsHelp = options.contains("--help") || options.contains("-h");
         List<String> unknown = options.stream()

@@ -231,7 +231,7 @@ class ConsumerPerfTest {
 
     private static void flipABit(Path log) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(log.toFile(), "rw")) {
-            long inValue = file.length() - 2; // of the last record: elsewhere it may be of a length
+            long inValue = file.length() - 2; // the last record's; a byte elsewhere might be a length field
             file.seek(inValue);
             int before = file.read();
             file.seek(inValue);

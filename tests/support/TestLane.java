@@ -30,7 +30,7 @@ public class TestLane {
 
     private static final String REST = " & !" + TIMED + " & !" + DOCKER + " & !" + String.join(" & !", ON_A_CLUSTER);
     private static final String COMPUTING = "!" + PROCESSES + REST;
-    /** Long ones and those that wait are first, so that all are done at about the same time. */
+    /** Long lanes and those that mostly wait start first, so that all end at about the same time. */
     private static final List<String> SHARED =
             List.of("records", "faults | screen", COMPUTING, "shapes", "lab", PROCESSES + REST, "shell");
     /** Only one of three takes these, before it joins the others: Docker has one set of ports. */

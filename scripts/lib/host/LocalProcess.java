@@ -244,7 +244,7 @@ public final class LocalProcess {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
             try {
-                // Read while it runs: it does not end before somebody has taken what a pipe has no room for.
+                // Read while it runs: a command blocks once its pipe is full.
                 FutureTask<byte[]> printed = new FutureTask<>(process.getInputStream()::readAllBytes);
                 Thread reader = new Thread(printed, "output");
                 reader.setDaemon(true);

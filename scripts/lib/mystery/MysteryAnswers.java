@@ -35,7 +35,7 @@ public final class MysteryAnswers {
                     : words.text("mystery.wrong", question, answer, solution);
         }
 
-        /** Returns the question in another language; as it is, if it is none of a mystery. */
+        /** Returns a mystery's question in the given language, and any other question unchanged. */
         public String questionIn(Messages words) {
             for (String language : List.of("en", "ru")) {
                 Messages asked = Messages.of(language, "mystery-messages");

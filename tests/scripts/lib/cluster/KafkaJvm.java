@@ -7,7 +7,7 @@ import java.util.List;
 import scripts.lib.cli.Jvm;
 import support.TestCluster;
 
-/** Starts nodes that are not the lab's as cheaply as those: with their CDS archive, if there is one. */
+/** Lets nodes outside the lab's cluster start from the lab's CDS archive, if there is one. */
 public final class KafkaJvm {
     private KafkaJvm() {}
 

@@ -18,9 +18,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import scripts.WatchIsr;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.LocalNode;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 
 /**
  * Each round runs ours and theirs in turn (A B, B A, ...) and gives a ratio; the result is the median of the ratios

@@ -21,12 +21,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
-import scripts.lib.cli.Cli;
-import scripts.lib.lab.LabFolder;
-import scripts.lib.lab.LabJournal;
-import scripts.lib.lab.LabNotebook;
-import scripts.lib.lab.LabReport;
-import scripts.lib.lab.LabVerdict;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.lab.LabFolder;
+import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabNotebook;
+import scripts.lib.experiments.lab.LabReport;
+import scripts.lib.experiments.lab.LabVerdict;
 
 /**
  * Times the end of a lab, from its last check to the written page, beside that of another revision. Both take turns,
@@ -55,7 +55,9 @@ class LabEnd {
             boolean isFirst = round % 2 == 0;
             double before = isFirst ? seconds(other, run) : 0;
             double now = seconds(here, run);
-            if (!isFirst) before = seconds(other, run);
+            if (!isFirst) {
+                before = seconds(other, run);
+            }
             ratios.add(now / before);
             System.out.printf("%.2f s, before %.2f s: %.2f%n", now, before, now / before);
         }
@@ -87,7 +89,9 @@ class LabEnd {
                     events.filter(line -> !line.matches(OF_THE_END))::iterator);
         }
         for (String name : List.of("perf.hlog", "consumers.jsonl")) {
-            if (Files.exists(run.resolve(name))) Files.copy(run.resolve(name), copy.resolve(name));
+            if (Files.exists(run.resolve(name))) {
+                Files.copy(run.resolve(name), copy.resolve(name));
+            }
         }
         Process child = new ProcessBuilder(
                         "java", "-XX:TieredStopAtLevel=1", "-cp", classPath, LabEnd.class.getName(), copy.toString())
@@ -95,7 +99,9 @@ class LabEnd {
                 .start();
         String printed = new String(child.getInputStream().readAllBytes()).strip();
         try (Stream<Path> files = Files.list(copy)) {
-            for (Path file : files.toList()) Files.delete(file);
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
         }
         Files.delete(copy);
         return Double.parseDouble(printed);

@@ -10,7 +10,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 
 /** Compares clients under load on a running cluster: perf, the producer's ledger, check-delivery and consumer-perf. */
 class Loads {

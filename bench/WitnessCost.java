@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 
 /** Compares clients that connect through a witness with the same ones that connect directly. */
 class WitnessCost {
@@ -58,8 +58,9 @@ class WitnessCost {
 
     private void awaitWitness() throws Exception {
         while (true) {
-            if (!witness.isAlive())
+            if (!witness.isAlive()) {
                 throw new IOException("The witness ended: " + Files.readString(commands.home.resolve("witness.out")));
+            }
             try (Socket open = new Socket("localhost", PORT)) {
                 return;
             } catch (IOException notYet) {
@@ -88,8 +89,12 @@ class WitnessCost {
         for (int i = 0; i <= rounds; i++) { // round 0 warms the brokers
             double a = i % 2 == 1 ? median(admin, THROUGH) : 0;
             double b = median(admin, Cli.Common.LAB_NODES);
-            if (i % 2 == 0) a = median(admin, THROUGH);
-            if (i == 0) continue;
+            if (i % 2 == 0) {
+                a = median(admin, THROUGH);
+            }
+            if (i == 0) {
+                continue;
+            }
             differences.add(a - b);
             System.out.printf(Locale.ROOT, "%5d %9.2f %9.2f %9.2f%n", i, a, b, a - b);
         }
@@ -108,7 +113,9 @@ class WitnessCost {
                 + " --num-records " + 10 * SLOW_RATE + " --bootstrap-server " + servers + " --events " + events);
         for (String line : Files.readAllLines(events)) {
             Map<String, Object> event = JSON.std.mapFrom(line);
-            if (event.get("type").equals("perf-summary")) return ((Number) event.get("p50Ms")).doubleValue();
+            if (event.get("type").equals("perf-summary")) {
+                return ((Number) event.get("p50Ms")).doubleValue();
+            }
         }
         throw new IOException("perf has written no summary");
     }

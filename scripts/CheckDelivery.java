@@ -4,9 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/Terminal.java lib/delivery/DeliveryCheck.java
-//SOURCES lib/delivery/DeliveryQuestions.java lib/topic/JUnitReport.java lib/word/StoredCheck.java
-//SOURCES lib/word/ProgramOutput.java lib/word/StoredOptions.java
+//SOURCES sources/CheckDelivery.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -25,16 +23,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Terminal;
-import scripts.lib.delivery.DeliveryCheck;
-import scripts.lib.delivery.DeliveryQuestions;
-import scripts.lib.delivery.JudgedTopics;
-import scripts.lib.delivery.LoadLedger;
-import scripts.lib.delivery.PowerCuts;
-import scripts.lib.topic.JUnitReport;
-import scripts.lib.topic.Verdict;
-import scripts.lib.word.*;
+import scripts.lib.checks.delivery.DeliveryCheck;
+import scripts.lib.checks.delivery.DeliveryTestCases;
+import scripts.lib.checks.delivery.LoadLedger;
+import scripts.lib.checks.delivery.PowerCuts;
+import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.reported.ProgramOutput;
+import scripts.lib.checks.reported.ReportedRecords;
+import scripts.lib.checks.reported.ReportedStoredCheck;
+import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.reported.StoredOptions;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * Reads a topic and compares it with the ledgers of the producers that wrote it; docs/verifier.md defines the words.
@@ -79,7 +81,7 @@ public class CheckDelivery implements Callable<Integer> {
     StoredOptions word = new StoredOptions();
 
     @Mixin
-    JudgedTopics topics = new JudgedTopics();
+    TopicFilter topics = new TopicFilter();
 
     @Mixin
     JUnitReport junit = new JUnitReport();
@@ -106,7 +108,7 @@ public class CheckDelivery implements Callable<Integer> {
             throw new Cli.Exit(
                     2, "--events-from needs the ledgers of resilient-producer: those of perf have no times.");
         }
-        junit.expect(() -> DeliveryQuestions.of("check-delivery", files(), topics));
+        junit.expect(() -> DeliveryTestCases.of("check-delivery", files(), topics));
         List<Verdict<?>> verdicts = junit.of("check-delivery", () -> check(isLoad));
         if (!common.json) verdicts.forEach(verdict -> verdict.print(common.out));
         return Verdict.exitCode(verdicts);
@@ -118,10 +120,11 @@ public class CheckDelivery implements Callable<Integer> {
         Set<String> where = topics.named();
         if (where.isEmpty())
             throw new Cli.Exit(Cli.USAGE, "--stored needs --topic: where the records are that the log speaks of.");
-        SaidRecords said = new SaidRecords("--stored", word.stored);
+        ReportedRecords said = new ReportedRecords("--stored", word.stored);
         for (File log : files()) ProgramOutput.readLog(log, said);
-        SaidVerdict verdict = junit.of(
-                        "check-delivery", () -> List.of(StoredCheck.of(common, said, word.id(), where, Map.of())))
+        ReportedVerdict verdict = junit.of(
+                        "check-delivery",
+                        () -> List.of(ReportedStoredCheck.of(common, said, word.id(), where, Map.of())))
                 .get(0);
         if (!common.json) verdict.print(common.out);
         return verdict.exitCode();

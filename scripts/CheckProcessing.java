@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/Terminal.java lib/processing/ProcessingChecker.java
-//SOURCES lib/topic/JUnitReport.java
+//SOURCES sources/CheckProcessing.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -19,12 +18,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Terminal;
-import scripts.lib.processing.ProcessingChecker;
-import scripts.lib.processing.ProcessingVerdict;
-import scripts.lib.topic.JUnitReport;
-import scripts.lib.topic.Verdict;
+import scripts.lib.checks.processing.ProcessingChecker;
+import scripts.lib.checks.processing.ProcessingVerdict;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * Compares the ledger of a consumer group with its topic, its committed offsets and its output topic;

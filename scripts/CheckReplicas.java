@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/Terminal.java lib/replicas/ReplicaCheck.java lib/cluster/NodesFolder.java
-//SOURCES lib/topic/JUnitReport.java
+//SOURCES sources/CheckReplicas.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -17,12 +16,12 @@ import java.io.PrintWriter;
 import java.util.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cluster.NodesFolder;
-import scripts.lib.replicas.ReplicaCheck;
-import scripts.lib.replicas.ReplicaVerdict;
-import scripts.lib.topic.JUnitReport;
+import scripts.lib.checks.replicas.ReplicaCheck;
+import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * Compares the replicas of each partition up to the high watermark: offsets, leader epochs, checksums and, by these,

@@ -4,10 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/RegexConverter.java lib/cli/Terminal.java lib/topic/TopicContents.java
-//SOURCES lib/topic/KeyTable.java
-//SOURCES lib/topic/JUnitReport.java
-//SOURCES lib/topic/TopicVerdict.java lib/topic/TopicReader.java
+//SOURCES sources/CheckTopic.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -22,15 +19,15 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.RegexConverter;
-import scripts.lib.cli.Terminal;
-import scripts.lib.topic.JUnitReport;
-import scripts.lib.topic.TopicContents;
-import scripts.lib.topic.TopicQuery;
-import scripts.lib.topic.TopicReader;
-import scripts.lib.topic.TopicVerdict;
-import scripts.lib.topic.Verdict;
+import scripts.lib.checks.log.TopicQuery;
+import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.topic.TopicContents;
+import scripts.lib.checks.topic.TopicVerdict;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.RegexConverter;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * Reads a topic from its first to its last offset, as consumers with read_committed see it, and says what is wrong with

@@ -5,9 +5,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cluster/ClusterAction.java lib/cluster/ClusterOptions.java
-//SOURCES lib/cluster/ClusterStatus.java lib/cluster/EmbeddedCluster.java lib/cluster/NodeLog.java
-//SOURCES lib/cluster/NodesFolder.java lib/cluster/RunData.java
+//SOURCES sources/Cluster.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Starts, stops and changes a real cluster on this machine, without Docker
 
@@ -19,16 +17,16 @@ import java.io.*;
 import java.util.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.ClusterAction;
-import scripts.lib.cluster.ClusterOptions;
-import scripts.lib.cluster.ClusterShape;
-import scripts.lib.cluster.ClusterStatus;
-import scripts.lib.cluster.EmbeddedCluster;
-import scripts.lib.cluster.LocalCluster;
-import scripts.lib.cluster.NodeLog;
-import scripts.lib.cluster.NodesFolder;
-import scripts.lib.cluster.RunData;
+import scripts.lib.cluster.embedded.ClusterAction;
+import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.ClusterShape;
+import scripts.lib.cluster.embedded.ClusterStatus;
+import scripts.lib.cluster.embedded.EmbeddedCluster;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.cluster.embedded.NodeLog;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.embedded.RunData;
+import scripts.lib.core.cli.Cli;
 
 /**
  * The embedded cluster: JVMs of the stock broker on loopback, by default three combined broker and controller nodes

@@ -3,7 +3,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.apache.commons:commons-statistics-distribution:1.1
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES PerfTest.java lib/cli/EventFields.java lib/stats/Spread.java
+//SOURCES sources/CompareSettings.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Compares producer settings, interleaved, with confidence intervals
 
@@ -22,8 +22,8 @@ import org.apache.commons.statistics.distribution.TDistribution;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.EventFields;
-import scripts.lib.stats.Spread;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Spread;
 
 /**
  * Runs the same load with several producer settings, in a balanced order: each setting comes equally often at each

@@ -1,14 +1,10 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //DEPS info.picocli:picocli:4.7.7
-//SOURCES CheckDelivery.java CheckProcessing.java CheckReplicas.java CheckTopic.java Cluster.java CompareSettings.java
-//SOURCES ConsumerPerf.java CreateTopic.java Dashboard.java FailoverMatrix.java FindController.java FindMaxRate.java
-//SOURCES Grade.java Guess.java Health.java KillNode.java Lab.java MergeLatency.java Nodes.java Outages.java
-//SOURCES PerfTest.java PowerOff.java ProbeCluster.java Report.java ResilientConsumer.java ResilientProducer.java
-//SOURCES WatchIsr.java WatchLeaders.java Witness.java lib/cli/Jvm.java
-//FILES jbang-catalog.json=../jbang-catalog.json
-//FILES completion.bash=lib/completion/completion.bash
-//FILES completion.fish=lib/completion/completion.fish
+//SOURCES sources/Completion.sources.java
+//REQUIRES *.java
+//RESOURCES ../jbang-catalog.json
+//RESOURCES lib/core/cli/completion/*
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Prints the completion for bash, zsh and fish
 
@@ -31,8 +27,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.*;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Jvm;
-import scripts.lib.lab.LabScenario;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Jvm;
+import scripts.lib.core.cli.Standalone;
+import scripts.lib.experiments.scenario.LabScenario;
 
 /**
  * Prints the shell's part of completion, from the catalog and each script's own options as they are at that moment, so
@@ -77,7 +75,7 @@ public class Completion implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (common.json) throw new KillNode.Exit(2, "completion answers a shell, and has no --json.");
+        if (common.json) throw new Cli.Exit(Cli.USAGE, "completion answers a shell, and has no --json.");
         switch (what) {
             case BASH, ZSH -> common.out.print(script());
             case FISH -> common.out.print(fishScript());
@@ -110,11 +108,11 @@ public class Completion implements Callable<Integer> {
     /** Returns numbers and names, as the runtime of the nodes knows them; of a cluster elsewhere, numbers. */
     private Collection<String> nodes() throws Exception {
         try {
-            return runtimes.choose().nodes().stream()
+            return Standalone.call(() -> runtimes.choose().nodes()).stream()
                     .flatMap(n -> Stream.of("" + n.id(), n.name()))
                     .distinct()
                     .toList();
-        } catch (KillNode.Exit noneHere) {
+        } catch (Cli.Exit noneHere) {
             try (Admin admin = common.admin()) {
                 return admin.describeCluster().nodes().get().stream()
                         .map(Node::id)

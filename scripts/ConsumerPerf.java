@@ -2,10 +2,7 @@
 //JAVA 17+
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES PerfTest.java lib/cli/ByteSize.java lib/cli/Cli.java lib/cli/EventFields.java lib/cli/RegexConverter.java
-//SOURCES lib/cli/Terminal.java
-//SOURCES lib/consumption/TopicRun.java lib/consumption/Consumption.java lib/consumption/RebalanceClock.java
-//SOURCES lib/consumption/RecordCheck.java
+//SOURCES sources/ConsumerPerf.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Measures how fast a consumer reads, with the flags of kafka-consumer-perf-test
 
@@ -39,13 +36,13 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
-import scripts.lib.cli.ByteSize;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.EventFields;
-import scripts.lib.cli.RegexConverter;
-import scripts.lib.cli.Terminal;
-import scripts.lib.consumption.Consumption;
-import scripts.lib.consumption.TopicRun;
+import scripts.lib.clients.perf.Consumption;
+import scripts.lib.clients.perf.TopicRun;
+import scripts.lib.core.cli.ByteSize;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.RegexConverter;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.events.EventFields;
 
 /**
  * Reads topics as a member of a group and measures how fast: a drop-in for {@code kafka-consumer-perf-test}, with its

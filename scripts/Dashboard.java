@@ -2,9 +2,7 @@
 //JAVA 17+
 //DEPS org.apache.kafka:kafka-clients:4.4.0
 //DEPS info.picocli:picocli:4.7.7
-//SOURCES lib/cluster/HiddenFaults.java
-//SOURCES Report.java WatchIsr.java KillNode.java Nodes.java lib/report/LiveCluster.java
-//SOURCES lib/cluster/NodesFolder.java
+//SOURCES sources/Dashboard.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Serves the page of the running cluster live, also while the quorum is lost
 
@@ -23,13 +21,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.HiddenFaults;
-import scripts.lib.cluster.NodesFolder;
-import scripts.lib.report.LiveCluster;
-import scripts.lib.report.LivePage;
-import scripts.lib.report.ReportRun;
-import scripts.lib.report.RunInputs;
+import scripts.lib.analysis.report.LiveCluster;
+import scripts.lib.analysis.report.LivePage;
+import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.analysis.report.RunInputs;
+import scripts.lib.cluster.embedded.HiddenFaults;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.core.cli.Cli;
 
 /**
  * Serves the page of {@code report --serve} with the cluster's state beside it: what watch-isr sees, which knows when

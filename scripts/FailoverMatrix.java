@@ -3,13 +3,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/matrix/MatrixCell.java lib/matrix/MatrixChoice.java lib/matrix/MatrixFolder.java
-//SOURCES lib/matrix/MatrixRounds.java lib/matrix/MatrixCluster.java lib/matrix/MatrixRun.java
-//SOURCES lib/matrix/MatrixResults.java lib/matrix/ProgramMatrix.java
-//SOURCES lib/cli/Cli.java lib/cli/Numbers.java lib/cli/Terminal.java lib/cli/TerminalWidth.java
-//SOURCES lib/cluster/ClusterLinks.java lib/cluster/Timeouts.java KillNode.java
-// A member of the group is a process of this script, which no import names.
-//SOURCES ResilientConsumer.java
+//SOURCES sources/FailoverMatrix.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Measures what each combination of acks, min ISR and fault costs
 
@@ -25,21 +19,21 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Numbers;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cli.TerminalWidth;
-import scripts.lib.cluster.ClusterLinks;
-import scripts.lib.cluster.Timeouts;
-import scripts.lib.matrix.MatrixCell;
-import scripts.lib.matrix.MatrixCell.Fault;
-import scripts.lib.matrix.MatrixChoice;
-import scripts.lib.matrix.MatrixCluster;
-import scripts.lib.matrix.MatrixFolder;
-import scripts.lib.matrix.MatrixResults;
-import scripts.lib.matrix.MatrixRounds;
-import scripts.lib.matrix.MatrixRun;
-import scripts.lib.matrix.ProgramMatrix;
+import scripts.lib.cluster.embedded.ClusterLinks;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Numbers;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.experiments.matrix.MatrixCell;
+import scripts.lib.experiments.matrix.MatrixCell.Fault;
+import scripts.lib.experiments.matrix.MatrixChoice;
+import scripts.lib.experiments.matrix.MatrixCluster;
+import scripts.lib.experiments.matrix.MatrixFolder;
+import scripts.lib.experiments.matrix.MatrixResults;
+import scripts.lib.experiments.matrix.MatrixRounds;
+import scripts.lib.experiments.matrix.MatrixRun;
+import scripts.lib.experiments.matrix.ProgramMatrix;
 
 /**
  * Applies the same faults to the same cluster under producers with different settings, and compares what each

@@ -2,7 +2,7 @@
 //JAVA 17+
 //DEPS info.picocli:picocli:4.7.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES PerfTest.java lib/cli/EventFields.java
+//SOURCES sources/FindMaxRate.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Finds the highest rate that meets a latency objective
 
@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.EventFields;
+import scripts.lib.core.events.EventFields;
 
 /**
  * Finds the highest sustainable rate by open-loop steps: records are sent when they are due, however long the answers

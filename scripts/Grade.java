@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/Messages.java lib/cli/TerminalWidth.java
-//SOURCES lib/grade/Grades.java lib/grade/GradePage.java lib/grade/GradeTable.java
+//SOURCES sources/Grade.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Compares the runs that a class has handed in, and names what does not agree
 
@@ -20,14 +19,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Messages;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cli.TerminalWidth;
-import scripts.lib.grade.GradePage;
-import scripts.lib.grade.GradeTable;
-import scripts.lib.grade.Grades;
-import scripts.lib.host.OwnFiles;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.teaching.grade.GradePage;
+import scripts.lib.teaching.grade.GradeTable;
+import scripts.lib.teaching.grade.Grades;
 
 /**
  * Reads the runs of a class for its teacher: folders and zip files, as a course system gives them. What a run wrote
@@ -73,7 +72,9 @@ public class Grade implements Callable<Integer> {
         GradePage.requireOurs(out);
         Grades grades = Grades.read(submissions);
         Messages words = Grades.messages(grades.language());
-        if (!common.json) common.out.print(new GradeTable(grades, words).text(TerminalWidth.of(common.out)));
+        if (!common.json) {
+            common.out.print(new GradeTable(grades, words).text(TerminalWidth.of(common.out)));
+        }
         grades.emitTo(fields -> common.emit("graded", fields.toArray()));
         try {
             new GradePage(grades, words).write(out);
@@ -82,7 +83,9 @@ public class Grade implements Callable<Integer> {
                     Cli.FAILED,
                     "Cannot write the page " + out + ": " + OwnFiles.reason(e) + "; name another with --out.");
         }
-        if (!common.json) common.out.println(out);
+        if (!common.json) {
+            common.out.println(out);
+        }
         return grades.exitCode();
     }
 }

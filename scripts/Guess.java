@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/EventFields.java lib/cli/Messages.java lib/cli/Terminal.java lib/cli/TextFile.java
-//SOURCES lib/grade/Guesses.java
+//SOURCES sources/Guess.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Notes what you expect of a run, and says afterwards what was right
 
@@ -20,13 +19,13 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.EventFields;
-import scripts.lib.cli.Messages;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cli.TextFile;
-import scripts.lib.grade.Guesses;
-import scripts.lib.mystery.MysteryAnswers;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.teaching.grade.Guesses;
+import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /**
  * Notes guesses in a run's events before the steps that answer them, and judges them afterwards by the same events. An
@@ -63,15 +62,20 @@ public class Guess implements Callable<Integer> {
     @Override
     public Integer call() {
         boolean areGuesses = words.stream().allMatch(word -> word.contains("="));
-        if (areGuesses) note();
-        else if (words.size() == 1) judge(new File(words.get(0)));
-        else throw new Cli.Exit(Cli.USAGE, "Give either guesses, such as wait=4s, or one file with a run's events.");
+        if (areGuesses) {
+            note();
+        } else if (words.size() == 1) {
+            judge(new File(words.get(0)));
+        } else {
+            throw new Cli.Exit(Cli.USAGE, "Give either guesses, such as wait=4s, or one file with a run's events.");
+        }
         return 0;
     }
 
     private void note() {
-        if (common.events == null && !common.json)
+        if (common.events == null && !common.json) {
             throw new Cli.Exit(Cli.USAGE, "Name the run's events with --events FILE: guesses are noted there.");
+        }
         List<Map.Entry<Guesses.Question, String>> guesses =
                 words.stream().map(Guesses::parse).toList();
         guesses.forEach(
@@ -80,21 +84,27 @@ public class Guess implements Callable<Integer> {
 
     private void judge(File run) {
         File events = run.isDirectory() ? new File(run, "events.jsonl") : run;
-        List<MysteryAnswers.Judged> judged;
+        List<MysteryAnswers.GradedAnswer> judged;
         try {
             judged = Guesses.judge(events);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(events) + ": " + TextFile.reason(e) + ".");
         }
-        if (judged.isEmpty()) common.say("No guess is noted in it: 'guess wait=4s --events FILE' notes one.");
+        if (judged.isEmpty()) {
+            common.say("No guess is noted in it: 'guess wait=4s --events FILE' notes one.");
+        }
         Messages words = Messages.of("en", "mystery-messages");
-        for (MysteryAnswers.Judged guess : judged) {
+        for (MysteryAnswers.GradedAnswer guess : judged) {
             boolean isKnown = !guess.solution().isEmpty();
             String line = isKnown ? guess.line(words) : "Not known yet: " + guess.question() + " " + guess.answer();
-            if (!common.json) common.out.println(Cli.printable(line));
+            if (!common.json) {
+                common.out.println(Cli.printable(line));
+            }
             EventFields fields =
                     new EventFields().with("question", guess.question()).with("guess", guess.answer());
-            if (isKnown) fields.with("right", guess.isRight()).with("solution", guess.solution());
+            if (isKnown) {
+                fields.with("right", guess.isRight()).with("solution", guess.solution());
+            }
             common.emit("guess", fields.toArray());
         }
     }

@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/TerminalWidth.java lib/health/HealthQuery.java lib/health/HealthScreen.java
-//SOURCES lib/health/HealthEvent.java lib/cli/NodeName.java
+//SOURCES sources/Health.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Shows what is wrong, what cannot be written, and whether a node may restart
 
@@ -17,15 +16,15 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.NodeName;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cli.TerminalWidth;
-import scripts.lib.health.ClusterHealth;
-import scripts.lib.health.HealthEvent;
-import scripts.lib.health.HealthQuery;
-import scripts.lib.health.HealthScreen;
-import scripts.lib.health.RestartForecast;
+import scripts.lib.cluster.health.ClusterHealth;
+import scripts.lib.cluster.health.HealthEvent;
+import scripts.lib.cluster.health.HealthQuery;
+import scripts.lib.cluster.health.HealthScreen;
+import scripts.lib.cluster.health.RestartForecast;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TerminalWidth;
 
 /**
  * Answers on one screen what is wrong with a cluster, what cannot be written, and whether a node may restart. It reads
@@ -66,18 +65,24 @@ public class Health implements Callable<Integer> {
         ClusterHealth health = new HealthQuery(common, Optional.ofNullable(node)).ask();
         Optional<RestartForecast> forecast = Optional.ofNullable(node).map(id -> RestartForecast.of(health, id));
         common.emit("health", HealthEvent.fields(health, forecast));
-        if (!common.json) print(new HealthScreen(health).lines(forecast));
+        if (!common.json) {
+            print(new HealthScreen(health).lines(forecast));
+        }
         return forecast.map(RestartForecast::exitCode).orElseGet(health::exitCode);
     }
 
     private int nodeId() {
         String id = NodeName.id(restart);
-        if (id.matches("\\d{1,9}")) return Integer.parseInt(id);
+        if (id.matches("\\d{1,9}")) {
+            return Integer.parseInt(id);
+        }
         throw new Cli.Exit(Cli.USAGE, "'" + restart + "' is not a node: give its id, as in --restart 2.");
     }
 
     private void print(List<String> lines) {
         int width = TerminalWidth.of(common.out);
-        for (String line : lines) common.out.println(TerminalWidth.fold(line, width));
+        for (String line : lines) {
+            common.out.println(TerminalWidth.fold(line, width));
+        }
     }
 }

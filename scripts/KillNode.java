@@ -64,7 +64,7 @@ import picocli.CommandLine.TypeConversionException;
  * It first prints the impact, and refuses with exit 12 to lose the quorum or a partition without {@code --force}.
  *
  * <p>A {@link NodeRuntime} reaches the nodes: as processes, as containers, or by your own commands.
- * From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/cli.
+ * From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
  */
 @Command(
         name = "kill-node",
@@ -1114,7 +1114,7 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    // ---- Common to the six steps: exit codes, options, output, the cluster. To be changed in scripts/lib/cli. ----
+    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
     public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
     public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
 
@@ -1219,7 +1219,7 @@ public class KillNode implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, Input::duration);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -1317,7 +1317,8 @@ public class KillNode implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(new AbstractConfig(new ConfigDef(), Input.config(commandConfig), false).originals());
+                properties.putAll(
+                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1413,18 +1414,23 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** Reads durations as people type them, and client properties as editors save them. */
-    public static final class Input {
+    public static final class InputParser {
         /** Parses 500ms, 30s, 2 min, 1h30m, or a number of seconds. */
         public static Duration duration(String text) {
             var units = Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
             String typed = text.strip().toLowerCase(Locale.ROOT);
-            if (typed.matches("[\\d.]+")) typed += "s";
+            if (typed.matches("[\\d.]+")) {
+                typed += "s";
+            }
             String part = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-            if (!typed.matches("(" + part + ")+"))
+            if (!typed.matches("(" + part + ")+")) {
                 throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
+            }
             double ms = 0;
             var parts = Pattern.compile(part).matcher(typed);
-            while (parts.find()) ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+            while (parts.find()) {
+                ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+            }
             return Duration.ofMillis(Math.round(ms));
         }
 
@@ -1434,18 +1440,27 @@ public class KillNode implements Callable<Integer> {
         /** Reads client properties in UTF-8, in UTF-16 with its mark, which is no UTF-8, or in Latin-1. */
         public static Properties config(Path file) throws IOException {
             Properties properties = new Properties();
-            if (file == null) return properties;
+            if (file == null) {
+                return properties;
+            }
             byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) PIPES.put(file, bytes);
+            if (!Files.isRegularFile(file)) {
+                PIPES.put(file, bytes);
+            }
             String text = new String(bytes, UTF_8);
-            if (text.startsWith("\ufffd\ufffd")) text = new String(bytes, UTF_16);
+            if (text.startsWith("\ufffd\ufffd")) {
+                text = new String(bytes, UTF_16);
+            }
             boolean isLatin = text.contains("\ufffd");
-            if (isLatin) text = new String(bytes, ISO_8859_1);
+            if (isLatin) {
+                text = new String(bytes, ISO_8859_1);
+            }
             properties.load(new StringReader(text.replaceFirst("^\ufeff", "")));
             // No word in Latin-1 has these; read as others than they are, only the login would fail.
             String strange = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-            if (text.contains("\0") || isLatin && ("" + properties).matches(strange))
+            if (text.contains("\0") || isLatin && ("" + properties).matches(strange)) {
                 throw new IOException("it is in an encoding that is not known: save it as UTF-8");
+            }
             return properties;
         }
     }
@@ -1541,7 +1556,7 @@ public class KillNode implements Callable<Integer> {
     }
     // ---- End of what is common. ----
 
-    // ---- Common to the steps that ask for nodes. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that ask for nodes. Edit in scripts/lib/core/cli. ----
 
     /** Says which nodes a cluster has. */
     public static final class ClusterNodes {
@@ -1553,20 +1568,24 @@ public class KillNode implements Callable<Integer> {
                     var all = admin.describeCluster(options).nodes().get();
                     return all.stream().sorted(Comparator.comparing(Node::id)).toList();
                 } catch (ExecutionException e) {
-                    if (!fenced || e.getCause() instanceof RetriableException) throw e;
+                    if (!fenced || e.getCause() instanceof RetriableException) {
+                        throw e;
+                    }
                 }
             }
         }
     }
     // ---- End of ClusterNodes. ----
 
-    // ---- Common to the steps that ask for the quorum. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that ask for the quorum. Edit in scripts/lib/core/cli. ----
 
     /** Says which nodes hold a cluster together. */
     public static final class Voters {
         /** Parses controller.quorum.voters, empty in a dynamic quorum; Kafka's own parser is in the broker only. */
         public static List<Node> configured(String configured) {
-            if (!("" + configured).contains("@")) return List.of();
+            if (!("" + configured).contains("@")) {
+                return List.of();
+            }
             return Stream.of(configured.split(","))
                     .map(voter -> voter.strip().split("@", 2))
                     .map(voter ->
@@ -1577,8 +1596,9 @@ public class KillNode implements Callable<Integer> {
         /** Returns the leader and its followers: by its clock, they have fetched in the last three seconds. */
         public static Set<Integer> followers(QuorumInfo quorum) {
             Map<Integer, Long> fetches = new TreeMap<>();
-            for (var voter : quorum.voters())
+            for (var voter : quorum.voters()) {
                 fetches.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(-1));
+            }
             return followers(fetches);
         }
 
@@ -1598,7 +1618,7 @@ public class KillNode implements Callable<Integer> {
     }
     // ---- End of Voters. ----
 
-    // ---- Common to the steps that take nodes. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that take nodes. Edit in scripts/lib/core/cli. ----
 
     /** Reads a node as people name it. */
     public static final class NodeName {

@@ -4,17 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/experiment/ProcessCluster.java lib/experiment/ContainerCluster.java lib/experiment/FoundCluster.java
-//SOURCES lib/experiment/ClusterWatch.java lib/experiment/Faults.java lib/lab/LabAlarm.java lib/lab/LabFolder.java
-//SOURCES lib/lab/LabJournal.java lib/lab/LabReport.java lib/lab/LabProducer.java lib/lab/LabConsumers.java
-//SOURCES lib/lab/LabChecks.java lib/lab/LabRoom.java lib/lab/LabChoice.java lib/lab/LabScenario.java
-//SOURCES lib/lab/LabScreen.java
-//SOURCES lib/lab/LabSurvivor.java lib/lab/LabSetup.java lib/lab/LabVerdict.java lib/lab/ScenarioRun.java
-//SOURCES lib/lab/LabMystery.java
-//SOURCES CreateTopic.java PerfTest.java KillNode.java WatchIsr.java ResilientProducer.java Report.java
-//SOURCES lib/topic/JUnitReport.java lib/cli/Interrupts.java lib/cluster/NodesFolder.java lib/host/RunLock.java
-// A member of the group is a process of this script, which no import names.
-//SOURCES ResilientConsumer.java
+//SOURCES sources/Lab.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Runs the whole experiment on a real cluster and prints a verdict
 
@@ -30,44 +20,44 @@ import org.apache.kafka.clients.admin.*;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Interrupts;
-import scripts.lib.cli.Messages;
-import scripts.lib.cli.Screen;
-import scripts.lib.cluster.NodesFolder;
-import scripts.lib.experiment.ClusterRoles;
-import scripts.lib.experiment.ClusterWatch;
-import scripts.lib.experiment.ContainerCluster;
-import scripts.lib.experiment.ExperimentCluster;
-import scripts.lib.experiment.Faults;
-import scripts.lib.experiment.FoundCluster;
-import scripts.lib.experiment.ProcessCluster;
-import scripts.lib.experiment.ProgramCommand;
-import scripts.lib.experiment.RunningProgram;
-import scripts.lib.host.RunLock;
-import scripts.lib.lab.LabAlarm;
-import scripts.lib.lab.LabChecks;
-import scripts.lib.lab.LabChoice;
-import scripts.lib.lab.LabConsumers;
-import scripts.lib.lab.LabFolder;
-import scripts.lib.lab.LabIdentity;
-import scripts.lib.lab.LabJournal;
-import scripts.lib.lab.LabMystery;
-import scripts.lib.lab.LabNotebook;
-import scripts.lib.lab.LabPage;
-import scripts.lib.lab.LabProcessed;
-import scripts.lib.lab.LabProducer;
-import scripts.lib.lab.LabReport;
-import scripts.lib.lab.LabRoom;
-import scripts.lib.lab.LabScenario;
-import scripts.lib.lab.LabScreen;
-import scripts.lib.lab.LabSetup;
-import scripts.lib.lab.LabSurvivor;
-import scripts.lib.lab.LabVerdict;
-import scripts.lib.lab.LabWord;
-import scripts.lib.lab.ScenarioRun;
-import scripts.lib.mystery.Riddle;
-import scripts.lib.topic.JUnitReport;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.cluster.runtime.ContainerCluster;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.FoundCluster;
+import scripts.lib.cluster.runtime.ProcessCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Interrupts;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.StatusArea;
+import scripts.lib.core.os.RunLock;
+import scripts.lib.experiments.lab.DiskSpaceCheck;
+import scripts.lib.experiments.lab.LabAlarm;
+import scripts.lib.experiments.lab.LabChecks;
+import scripts.lib.experiments.lab.LabConsumers;
+import scripts.lib.experiments.lab.LabDashboard;
+import scripts.lib.experiments.lab.LabFolder;
+import scripts.lib.experiments.lab.LabIdentity;
+import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabMystery;
+import scripts.lib.experiments.lab.LabNotebook;
+import scripts.lib.experiments.lab.LabOptions;
+import scripts.lib.experiments.lab.LabProducer;
+import scripts.lib.experiments.lab.LabReport;
+import scripts.lib.experiments.lab.LabScreen;
+import scripts.lib.experiments.lab.LabSurvivor;
+import scripts.lib.experiments.lab.LabVerdict;
+import scripts.lib.experiments.lab.ReportedProcessedStep;
+import scripts.lib.experiments.lab.ReportedStoredStep;
+import scripts.lib.experiments.lab.ScenarioRun;
+import scripts.lib.experiments.lab.SetupReporter;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.experiments.workload.RunningProgram;
+import scripts.lib.faults.node.Faults;
+import scripts.lib.teaching.mystery.MysteryFault;
 
 /**
  * Runs the KRaft lab from beginning to end: three nodes, the topics, the load test; then, under a running producer, a
@@ -90,7 +80,7 @@ public class Lab implements Callable<Integer> {
             " --throughput -1 --record-size 1000 --command-property" + " batch.size=16384 acks=1 linger.ms=50";
 
     @Mixin
-    public LabChoice choice = new LabChoice();
+    public LabOptions choice = new LabOptions();
 
     @Option(names = "--out", paramLabel = "DIR", description = "Folder of the run (default: runs/<time>).")
     Path out;
@@ -136,7 +126,7 @@ public class Lab implements Callable<Integer> {
     });
     private LabScenario scenario;
     /** Takes the place of the scenario that was chosen; null: there is none. */
-    private Riddle.Drawn riddle;
+    private MysteryFault.Drawn riddle;
 
     private LabFolder folder;
     private LabJournal journal;
@@ -148,13 +138,13 @@ public class Lab implements Callable<Integer> {
     private ProgramCommand ownGroup;
     private LabProducer producer;
     private LabConsumers consumers;
-    private LabPage live;
+    private LabDashboard live;
     private KillNode.RuntimeKind runtime;
     private RunLock clusterLock;
     private Interrupts interrupts;
 
     public static void main(String... args) {
-        System.exit(run(Screen.OUT, Screen.ERR, args));
+        System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 
     /** Runs the script without a process. @return the exit code */
@@ -216,7 +206,7 @@ public class Lab implements Callable<Integer> {
         if (choice.isExternal()) {
             if (choice.killCommand == null || choice.startCommand == null)
                 throw new Cli.Exit(2, words.text("external.commands"));
-            FoundCluster.announce(common, words, Screen.isTerminal(common.err));
+            FoundCluster.announce(common, words, StatusArea.isTerminal(common.err));
         }
         folder = out == null ? LabFolder.create(Clock.systemDefaultZone()) : new LabFolder(out);
         boolean ready = false;
@@ -265,7 +255,8 @@ public class Lab implements Callable<Integer> {
         // Nodes with links would give it away if only some mysteries had them.
         boolean mayNeedLinks = riddle != null && runtime == KillNode.RuntimeKind.EMBEDDED;
         if (mayNeedLinks || scenario.needsLinks(runtime)) cluster.needLinks();
-        if (cluster.dataDir().isPresent()) LabRoom.require(cluster.dataDir().get(), choice.records, words);
+        if (cluster.dataDir().isPresent())
+            DiskSpaceCheck.require(cluster.dataDir().get(), choice.records, words);
         Optional<ClusterRoles> expected = cluster.expectedRoles();
         if (expected.isEmpty()) return;
         scenario(words, expected.get()).requireNodes(expected.get());
@@ -277,9 +268,9 @@ public class Lab implements Callable<Integer> {
         createTopics();
         loadTest();
         consumers.leaveOutEarlierRecords(cluster);
-        LabWord word = new LabWord(choice.word, journal);
+        ReportedStoredStep word = new ReportedStoredStep(choice.word, journal);
         word.begin(cluster);
-        LabProcessed processed = new LabProcessed(choice, folder);
+        ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
         processed.begin();
         producer.begin(cluster, choice.rate, folder.file("ledger.jsonl"), background);
         consumers.begin(cluster, folder.file("consumers.jsonl"), background);
@@ -321,7 +312,7 @@ public class Lab implements Callable<Integer> {
         scenario = scenario(journal.words, roles);
         scenario.requireNodes(roles);
         scenario.requireRacks(faults);
-        LabSetup.report(journal, scenario, cluster, choice.rate);
+        SetupReporter.report(journal, scenario, cluster, choice.rate);
         watch.start(faults::broken, this::nodeEnded, background);
         WatchIsr.Snapshot s = watch.await("controller", x -> x.controller() >= 0);
         journal.say("boot.controller", s.controller(), s.quorum().epoch());

@@ -5,7 +5,7 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
-//SOURCES lib/cli/Cli.java lib/cli/FormerOptions.java lib/report/LatencyFile.java
+//SOURCES sources/MergeLatency.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Merges the latency logs of several machines into exact joint percentiles
 
@@ -25,10 +25,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.FormerOptions;
-import scripts.lib.cli.TextFile;
-import scripts.lib.report.LatencyFile;
+import scripts.lib.analysis.report.LatencyFile;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.FormerOptions;
+import scripts.lib.core.cli.TextFile;
 
 /**
  * Adds the histograms of {@code perf --hdr-log} of several machines, each tag (service time, response time, end to end)

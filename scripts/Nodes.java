@@ -1,8 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //DEPS info.picocli:picocli:4.7.7
-//SOURCES lib/cli/EventFields.java lib/cli/TextTable.java lib/cluster/HiddenFaults.java lib/links/LinkRules.java
-//SOURCES KillNode.java
+//SOURCES sources/Nodes.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Lists the nodes that run here and their state, as their runtime sees it
 
@@ -19,10 +18,10 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import scripts.lib.cli.EventFields;
-import scripts.lib.cli.TextTable;
-import scripts.lib.cluster.HiddenFaults;
-import scripts.lib.links.LinkRules;
+import scripts.lib.cluster.embedded.HiddenFaults;
+import scripts.lib.cluster.network.LinkRules;
+import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.events.EventFields;
 
 /**
  * Lists the nodes as what runs them sees them, whatever the cluster's metadata says: what kill-node would break.

@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/FormerOptions.java lib/cli/TerminalWidth.java
-//SOURCES lib/outage/OutageAnalysis.java lib/outage/OutageTable.java
+//SOURCES sources/Outages.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Splits each outage into phases: election, leaders, first acknowledgement, ISR
 
@@ -20,15 +19,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.FormerOptions;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cli.TerminalWidth;
-import scripts.lib.events.EventReader;
-import scripts.lib.outage.OutageAnalysis;
-import scripts.lib.outage.OutageFindings;
-import scripts.lib.outage.OutageStream;
-import scripts.lib.outage.OutageTable;
+import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.analysis.outage.OutageStream;
+import scripts.lib.analysis.outage.OutageTable;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.FormerOptions;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.events.EventReader;
 
 /**
  * Takes outages apart. Reads event streams (of a lab, or of kill-node, watch-leaders and resilient-producer with

@@ -4,7 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cluster/NodesFolder.java lib/power/CutOptions.java lib/power/PowerCut.java
+//SOURCES sources/PowerOff.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Cuts the power of nodes: kills them, and removes what was not flushed to disk
 
@@ -15,10 +15,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodesFolder;
-import scripts.lib.power.CutOptions;
-import scripts.lib.power.PowerCut;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.faults.power.CutOptions;
+import scripts.lib.faults.power.PowerCut;
 
 /**
  * Does to nodes of the embedded cluster what a power cut may do: kills them, and takes from each partition's log what

@@ -4,7 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/TerminalWidth.java lib/probe/Probe.java lib/probe/ProbeTable.java
+//SOURCES sources/ProbeCluster.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -19,12 +19,12 @@ import java.util.concurrent.*;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Terminal;
-import scripts.lib.cli.TerminalWidth;
-import scripts.lib.probe.Probe;
-import scripts.lib.probe.ProbeAnswer;
-import scripts.lib.probe.ProbeTable;
+import scripts.lib.cluster.probe.Probe;
+import scripts.lib.cluster.probe.ProbeAnswer;
+import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TerminalWidth;
 
 /**
  * Checks everything that clients ask of a cluster, in parallel and each with a timeout, and reports for each check

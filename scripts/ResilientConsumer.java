@@ -4,8 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/Terminal.java lib/cli/Printer.java lib/group/GroupOptions.java
-//SOURCES lib/group/ProcessingGroup.java
+//SOURCES sources/ResilientConsumer.sources.java
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -16,11 +15,11 @@ package scripts;
 import java.io.*;
 import java.util.concurrent.*;
 import picocli.CommandLine.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Printer;
-import scripts.lib.cli.Terminal;
-import scripts.lib.group.GroupOptions;
-import scripts.lib.group.ProcessingGroup;
+import scripts.lib.clients.group.GroupOptions;
+import scripts.lib.clients.group.ProcessingGroup;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Printer;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * Processes records with the members of a consumer group while the cluster fails and recovers: the counterpart of

@@ -59,7 +59,7 @@ import picocli.CommandLine.TypeConversionException;
  * wait two seconds, call it an error, send the number again. The first attempt may be written all the same, and is then
  * a duplicate; the ledger gets its true outcome.
  *
- * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/cli.
+ * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
  *
  * <pre>resilient-producer --ledger run.jsonl --duration 2m &amp;
  * kill-node $(find-controller); wait; check-delivery run.jsonl</pre>
@@ -800,7 +800,7 @@ public class ResilientProducer implements Callable<Integer> {
         return sent != null && sent - nanos > 0; // the difference, since a System.nanoTime() may overflow
     }
 
-    // ---- Common to the six steps: exit codes, options, output, the cluster. To be changed in scripts/lib/cli. ----
+    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
     public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
     public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
 
@@ -905,7 +905,7 @@ public class ResilientProducer implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, Input::duration);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
             Numbers.readBy(line);
             return line.setOut(out)
                     .setErr(err)
@@ -1004,7 +1004,8 @@ public class ResilientProducer implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(new AbstractConfig(new ConfigDef(), Input.config(commandConfig), false).originals());
+                properties.putAll(
+                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1100,18 +1101,23 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /** Reads durations as people type them, and client properties as editors save them. */
-    public static final class Input {
+    public static final class InputParser {
         /** Parses 500ms, 30s, 2 min, 1h30m, or a number of seconds. */
         public static Duration duration(String text) {
             var units = Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
             String typed = text.strip().toLowerCase(Locale.ROOT);
-            if (typed.matches("[\\d.]+")) typed += "s";
+            if (typed.matches("[\\d.]+")) {
+                typed += "s";
+            }
             String part = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-            if (!typed.matches("(" + part + ")+"))
+            if (!typed.matches("(" + part + ")+")) {
                 throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
+            }
             double ms = 0;
             var parts = Pattern.compile(part).matcher(typed);
-            while (parts.find()) ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+            while (parts.find()) {
+                ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+            }
             return Duration.ofMillis(Math.round(ms));
         }
 
@@ -1121,18 +1127,27 @@ public class ResilientProducer implements Callable<Integer> {
         /** Reads client properties in UTF-8, in UTF-16 with its mark, which is no UTF-8, or in Latin-1. */
         public static Properties config(Path file) throws IOException {
             Properties properties = new Properties();
-            if (file == null) return properties;
+            if (file == null) {
+                return properties;
+            }
             byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) PIPES.put(file, bytes);
+            if (!Files.isRegularFile(file)) {
+                PIPES.put(file, bytes);
+            }
             String text = new String(bytes, UTF_8);
-            if (text.startsWith("\ufffd\ufffd")) text = new String(bytes, UTF_16);
+            if (text.startsWith("\ufffd\ufffd")) {
+                text = new String(bytes, UTF_16);
+            }
             boolean isLatin = text.contains("\ufffd");
-            if (isLatin) text = new String(bytes, ISO_8859_1);
+            if (isLatin) {
+                text = new String(bytes, ISO_8859_1);
+            }
             properties.load(new StringReader(text.replaceFirst("^\ufeff", "")));
             // No word in Latin-1 has these; read as others than they are, only the login would fail.
             String strange = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-            if (text.contains("\0") || isLatin && ("" + properties).matches(strange))
+            if (text.contains("\0") || isLatin && ("" + properties).matches(strange)) {
                 throw new IOException("it is in an encoding that is not known: save it as UTF-8");
+            }
             return properties;
         }
     }
@@ -1228,20 +1243,27 @@ public class ResilientProducer implements Callable<Integer> {
     }
     // ---- End of what is common. ----
 
-    // ---- Common to the steps that take numbers. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that take numbers. Edit in scripts/lib/core/cli. ----
 
     /** Reads numbers as people write them: 1,000,000, 1_000_000, 1e6, 100k or 1M, where that can mean only one. */
     public static final class Numbers {
         /** Has the numeric options of a command line read so. */
         public static void readBy(CommandLine line) {
-            for (var type : List.of(long.class, Long.class)) line.registerConverter(type, Numbers::whole);
-            for (var type : List.of(int.class, Integer.class)) line.registerConverter(type, Numbers::small);
-            for (var type : List.of(double.class, Double.class)) line.registerConverter(type, Numbers::number);
+            for (var type : List.of(long.class, Long.class)) {
+                line.registerConverter(type, Numbers::whole);
+            }
+            for (var type : List.of(int.class, Integer.class)) {
+                line.registerConverter(type, Numbers::small);
+            }
+            for (var type : List.of(double.class, Double.class)) {
+                line.registerConverter(type, Numbers::number);
+            }
         }
 
         public static long whole(String text) {
-            if (text.matches("\\d{1,3}(\\.\\d{3})+"))
+            if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
                 throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
+            }
             try {
                 return new BigDecimal(plain(text)).longValueExact();
             } catch (ArithmeticException | NumberFormatException e) {
@@ -1250,7 +1272,9 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private static int small(String text) {
-            if (whole(text) == (int) whole(text)) return (int) whole(text);
+            if (whole(text) == (int) whole(text)) {
+                return (int) whole(text);
+            }
             throw new TypeConversionException("'" + text + "' is too large");
         }
 
@@ -1270,7 +1294,7 @@ public class ResilientProducer implements Callable<Integer> {
     }
     // ---- End of Numbers. ----
 
-    // ---- Common to the steps that take properties. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that take properties. Edit in scripts/lib/core/cli. ----
 
     /** Says what clients do not: that a property is misspelt, and why nothing is acknowledged. */
     public static final class ClientHints {
@@ -1333,7 +1357,7 @@ public class ResilientProducer implements Callable<Integer> {
     }
     // ---- End of ClientHints. ----
 
-    // ---- Common to the steps that measure. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that measure. Edit in scripts/lib/core/cli. ----
 
     /**
      * Prints in a thread of its own: a pipe that nobody reads holds up whoever writes to it, and a script that measures

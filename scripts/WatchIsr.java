@@ -52,7 +52,7 @@ import picocli.CommandLine.TypeConversionException;
  * <p>Without a quorum, metadata is frozen: the ISR of two dead nodes still reads 48 of 48. So metadata, quorum and
  * ports are polled side by side. Where the metadata stands still and the quorum does not answer, the quorum is lost.
  *
- * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/cli.
+ * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
  *
  * <pre>watch-isr --until in-sync --timeout 2m</pre>
  */
@@ -119,11 +119,11 @@ public class WatchIsr implements Callable<Integer> {
     @Mixin
     public Common common = new Common();
 
-    private Screen screen = Screen.none();
+    private StatusArea screen = StatusArea.none();
     private BooleanSupplier isUnread = () -> common.out.checkError();
 
     public static void main(String... args) {
-        System.exit(run(Screen.OUT, Screen.ERR, args));
+        System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 
     /** Runs the script without a process. @return the exit code */
@@ -135,10 +135,10 @@ public class WatchIsr implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (once) return printOnce();
-        screen = common.json ? Screen.none() : Screen.on(common.out);
-        if (until == null) isUnread = OutputReader.isGone(common.out);
-        if (Screen.COLOURS) screen.paint = WatchIsr::paint;
-        common.out = screen.above(common.out, line -> Screen.cut(line, screen.width()));
+        screen = common.json ? StatusArea.none() : StatusArea.on(common.out);
+        if (until == null) isUnread = BrokenPipeDetector.isGone(common.out);
+        if (StatusArea.COLOURS) screen.paint = WatchIsr::paint;
+        common.out = screen.above(common.out, line -> StatusArea.cut(line, screen.width()));
         try {
             boolean ended = until == null ? watch(s -> false, null) : watch(until, common.timeout);
             return ended ? OK : INTERRUPTED;
@@ -733,7 +733,7 @@ public class WatchIsr implements Callable<Integer> {
         String topic = "%-32s %11s %4s %7s";
         lines.add(String.format(Locale.ROOT, topic, "TOPIC", "IN SYNC", "URP", "OFFLINE"));
         now.topics.entrySet().stream()
-                .map(t -> Map.entry(Screen.cut(printable(t.getKey()), 32), ReplicaCounts.of(t.getValue())))
+                .map(t -> Map.entry(StatusArea.cut(printable(t.getKey()), 32), ReplicaCounts.of(t.getValue())))
                 .sorted(Comparator.comparing(t -> t.getValue().inSync - t.getValue().replicas))
                 .forEach(t -> {
                     ReplicaCounts c = t.getValue();
@@ -755,7 +755,7 @@ public class WatchIsr implements Callable<Integer> {
         return values.isEmpty() ? "none" : values.stream().map(String::valueOf).collect(joining(","));
     }
 
-    // ---- Common to the six steps: exit codes, options, output, the cluster. To be changed in scripts/lib/cli. ----
+    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
     public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
     public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
 
@@ -860,7 +860,7 @@ public class WatchIsr implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, Input::duration);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -958,7 +958,8 @@ public class WatchIsr implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(new AbstractConfig(new ConfigDef(), Input.config(commandConfig), false).originals());
+                properties.putAll(
+                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1054,18 +1055,23 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /** Reads durations as people type them, and client properties as editors save them. */
-    public static final class Input {
+    public static final class InputParser {
         /** Parses 500ms, 30s, 2 min, 1h30m, or a number of seconds. */
         public static Duration duration(String text) {
             var units = Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
             String typed = text.strip().toLowerCase(Locale.ROOT);
-            if (typed.matches("[\\d.]+")) typed += "s";
+            if (typed.matches("[\\d.]+")) {
+                typed += "s";
+            }
             String part = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-            if (!typed.matches("(" + part + ")+"))
+            if (!typed.matches("(" + part + ")+")) {
                 throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
+            }
             double ms = 0;
             var parts = Pattern.compile(part).matcher(typed);
-            while (parts.find()) ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+            while (parts.find()) {
+                ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+            }
             return Duration.ofMillis(Math.round(ms));
         }
 
@@ -1075,18 +1081,27 @@ public class WatchIsr implements Callable<Integer> {
         /** Reads client properties in UTF-8, in UTF-16 with its mark, which is no UTF-8, or in Latin-1. */
         public static Properties config(Path file) throws IOException {
             Properties properties = new Properties();
-            if (file == null) return properties;
+            if (file == null) {
+                return properties;
+            }
             byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) PIPES.put(file, bytes);
+            if (!Files.isRegularFile(file)) {
+                PIPES.put(file, bytes);
+            }
             String text = new String(bytes, UTF_8);
-            if (text.startsWith("\ufffd\ufffd")) text = new String(bytes, UTF_16);
+            if (text.startsWith("\ufffd\ufffd")) {
+                text = new String(bytes, UTF_16);
+            }
             boolean isLatin = text.contains("\ufffd");
-            if (isLatin) text = new String(bytes, ISO_8859_1);
+            if (isLatin) {
+                text = new String(bytes, ISO_8859_1);
+            }
             properties.load(new StringReader(text.replaceFirst("^\ufeff", "")));
             // No word in Latin-1 has these; read as others than they are, only the login would fail.
             String strange = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-            if (text.contains("\0") || isLatin && ("" + properties).matches(strange))
+            if (text.contains("\0") || isLatin && ("" + properties).matches(strange)) {
                 throw new IOException("it is in an encoding that is not known: save it as UTF-8");
+            }
             return properties;
         }
     }
@@ -1182,7 +1197,7 @@ public class WatchIsr implements Callable<Integer> {
     }
     // ---- End of what is common. ----
 
-    // ---- Common to the steps that ask for nodes. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that ask for nodes. Edit in scripts/lib/core/cli. ----
 
     /** Says which nodes a cluster has. */
     public static final class ClusterNodes {
@@ -1194,20 +1209,24 @@ public class WatchIsr implements Callable<Integer> {
                     var all = admin.describeCluster(options).nodes().get();
                     return all.stream().sorted(Comparator.comparing(Node::id)).toList();
                 } catch (ExecutionException e) {
-                    if (!fenced || e.getCause() instanceof RetriableException) throw e;
+                    if (!fenced || e.getCause() instanceof RetriableException) {
+                        throw e;
+                    }
                 }
             }
         }
     }
     // ---- End of ClusterNodes. ----
 
-    // ---- Common to the steps that ask for the quorum. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that ask for the quorum. Edit in scripts/lib/core/cli. ----
 
     /** Says which nodes hold a cluster together. */
     public static final class Voters {
         /** Parses controller.quorum.voters, empty in a dynamic quorum; Kafka's own parser is in the broker only. */
         public static List<Node> configured(String configured) {
-            if (!("" + configured).contains("@")) return List.of();
+            if (!("" + configured).contains("@")) {
+                return List.of();
+            }
             return Stream.of(configured.split(","))
                     .map(voter -> voter.strip().split("@", 2))
                     .map(voter ->
@@ -1218,8 +1237,9 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns the leader and its followers: by its clock, they have fetched in the last three seconds. */
         public static Set<Integer> followers(QuorumInfo quorum) {
             Map<Integer, Long> fetches = new TreeMap<>();
-            for (var voter : quorum.voters())
+            for (var voter : quorum.voters()) {
                 fetches.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(-1));
+            }
             return followers(fetches);
         }
 
@@ -1239,10 +1259,10 @@ public class WatchIsr implements Callable<Integer> {
     }
     // ---- End of Voters. ----
 
-    // ---- Common to the steps that watch. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that watch. Edit in scripts/lib/core/cli. ----
 
     /** Notices that nobody reads stdout any more. */
-    public static final class OutputReader {
+    public static final class BrokenPipeDetector {
         private static final int SIGPIPE = 128 + 13;
 
         /** Returns whether the reader is gone, also while a script has nothing to print: GNU's tail ends then. */
@@ -1259,9 +1279,9 @@ public class WatchIsr implements Callable<Integer> {
             }
         }
     }
-    // ---- End of OutputReader. ----
+    // ---- End of BrokenPipeDetector. ----
 
-    // ---- Common to the steps that draw. To be changed in scripts/lib/cli. ----
+    // ---- Common to the steps that draw. Edit in scripts/lib/core/cli. ----
 
     /**
      * A status area in the last lines of a terminal, redrawn in place; printed lines scroll by above it. Where the
@@ -1271,7 +1291,7 @@ public class WatchIsr implements Callable<Integer> {
      *
      * <p>Not JLine: its terminal opens in 250 ms instead of 50, fails if stdin is no terminal, and takes two more jars.
      */
-    public static final class Screen {
+    public static final class StatusArea {
         /** The streams of the process, which main passes on: where any other stream leads is not known. */
         public static final PrintWriter OUT = writer(System.out), ERR = writer(System.err);
 
@@ -1289,7 +1309,7 @@ public class WatchIsr implements Callable<Integer> {
         private int columns = 80, rows = 24;
         private long measuredAt = System.nanoTime() - RESIZE_NANOS;
 
-        private Screen(PrintWriter terminal) {
+        private StatusArea(PrintWriter terminal) {
             this.terminal = terminal;
         }
 
@@ -1309,12 +1329,12 @@ public class WatchIsr implements Callable<Integer> {
             return new PrintWriter(stream, true, isAscii ? UTF_8 : set);
         }
 
-        public static Screen none() {
-            return new Screen(null);
+        public static StatusArea none() {
+            return new StatusArea(null);
         }
 
-        public static Screen on(PrintWriter stream) {
-            return isTerminal(stream) ? new Screen(stream) : none();
+        public static StatusArea on(PrintWriter stream) {
+            return isTerminal(stream) ? new StatusArea(stream) : none();
         }
 
         @SuppressWarnings("unused")
@@ -1324,7 +1344,9 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Asks test(1), since System.console() is about stdin and stdout together or, in newer Java, about neither. */
         public static boolean isTerminal(PrintWriter stream) {
-            if (stream != OUT && stream != ERR || System.getenv("JPY_PARENT_PID") != null) return false; // a cell
+            if (stream != OUT && stream != ERR || System.getenv("JPY_PARENT_PID") != null) {
+                return false; // a cell
+            }
             return !List.of("", "dumb").contains(environment("TERM")) && test("-t", stream == OUT ? "1" : "2");
         }
 
@@ -1339,13 +1361,19 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Returns the columns to use: all but the last one, after which terminals differ. */
         public synchronized int width() {
-            if (System.nanoTime() - measuredAt < RESIZE_NANOS) return columns - 1;
+            if (System.nanoTime() - measuredAt < RESIZE_NANOS) {
+                return columns - 1;
+            }
             measuredAt = System.nanoTime();
             ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
             try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
                 int height = size.nextInt(), width = size.nextInt();
-                if (height > 0) rows = height;
-                if (width > 0) columns = width;
+                if (height > 0) {
+                    rows = height;
+                }
+                if (width > 0) {
+                    columns = width;
+                }
             } catch (IOException | NoSuchElementException unknown) {
                 // stays as it was
             }
@@ -1353,7 +1381,9 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         public synchronized void draw(List<String> lines) {
-            if (terminal == null) return;
+            if (terminal == null) {
+                return;
+            }
             int width = width();
             int before = drawn.stream().mapToInt(this::rows).sum();
             int up = drawn.isEmpty() ? 0 : before - rows(drawn.get(drawn.size() - 1));
@@ -1364,8 +1394,11 @@ public class WatchIsr implements Callable<Integer> {
             List<String> painted = drawn.stream().map(paint).toList();
             terminal.print((up == 0 ? "\r" : "\r\033[" + up + "A") + "\033[K" + String.join("\n\033[K", painted));
             // Erased line by line: tmux would keep a screen that is cleared at once in its history.
-            if (!drawn.isEmpty()) terminal.print("\033[J\r");
-            else terminal.print(before > 1 ? "\n\033[J\033[A\r" : "\r");
+            if (!drawn.isEmpty()) {
+                terminal.print("\033[J\r");
+            } else {
+                terminal.print(before > 1 ? "\n\033[J\033[A\r" : "\r");
+            }
             terminal.flush();
         }
 
@@ -1376,7 +1409,9 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Erases what is drawn. */
         synchronized void clear() {
-            if (!drawn.isEmpty()) draw(List.of());
+            if (!drawn.isEmpty()) {
+                draw(List.of());
+            }
         }
 
         /** Erases what is drawn, for good. */
@@ -1388,30 +1423,41 @@ public class WatchIsr implements Callable<Integer> {
         /** Leaves what is drawn where it is, for good. */
         synchronized void keep() {
             draw(drawn); // over the ^C of the terminal
-            if (!drawn.isEmpty()) terminal.println();
+            if (!drawn.isEmpty()) {
+                terminal.println();
+            }
             drawn = List.of();
             terminal = null;
         }
 
         /** Returns a writer whose lines go above what is drawn; on a terminal, each in the given form. */
         public PrintWriter above(PrintWriter stream, UnaryOperator<String> form) {
-            if (terminal == null) return stream;
+            if (terminal == null) {
+                return stream;
+            }
             boolean onTerminal = isTerminal(stream);
             StringWriter text = new StringWriter() {
                 @Override
                 public void flush() {
-                    synchronized (Screen.this) {
+                    synchronized (StatusArea.this) {
                         int end = getBuffer().lastIndexOf("\n") + 1;
-                        if (end == 0) return;
+                        if (end == 0) {
+                            return;
+                        }
                         List<String> below = drawn;
                         clear();
                         String lines = getBuffer().substring(0, end);
-                        if (onTerminal) lines.lines().map(form).forEach(stream::println);
-                        else stream.print(lines);
+                        if (onTerminal) {
+                            lines.lines().map(form).forEach(stream::println);
+                        } else {
+                            stream.print(lines);
+                        }
                         stream.flush();
                         getBuffer().delete(0, end);
                         // What is piped may reach the terminal later: the area stays erased until its next redraw.
-                        if (onTerminal && !below.isEmpty()) draw(below);
+                        if (onTerminal && !below.isEmpty()) {
+                            draw(below);
+                        }
                     }
                 }
             };
@@ -1425,13 +1471,15 @@ public class WatchIsr implements Callable<Integer> {
 
         /** Returns how many columns of a terminal a line takes. */
         public static int width(String line) {
-            return line.codePoints().map(Screen::width).sum();
+            return line.codePoints().map(StatusArea::width).sum();
         }
 
         /** From the CJK blocks on, characters count as wide: one that is not ends a line early, but never wraps it. */
         private static int width(int c) {
             int zeroWidth = 1 << Character.NON_SPACING_MARK | 1 << Character.ENCLOSING_MARK | 1 << Character.FORMAT;
-            if (c >= 0x300 && (zeroWidth >> Character.getType(c) & 1) == 1) return 0;
+            if (c >= 0x300 && (zeroWidth >> Character.getType(c) & 1) == 1) {
+                return 0;
+            }
             return c < 0x2e80 ? 1 : 2;
         }
 
@@ -1440,11 +1488,13 @@ public class WatchIsr implements Callable<Integer> {
             int left = width(line) <= columns ? columns : columns - 1;
             for (int c : line.codePoints().toArray()) {
                 left -= width(c);
-                if (left < 0) return cut.append(UNICODE ? '\u2026' : '>').toString();
+                if (left < 0) {
+                    return cut.append(UNICODE ? '\u2026' : '>').toString();
+                }
                 cut.appendCodePoint(Character.isISOControl(c) ? '?' : c);
             }
             return cut.toString();
         }
     }
-    // ---- End of Screen. ----
+    // ---- End of StatusArea. ----
 }

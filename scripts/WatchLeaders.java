@@ -4,7 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-//SOURCES lib/cli/Cli.java lib/cli/Terminal.java lib/leaders/LeaderWatch.java
+//SOURCES sources/WatchLeaders.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Shows each change of controller, leader and ISR, to about 10 ms
 
@@ -16,9 +16,9 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Terminal;
-import scripts.lib.leaders.LeaderWatch;
+import scripts.lib.cluster.leaders.LeaderWatch;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * Sees within about 10 ms when a controller is elected and when the leader or the ISR of a partition changes, so that

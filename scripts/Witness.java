@@ -6,10 +6,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
-//SOURCES lib/cli/Cli.java lib/cli/Terminal.java lib/host/OwnFiles.java lib/delivery/DeliveryCheck.java
-//SOURCES lib/delivery/DeliveryQuestions.java
-//SOURCES ResilientProducer.java lib/topic/JUnitReport.java lib/witness/Upstream.java lib/witness/WireFaultParser.java
-//SOURCES lib/witness/WitnessLedger.java lib/witness/WitnessProxy.java lib/word/ProgramWord.java
+//SOURCES sources/Witness.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Runs your own client and checks that what it was promised is in the log
 
@@ -26,13 +23,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import scripts.lib.cli.*;
-import scripts.lib.delivery.*;
-import scripts.lib.host.OwnFiles;
-import scripts.lib.topic.JUnitReport;
-import scripts.lib.topic.Verdict;
-import scripts.lib.witness.*;
-import scripts.lib.word.ProgramWord;
+import scripts.lib.checks.delivery.DeliveryCheck;
+import scripts.lib.checks.delivery.DeliveryTestCases;
+import scripts.lib.checks.delivery.DeliveryVerdict;
+import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.reported.ReportedRecordsOptions;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.clients.witness.Upstream;
+import scripts.lib.clients.witness.WitnessLedger;
+import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.faults.wire.ActiveWireFault;
+import scripts.lib.faults.wire.WireFault;
+import scripts.lib.faults.wire.WireFaultParser;
 
 /**
  * Stands between a client and its cluster, notes what the client is promised, and compares that with the log. The
@@ -53,7 +59,7 @@ public class Witness implements Callable<Integer> {
     /** Of ledgers of this release and of an earlier one. */
     private static final String[] BEGINNINGS = {"{\"ledger\":4,", "{\"ledger\":3,"};
 
-    private static final JUnitReport.Question PROMISED = new JUnitReport.Question("witness", "something was promised");
+    private static final JUnitReport.TestCase PROMISED = new JUnitReport.TestCase("witness", "something was promised");
 
     @Parameters(
             paramLabel = "COMMAND",
@@ -86,10 +92,10 @@ public class Witness implements Callable<Integer> {
     List<String> faults = List.of();
 
     @Mixin
-    ProgramWord word = new ProgramWord();
+    ReportedRecordsOptions word = new ReportedRecordsOptions();
 
     @Mixin
-    JudgedTopics topics = new JudgedTopics();
+    TopicFilter topics = new TopicFilter();
 
     @Mixin
     JUnitReport junit = new JUnitReport();
@@ -130,16 +136,20 @@ public class Witness implements Callable<Integer> {
         Upstream cluster = new Upstream(Cli.Common.nodes(common.bootstrapServer), client);
         int code;
         String whyNothing;
-        List<WireEffect> effects;
+        List<ActiveWireFault> effects;
         try (WitnessProxy proxy = new WitnessProxy(address, cluster, written)) {
             effects = hurting.stream().map(proxy::apply).toList();
             code = listen == null ? runProgram(proxy) : awaitInterrupt(proxy, address.getHostString());
-            if (listen == null) proxy.awaitClients(common.timeout);
+            if (listen == null) {
+                proxy.awaitClients(common.timeout);
+            }
             whyNothing = proxy.whyNothing();
         } catch (Cli.Exit notBegun) {
             end(written, file);
             boolean isFile = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS); // and no device
-            if (written.isEmpty() && isFile) Files.delete(file);
+            if (written.isEmpty() && isFile) {
+                Files.delete(file);
+            }
             throw notBegun;
         }
         end(written, file);
@@ -147,7 +157,9 @@ public class Witness implements Callable<Integer> {
         effects.forEach(this::report);
         int judged = written.isEmpty() ? reportNothing(whyNothing, code) : judge(file, code);
         judged = worse(judged, judgeWord(file));
-        if (ledger == null && isPassed) Files.delete(file);
+        if (ledger == null && isPassed) {
+            Files.delete(file);
+        }
         boolean isTried = effects.stream().allMatch(effect -> effect.hits() > 0);
         return judged == 0 && !isTried ? Cli.INCOMPLETE : judged;
     }
@@ -164,7 +176,9 @@ public class Witness implements Callable<Integer> {
 
     /** Keeps a ledger without an end under another name: it is all that is left of a witness that was killed. */
     private void keepUnended(Path file) throws IOException {
-        if (!isOfWitness(file) || !ResilientProducer.LedgerWriter.isUnended(file)) return;
+        if (!isOfWitness(file) || !ResilientProducer.LedgerWriter.isUnended(file)) {
+            return;
+        }
         Path kept = Path.of(file + ".before-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
         Files.move(file, kept);
         common.say("%s has no last line, its witness was killed or still runs: kept as %s.", file, kept);
@@ -183,16 +197,20 @@ public class Witness implements Callable<Integer> {
         return Stream.of(BEGINNINGS).anyMatch(beginning -> OwnFiles.begins(file, beginning));
     }
 
-    private void report(WireEffect effect) {
+    private void report(ActiveWireFault effect) {
         String fault = effect.fault().text();
-        if (effect.hits() == 0)
+        if (effect.hits() == 0) {
             common.say("The fault '%s' hit nothing, so this run does not show what it does.", fault);
-        else common.say("The fault '%s' hit %s.", fault, effect.hits() == 1 ? "once" : effect.hits() + " times");
+        } else {
+            common.say("The fault '%s' hit %s.", fault, effect.hits() == 1 ? "once" : effect.hits() + " times");
+        }
     }
 
     /** Returns where to listen: clients of this machine, unless another address is named. */
     private InetSocketAddress address() {
-        if (listen == null) return new InetSocketAddress("localhost", 0);
+        if (listen == null) {
+            return new InetSocketAddress("localhost", 0);
+        }
         Matcher address = Pattern.compile("(?:(.+):)?(\\d{1,5})").matcher(listen);
         if (!address.matches() || Integer.parseInt(address.group(2)) > 65_535) {
             throw new Cli.Exit(2, "'" + listen + "' is not a port, as in 9092 or 0.0.0.0:9092.");
@@ -209,8 +227,12 @@ public class Witness implements Callable<Integer> {
         List<String> words =
                 command.stream().map(w -> w.replace("{bootstrap}", bootstrap)).toList();
         ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
-        if (common.json) builder.redirectOutput(ProcessBuilder.Redirect.PIPE); // stdout is for JSON alone
-        if (word.hearsOutput()) word.prepare(builder);
+        if (common.json) {
+            builder.redirectOutput(ProcessBuilder.Redirect.PIPE); // stdout is for JSON alone
+        }
+        if (word.hearsOutput()) {
+            word.prepare(builder);
+        }
         builder.environment().put("KAFKA_BOOTSTRAP", bootstrap);
         Process program;
         try {
@@ -219,8 +241,11 @@ public class Witness implements Callable<Integer> {
             throw new Cli.Exit(2, "Cannot run " + words.get(0) + ": " + Cli.reason(e) + ".");
         }
         try {
-            if (word.hearsOutput()) word.hear(program, common.json ? System.err : System.out, System.err);
-            else if (common.json) relay(program);
+            if (word.hearsOutput()) {
+                word.hear(program, common.json ? System.err : System.out, System.err);
+            } else if (common.json) {
+                relay(program);
+            }
             return program.waitFor();
         } catch (InterruptedException e) {
             program.descendants().forEach(ProcessHandle::destroy); // a shell does not pass it on
@@ -273,36 +298,47 @@ public class Witness implements Callable<Integer> {
     private int judge(Path file, int code) throws Exception {
         List<File> ledgers = List.of(file.toFile());
         junit.answer(PROMISED, null);
-        junit.expect(() -> DeliveryQuestions.of("witness", ledgers, topics));
+        junit.expect(() -> DeliveryTestCases.of("witness", ledgers, topics));
         try {
             List<Verdict<?>> verdicts =
                     junit.of("witness", () -> DeliveryCheck.checkClients(common, ledgers, null, topics));
-            for (Verdict<?> verdict : verdicts)
-                if (verdict instanceof DeliveryVerdict sent) writtenTo.add(sent.topic());
+            for (Verdict<?> verdict : verdicts) {
+                if (verdict instanceof DeliveryVerdict sent) {
+                    writtenTo.add(sent.topic());
+                }
+            }
             int judged = print(verdicts);
             isPassed = judged == 0;
             return isPassed ? code : judged;
         } finally {
             String arguments = connection() + topics.typed() + typed(file);
-            if (!isPassed) common.say("To look again: ./jbang check-delivery %s", arguments);
+            if (!isPassed) {
+                common.say("To look again: ./jbang check-delivery %s", arguments);
+            }
         }
     }
 
     /** Compares what the program said of its records with the log, if it is asked for that. */
     private int judgeWord(Path file) throws Exception {
-        if (!word.isAsked()) return 0;
+        if (!word.isAsked()) {
+            return 0;
+        }
         return print(junit.of("witness", () -> word.check(common, writtenTo, file.toFile(), topics)));
     }
 
     /** Prints verdicts. Returns their exit code. */
     private int print(List<? extends Verdict<?>> verdicts) {
-        if (!common.json) verdicts.forEach(verdict -> verdict.print(common.out));
+        if (!common.json) {
+            verdicts.forEach(verdict -> verdict.print(common.out));
+        }
         return verdicts.isEmpty() ? 0 : Verdict.exitCode(verdicts);
     }
 
     /** Returns the worse exit code: one of a check is worse than the program's own. */
     private static int worse(int first, int second) {
-        if (first == Cli.ANOMALY || second == 0) return first;
+        if (first == Cli.ANOMALY || second == 0) {
+            return first;
+        }
         return second;
     }
 

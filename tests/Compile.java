@@ -141,7 +141,9 @@ class Compile {
 
             private void add(Element element) {
                 for (Element e = element; e != null; e = e.getEnclosingElement()) {
-                    if (OWNERS.containsKey(e)) needed.add(OWNERS.get(e));
+                    if (OWNERS.containsKey(e)) {
+                        needed.add(OWNERS.get(e));
+                    }
                 }
             }
         }.scan(unit, null);

@@ -2,6 +2,7 @@
 //JAVA 17+
 //DEPS com.palantir.javaformat:palantir-java-format:2.103.0
 //DEPS info.picocli:picocli:4.7.7
+//SOURCES SourceLists.java
 // The formatter parses with the JDK's own compiler, whose packages are not exported.
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
@@ -16,11 +17,8 @@
 import com.palantir.javaformat.java.Formatter;
 import com.palantir.javaformat.java.FormatterException;
 import com.palantir.javaformat.java.JavaFormatterOptions;
-import com.sun.source.tree.*;
-import com.sun.source.util.*;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.security.MessageDigest;
@@ -29,7 +27,6 @@ import java.util.*;
 import java.util.concurrent.Callable;
 import java.util.regex.*;
 import java.util.stream.*;
-import javax.tools.*;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -38,10 +35,8 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Formats the Java sources of this repository in the style of palantir-java-format, and copies the blocks that the
- * self-contained steps have in common from their masters in scripts/lib/cli.
- *
- * <p>A guard or a loop with one short statement stands on one line.
+ * Formats the Java sources with palantir-java-format, copies the common code from scripts/lib/core/cli into the
+ * standalone scripts, and regenerates the source lists in scripts/sources.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
  * ones, and JBang would read neither.
@@ -50,11 +45,12 @@ import picocli.CommandLine.Spec;
         name = "format",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        description = "Formats all Java sources, or the given files, and renews the copies of the common blocks.")
+        description = "Formats the Java sources, and updates the generated code and source lists.")
 class Format implements Callable<Integer> {
     private static final List<String> FOLDERS = List.of("scripts", "tests", "bench");
+    private static final int EXIT_OUT_OF_DATE = 15;
 
-    @Option(names = "--check", description = "Change nothing; list the files that are not formatted and exit with 15.")
+    @Option(names = "--check", description = "Only list the files that are out of date, and exit with 15 if any are.")
     boolean check;
 
     @Parameters(paramLabel = "FILE", arity = "0..*", description = "The files to format (default: all).")
@@ -79,7 +75,7 @@ class Format implements Callable<Integer> {
             if (blocks.isEmpty() && text.contains(Block.MARK)) blocks = blocks();
             String copied = text;
             for (Block block : blocks) copied = block.copyInto(copied, file);
-            String formatted = Guards.onOneLine(format(copied));
+            String formatted = format(copied);
             if (formatted.equals(text)) {
                 known.add(text);
                 continue;
@@ -89,7 +85,13 @@ class Format implements Callable<Integer> {
             out.println(file);
         }
         known.keep(files.isEmpty());
-        return check && !changed.isEmpty() ? 15 : 0;
+
+        if (files.isEmpty()) {
+            List<Path> outdatedLists = check ? SourceLists.findOutdated() : SourceLists.update();
+            outdatedLists.forEach(out::println);
+            changed.addAll(outdatedLists);
+        }
+        return check && !changed.isEmpty() ? EXIT_OUT_OF_DATE : 0;
     }
 
     private static List<Block> blocks() throws Exception {
@@ -101,8 +103,8 @@ class Format implements Callable<Integer> {
                 Block.nested("ByteSize", "take sizes"),
                 Block.nested("NodeName", "take nodes"),
                 Block.nested("Terminal", "show progress"),
-                Block.nested("Screen", "draw"),
-                Block.nested("OutputReader", "watch"),
+                Block.nested("StatusArea", "draw"),
+                Block.nested("BrokenPipeDetector", "watch"),
                 Block.nested("ClientHints", "take properties"),
                 Block.nested("Printer", "measure"));
     }
@@ -159,7 +161,7 @@ class Format implements Callable<Integer> {
         /** What each source has that carries one. */
         static final String MARK = "\n    // ---- Common to the ";
 
-        static final Path CLI = Path.of("scripts", "lib", "cli");
+        static final Path CLI = Path.of("scripts", "lib", "core", "cli");
         private static final Pattern IMPORT = Pattern.compile("(?m)^(import .*\\.)[\\w*]+;\n");
 
         /** Returns the block that all steps have: a part of Cli, and the classes that it needs. */
@@ -169,7 +171,7 @@ class Format implements Callable<Integer> {
             String end = "    // ---- End of what is common. ----";
             String source = format(Files.readString(master));
             String classes = "";
-            for (String type : List.of("Input", "Endpoint")) {
+            for (String type : List.of("InputParser", "Endpoint")) {
                 String other = format(Files.readString(CLI.resolve(type + ".java")));
                 source = imports(other) + source;
                 classes += "\n" + asNested(other);
@@ -183,7 +185,7 @@ class Format implements Callable<Integer> {
             String begin = "    // ---- Common to the steps that " + sharers;
             String end = "    // ---- End of " + type + ". ----";
             String source = format(Files.readString(master));
-            String comment = begin + ". To be changed in scripts/lib/cli. ----\n\n";
+            String comment = begin + ". Edit in scripts/lib/core/cli. ----\n\n";
             return new Block(master, imports(source) + comment + asNested(source) + end + "\n", begin, end);
         }
 
@@ -231,104 +233,14 @@ class Format implements Callable<Integer> {
         }
     }
 
-    /** Puts a guard or a loop with one short statement on one line, which its braces would make three of. */
-    private static final class Guards extends TreeScanner<Void, Void> {
-        private static final int COLUMNS = 120;
-        private static final Pattern CANDIDATE = Pattern.compile("\n +(if|for|while) .*\\{\n.*;\n +}\n");
-
-        private final String source;
-        private final CompilationUnitTree unit;
-        private final SourcePositions positions;
-        /** By the beginning of each block that has to go, from the last: its end, and its statement. */
-        private final Map<Integer, Map.Entry<Integer, String>> blocks = new TreeMap<>(Comparator.reverseOrder());
-        /** What follows an else keeps its braces, as the others of the chain have them. */
-        private final Set<IfTree> chained = new HashSet<>();
-
-        private Guards(String source, CompilationUnitTree unit, SourcePositions positions) {
-            this.source = source;
-            this.unit = unit;
-            this.positions = positions;
-        }
-
-        static String onOneLine(String source) throws IOException {
-            if (!CANDIDATE.matcher(source).find()) return source; // parsing takes longer than that
-            JavacTask task = parser(source);
-            CompilationUnitTree unit = task.parse().iterator().next();
-            Guards guards = new Guards(source, unit, Trees.instance(task).getSourcePositions());
-            guards.scan(unit, null);
-            StringBuilder changed = new StringBuilder(source);
-            guards.blocks.forEach((start, block) -> changed.replace(start, block.getKey(), block.getValue()));
-            return changed.toString();
-        }
-
-        private int start(Tree tree) {
-            return (int) positions.getStartPosition(unit, tree);
-        }
-
-        private int end(Tree tree) {
-            return (int) positions.getEndPosition(unit, tree);
-        }
-
-        private void consider(Tree owner, StatementTree body) {
-            if (!(body instanceof BlockTree block) || block.getStatements().size() != 1) return;
-            StatementTree only = block.getStatements().get(0);
-            String line = source.substring(source.lastIndexOf('\n', start(owner)) + 1, start(block));
-            String statement = source.substring(start(only), end(only));
-            boolean isAlone =
-                    source.substring(start(block) + 1, end(block) - 1).strip().equals(statement);
-            boolean isSimple = only instanceof ExpressionStatementTree
-                    || only instanceof ReturnTree
-                    || only instanceof ThrowTree
-                    || only instanceof BreakTree
-                    || only instanceof ContinueTree;
-            if (isSimple && isAlone && !(line + statement).contains("\n") && (line + statement).length() <= COLUMNS)
-                blocks.put(start(block), Map.entry(end(block), statement));
-        }
-
-        @Override
-        public Void visitIf(IfTree tree, Void nothing) {
-            if (tree.getElseStatement() instanceof IfTree next) chained.add(next);
-            boolean isGuard = tree.getElseStatement() == null && !chained.contains(tree);
-            if (isGuard) consider(tree, tree.getThenStatement());
-            return super.visitIf(tree, nothing);
-        }
-
-        @Override
-        public Void visitForLoop(ForLoopTree loop, Void nothing) {
-            consider(loop, loop.getStatement());
-            return super.visitForLoop(loop, nothing);
-        }
-
-        @Override
-        public Void visitEnhancedForLoop(EnhancedForLoopTree loop, Void nothing) {
-            consider(loop, loop.getStatement());
-            return super.visitEnhancedForLoop(loop, nothing);
-        }
-
-        @Override
-        public Void visitWhileLoop(WhileLoopTree loop, Void nothing) {
-            consider(loop, loop.getStatement());
-            return super.visitWhileLoop(loop, nothing);
-        }
-    }
-
-    private static JavacTask parser(String source) {
-        JavaFileObject file = new SimpleJavaFileObject(URI.create("string:///A.java"), JavaFileObject.Kind.SOURCE) {
-            @Override
-            public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-                return source;
-            }
-        };
-        JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-        return (JavacTask) compiler.getTask(null, null, problem -> {}, null, null, List.of(file));
-    }
-
     /** Returns all Java sources below a checkout, in order. */
     static List<Path> sources(Path checkout) throws IOException {
         List<Path> sources = new ArrayList<>();
         for (String folder : FOLDERS) {
             try (Stream<Path> files = Files.walk(checkout.resolve(folder))) {
-                files.filter(file -> file.toString().endsWith(".java")).sorted().forEach(sources::add);
+                files.filter(file -> file.toString().endsWith(".java") && !SourceLists.isList(file))
+                        .sorted()
+                        .forEach(sources::add);
             }
         }
         return sources;

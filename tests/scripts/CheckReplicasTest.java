@@ -8,11 +8,11 @@ import java.util.*;
 import java.util.stream.*;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodeSpec;
-import scripts.lib.replicas.ReplicaCheck;
-import scripts.lib.replicas.ReplicaQuery;
-import scripts.lib.replicas.ReplicaVerdict;
+import scripts.lib.checks.replicas.ReplicaCheck;
+import scripts.lib.checks.replicas.ReplicaQuery;
+import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.TestCluster;
 

@@ -8,9 +8,9 @@ import java.util.*;
 import java.util.concurrent.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Connection;
-import scripts.lib.leaders.LeaderWatch;
+import scripts.lib.cluster.leaders.LeaderWatch;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** Tests a cluster with dedicated controllers: what scripts show of it, and what clients notice of its controllers. */

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodeSpec;
-import scripts.lib.host.LocalProcess;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalProcess;
 import support.TestCluster;
 
 /** cluster: up, down, status, logs. Runs after the others, because its second half needs the shared cluster's ports. */

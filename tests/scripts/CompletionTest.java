@@ -12,7 +12,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
 import picocli.CommandLine.Model.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.Terminal;
 import support.TestCluster;
 import toolkit.ContractTest;

@@ -16,10 +16,10 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodeSpec;
-import scripts.lib.cluster.SettingsFixture;
-import scripts.lib.cluster.Timeouts;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.embedded.SettingsFixture;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 import support.TestEngine;
 

@@ -11,8 +11,8 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Endpoint;
-import scripts.lib.cluster.KafkaJvm;
+import scripts.lib.cluster.embedded.KafkaJvm;
+import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 import support.TestRun;
 

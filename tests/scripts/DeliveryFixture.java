@@ -8,7 +8,7 @@ import java.util.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.TestCluster;
 

@@ -13,9 +13,9 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.PrinterTest;
-import scripts.lib.delivery.Anomaly;
+import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.PrinterTest;
 import support.Golden;
 import support.TestCluster;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.host.LocalProcess;
+import scripts.lib.core.os.LocalProcess;
 import support.ChildArchive;
 import support.TestCluster;
 

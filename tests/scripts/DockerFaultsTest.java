@@ -10,11 +10,11 @@ import java.util.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Endpoint;
-import scripts.lib.cluster.LocalNode;
-import scripts.lib.cluster.NodeFileTest;
-import scripts.lib.cluster.NodeLog;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.cluster.embedded.NodeFileTest;
+import scripts.lib.cluster.embedded.NodeLog;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
 import support.TestEngine;
 

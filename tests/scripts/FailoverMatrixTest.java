@@ -8,7 +8,7 @@ import java.util.stream.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.NodeSpec;
 import support.Golden;
 import support.TestCluster;
 import toolkit.ScreenTest;

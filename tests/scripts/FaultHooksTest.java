@@ -6,8 +6,8 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Runs kill-node and start-node with commands as hooks, through failures, timeouts and Ctrl-C. */

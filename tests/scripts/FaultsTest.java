@@ -12,11 +12,11 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Endpoint;
-import scripts.lib.cluster.NodeFileTest;
-import scripts.lib.cluster.NodeSpec;
-import scripts.lib.host.OwnFiles;
+import scripts.lib.cluster.embedded.NodeFileTest;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.os.OwnFiles;
 import support.TestCluster;
 
 /** Runs find-controller, kill-node and start-node on real nodes, with real signals. */

@@ -11,9 +11,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Connection;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.Repository;
 import support.TestCluster;
 
@@ -154,7 +154,9 @@ class HealthTest {
         Files.writeString(second.resolve("meta.properties"), other);
         try (Stream<Path> files = Files.list(first)) {
             for (Path file : files.filter(each -> each.getFileName().toString().startsWith("orders-"))
-                    .toList()) Files.move(file, second.resolve(file.getFileName()));
+                    .toList()) {
+                Files.move(file, second.resolve(file.getFileName()));
+            }
         }
         edit("(?m)^log.dirs=.*", "$0," + second);
         return second;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import scripts.lib.cli.Interrupts;
+import scripts.lib.core.cli.Interrupts;
 import support.TestCluster;
 
 /** Checks kill-node and start-node without a cluster: the commands they run, the impact they report, Ctrl-C. */

@@ -11,7 +11,7 @@ import java.util.regex.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cluster.HomeTest;
+import scripts.lib.cluster.embedded.HomeTest;
 import support.*;
 import toolkit.ManifestsTest;
 
@@ -38,7 +38,9 @@ class KubernetesLoadTest {
         Pattern joint = Pattern.compile("(?m)^service +" + PODS * RECORDS + " ");
         assertTrue(joint.matcher(output).find(), output);
         double[] starts = new double[PODS];
-        for (int i = 0; i < PODS; i++) starts[i] = start(folder.resolve("perf-" + i + ".hlog"));
+        for (int i = 0; i < PODS; i++) {
+            starts[i] = start(folder.resolve("perf-" + i + ".hlog"));
+        }
         Arrays.sort(starts);
         assertEquals(starts[0], starts[PODS - 1], 0.02, "seconds at which they began: " + Arrays.toString(starts));
     }
@@ -62,8 +64,9 @@ class KubernetesLoadTest {
                     .exits(0);
             Path pods = Files.createDirectory(folder.resolve("pods"));
             writePod(pods, address);
-            for (String needed : List.of("jbang", "jbang-catalog.json", "scripts"))
+            for (String needed : List.of("jbang", "jbang-catalog.json", "scripts")) {
                 Files.createSymbolicLink(folder.resolve(needed), Repository.ROOT.resolve(needed));
+            }
             Map<String, String> ofKubectl = Map.of(
                     "PODS", "" + pods, "OUTSIDE", "" + ProcessHandle.current().pid());
             run(folder, ofKubectl, "PATH=" + Repository.ROOT.resolve("tests") + ":$PATH\n" + commands());

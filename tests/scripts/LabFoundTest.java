@@ -6,7 +6,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.*;
 import java.util.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.TestCluster;
 

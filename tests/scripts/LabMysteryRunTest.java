@@ -71,7 +71,9 @@ class LabMysteryRunTest {
 
         @Override
         public int read() throws IOException {
-            if (typed == null) typed = new ByteArrayInputStream(solve().getBytes(StandardCharsets.UTF_8));
+            if (typed == null) {
+                typed = new ByteArrayInputStream(solve().getBytes(StandardCharsets.UTF_8));
+            }
             return typed.read();
         }
 

@@ -13,8 +13,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cluster.OursTest;
-import scripts.lib.lab.LabScenario;
+import scripts.lib.cluster.embedded.OursTest;
+import scripts.lib.experiments.scenario.LabScenario;
 import support.OddCluster;
 import support.TestCluster;
 

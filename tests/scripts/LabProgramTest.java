@@ -12,7 +12,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
 import support.ForeignProducers;
 import support.TestCluster;

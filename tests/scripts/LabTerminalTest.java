@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import scripts.lib.cli.Messages;
-import scripts.lib.host.OwnFiles;
-import scripts.lib.lab.LabJournal;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.experiments.lab.LabJournal;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
@@ -28,9 +28,13 @@ class LabTerminalTest {
         private static final Messages RUSSIAN = LabJournal.messages("ru");
 
         private String in(String language) {
-            if (language.equals("en")) return english;
+            if (language.equals("en")) {
+                return english;
+            }
             Object[] numbers = message.equals("verdict.pass") ? new Object[] {""} : new Object[] {0};
-            if (message.startsWith("screen")) numbers = new Object[] {0.0};
+            if (message.startsWith("screen")) {
+                numbers = new Object[] {0.0};
+            }
             return RUSSIAN.text(message, numbers).split("[\\d(]")[0].strip();
         }
     }
@@ -91,8 +95,9 @@ class LabTerminalTest {
 
     @Test
     void ofSeveralRunsItSaysHowTheyDiffer() throws Exception {
-        for (String timeouts : List.of("default", "fast"))
+        for (String timeouts : List.of("default", "fast")) {
             new PlantedRun().begin(timeouts, "all", 0).writes(5).write(folder.resolve(timeouts));
+        }
         String[] runs = {
             folder.resolve("default").toString(), folder.resolve("fast").toString()
         };

@@ -13,12 +13,12 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.condition.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Connection;
-import scripts.lib.cli.Endpoint;
-import scripts.lib.cluster.ClusterLinks;
-import scripts.lib.experiment.LinkFaults;
-import scripts.lib.links.Link;
+import scripts.lib.cluster.embedded.ClusterLinks;
+import scripts.lib.cluster.network.Link;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Endpoint;
+import scripts.lib.faults.node.LinkFaultInjector;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -84,7 +84,9 @@ class LinksTest {
         links.change(rules -> rules.heal(rules.broken()), common);
         TestCluster.await("all in sync", () -> isr().size() == 3);
         TestCluster.await("both events", () -> events.size() == 2);
-        for (Map<String, Object> event : events) EventSchema.validate(event);
+        for (Map<String, Object> event : events) {
+            EventSchema.validate(event);
+        }
         assertEquals(
                 List.of("cut", "up"),
                 events.stream().map(event -> event.get("state")).toList());
@@ -171,7 +173,9 @@ class LinksTest {
             AtomicBoolean isCut = new AtomicBoolean();
             watch.await(
                     state -> {
-                        if (!isCut.getAndSet(true)) assertDoesNotThrow(() -> isolate(links, common));
+                        if (!isCut.getAndSet(true)) {
+                            assertDoesNotThrow(() -> isolate(links, common));
+                        }
                         return state.total().inSync() == 2;
                     },
                     Duration.ofMinutes(1));
@@ -183,7 +187,7 @@ class LinksTest {
     }
 
     private static void isolate(ClusterLinks links, Cli.Common common) throws Exception {
-        links.change(rules -> rules.cut(LinkFaults.between(2, List.of(1, 3))), common);
+        links.change(rules -> rules.cut(LinkFaultInjector.between(2, List.of(1, 3))), common);
     }
 
     @Tag("soak")

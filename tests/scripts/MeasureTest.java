@@ -13,8 +13,8 @@ import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.*;
 import picocli.CommandLine.TypeConversionException;
-import scripts.lib.cli.Input;
-import scripts.lib.cli.Numbers;
+import scripts.lib.core.cli.InputParser;
+import scripts.lib.core.cli.Numbers;
 import support.KnownServer;
 import support.TestCluster;
 
@@ -190,9 +190,9 @@ class MeasureTest {
                         300_000L,
                         "1m30s",
                         90_000L)
-                .forEach((text, ms) -> assertEquals(Duration.ofMillis(ms), Input.duration(text), text));
+                .forEach((text, ms) -> assertEquals(Duration.ofMillis(ms), InputParser.duration(text), text));
         for (String bad : List.of("", "s", "-1s", "5 5s", "1d", "1,5s", "ten"))
-            assertThrows(TypeConversionException.class, () -> Input.duration(bad), bad);
+            assertThrows(TypeConversionException.class, () -> InputParser.duration(bad), bad);
     }
 
     @Test

@@ -10,8 +10,8 @@ import java.util.*;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import scripts.lib.cluster.LocalCluster;
-import scripts.lib.events.Event;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.core.events.Event;
 import support.TestCluster;
 
 /** A student who knows docs/mystery.md: reads what the lab has printed, asks the cluster, and answers. */
@@ -68,10 +68,13 @@ final class MysterySolver {
     private Finding find() throws Exception {
         Event health = new Event(
                 TestCluster.run(Health::run, "--json", "-b", bootstrap).event("health"));
-        if (health.text("state").equals("no-quorum"))
+        if (health.text("state").equals("no-quorum")) {
             return new Finding(What.TWO_DEAD, health.ids("deadVoters"), firstSilence(), Help.VOTERS);
+        }
         for (Event fault : health.objects("nodeFaults")) {
-            if (fault.text("fault").endsWith("-broker")) return ofNode(fault.id("node"), fault.text("fault"));
+            if (fault.text("fault").endsWith("-broker")) {
+                return ofNode(fault.id("node"), fault.text("fault"));
+            }
         }
         for (Event partition : health.objects("partitionFaults")) {
             List<Integer> nodes =
@@ -87,7 +90,9 @@ final class MysterySolver {
         List<MatchResult> fenced = all("(\\S{8})\\.\\d+ Broker " + node + " was fenced", log);
         assertFalse(fenced.isEmpty(), log);
         LocalTime when = LocalTime.parse(fenced.get(fenced.size() - 1).group(1)).minusSeconds(3);
-        if (fault.equals("silent-broker")) return new Finding(What.FROZEN, List.of(node), when, Help.CLIENT);
+        if (fault.equals("silent-broker")) {
+            return new Finding(What.FROZEN, List.of(node), when, Help.CLIENT);
+        }
         if (fault.equals("fenced-broker")) {
             boolean isUnsafe = printed.contains(" ms, acks=1;");
             return new Finding(What.CUT_OFF, List.of(node), when, isUnsafe ? Help.ACKS : Help.CLIENT);
@@ -113,7 +118,9 @@ final class MysterySolver {
 
     private LocalTime beginOfSlowness() {
         int first = seconds.size() - 1;
-        while (seconds.get(first - 1).slowestMs >= SLOW_MS) first--;
+        while (seconds.get(first - 1).slowestMs >= SLOW_MS) {
+            first--;
+        }
         return seconds.get(first).time;
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 import toolkit.ContractTest;
 

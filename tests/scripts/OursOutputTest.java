@@ -9,11 +9,11 @@ import java.nio.file.*;
 import java.util.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.OursTest;
-import scripts.lib.lab.LabFolder;
-import scripts.lib.lab.LabJournal;
-import scripts.lib.report.ReportRun;
+import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.cluster.embedded.OursTest;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.lab.LabFolder;
+import scripts.lib.experiments.lab.LabJournal;
 import support.TestCluster;
 
 /** Proves that scripts write into no folder, and replace no file, link or pipe, that is not theirs. No cluster. */

@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.TestCluster;
 

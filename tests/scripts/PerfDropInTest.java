@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.ApacheTool;
 import support.TestCluster;
 

@@ -10,7 +10,7 @@ import org.HdrHistogram.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /**

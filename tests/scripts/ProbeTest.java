@@ -22,10 +22,10 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.cli.Cli;
-import scripts.lib.probe.Probe;
-import scripts.lib.probe.ProbeAnswer;
-import scripts.lib.probe.ProbeTable;
+import scripts.lib.cluster.probe.Probe;
+import scripts.lib.cluster.probe.ProbeAnswer;
+import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 import toolkit.EventSchema;
 

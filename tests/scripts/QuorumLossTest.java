@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.NodeSpec;
 import support.TestCluster;
 
 /** One loss of the quorum, and what scripts print of it: while two of three nodes are dead, and when they are back. */

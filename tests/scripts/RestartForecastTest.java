@@ -10,10 +10,10 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
-import scripts.lib.health.ClusterHealth;
-import scripts.lib.health.PartitionReplicas;
-import scripts.lib.health.QuorumHealth;
-import scripts.lib.health.RestartForecast;
+import scripts.lib.cluster.health.ClusterHealth;
+import scripts.lib.cluster.health.PartitionReplicas;
+import scripts.lib.cluster.health.QuorumHealth;
+import scripts.lib.cluster.health.RestartForecast;
 
 /** Proves that health --restart and kill-node --dry-run forecast the same, on clusters drawn from seeds. */
 class RestartForecastTest {

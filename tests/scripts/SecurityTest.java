@@ -11,8 +11,8 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
 import support.TestCluster;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.*;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /**

@@ -11,12 +11,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Messages;
-import scripts.lib.cli.Screen;
-import scripts.lib.lab.LabJournal;
-import scripts.lib.lab.LabScreen;
-import scripts.lib.lab.PlantedEnd;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.StatusArea;
+import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabScreen;
+import scripts.lib.experiments.lab.PlantedEnd;
 import support.PlantedRun;
 
 /**
@@ -52,8 +52,8 @@ public final class TerminalStates {
 
     /** Returns what is drawn if the run goes on, else null. */
     private LabScreen show(String name) throws Exception {
-        common.out = Screen.OUT;
-        common.err = Screen.ERR;
+        common.out = StatusArea.OUT;
+        common.err = StatusArea.ERR;
         LabScreen screen = LabScreen.below(common, words, 1_000_000);
         switch (name) {
             case "writes-blocked" -> {
@@ -111,8 +111,12 @@ public final class TerminalStates {
             case "dedicated" -> events.kill(101, 2);
             default -> events.kill(1, 11);
         }
-        if (!name.equals("interrupted")) events.writes(15);
-        if (!name.equals("members")) events.start(1).writes(6);
+        if (!name.equals("interrupted")) {
+            events.writes(15);
+        }
+        if (!name.equals("members")) {
+            events.start(1).writes(6);
+        }
         events.write(run);
         PlantedEnd end = new PlantedEnd(common, words, run);
         switch (name) {

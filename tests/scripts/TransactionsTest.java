@@ -12,7 +12,7 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.*;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.Golden;
 import support.TestCluster;
 

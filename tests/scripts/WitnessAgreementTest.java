@@ -10,8 +10,11 @@ import java.util.*;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.cli.*;
-import scripts.lib.witness.*;
+import scripts.lib.clients.witness.Upstream;
+import scripts.lib.clients.witness.WitnessLedger;
+import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** Compares what resilient-producer notes with what a witness notes of it, also while nodes die. */
@@ -39,7 +42,9 @@ class WitnessAgreementTest {
             Set<String> told = acknowledged(own);
             assertEquals(told, acknowledged(seen), "run " + run);
             records += told.size();
-            if (hasFault) TestCluster.healthy();
+            if (hasFault) {
+                TestCluster.healthy();
+            }
         }
         assertEquals(RUNS * 300, records);
     }
@@ -50,7 +55,9 @@ class WitnessAgreementTest {
         try (WitnessLedger ledger = new WitnessLedger(seen, common);
                 WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), cluster, ledger)) {
             CompletableFuture<TestCluster.Run> killed = CompletableFuture.completedFuture(null);
-            if (hasFault) killed = CompletableFuture.supplyAsync(() -> TestCluster.killNode("leader:" + TOPIC + "-0"));
+            if (hasFault) {
+                killed = CompletableFuture.supplyAsync(() -> TestCluster.killNode("leader:" + TOPIC + "-0"));
+            }
             String[] args = {"--topic", TOPIC, "--count", "300", "--rate", hasFault ? "100" : "1000"};
             TestCluster.Run sent = TestCluster.run(
                     ResilientProducer::run,
@@ -65,9 +72,13 @@ class WitnessAgreementTest {
         Set<String> acknowledged = new TreeSet<>();
         for (String text : Files.readAllLines(ledger)) {
             Map<String, Object> line = JSON.std.mapFrom(text);
-            if (!(line.get("offset") instanceof Number offset)) continue;
+            if (!(line.get("offset") instanceof Number offset)) {
+                continue;
+            }
             int count = (int) line.getOrDefault("count", 1);
-            for (int i = 0; i < count; i++) acknowledged.add(line.get("partition") + ":" + (offset.longValue() + i));
+            for (int i = 0; i < count; i++) {
+                acknowledged.add(line.get("partition") + ":" + (offset.longValue() + i));
+            }
         }
         return acknowledged;
     }

@@ -16,9 +16,14 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
-import scripts.lib.cli.*;
-import scripts.lib.delivery.*;
-import scripts.lib.witness.*;
+import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.checks.delivery.DeliveryCheck;
+import scripts.lib.checks.delivery.DeliveryVerdict;
+import scripts.lib.clients.witness.Upstream;
+import scripts.lib.clients.witness.WitnessLedger;
+import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.ChildArchive;
 import support.TestCluster;
 
@@ -145,7 +150,9 @@ class WitnessTest {
     /** Runs a client of which one answer to produce is swallowed for each target. Returns the verdict. */
     private static Map<String, Object> swallowing(List<String> client, String... targets) throws Exception {
         List<String> args = new ArrayList<>(List.of("--json"));
-        for (String target : targets) args.addAll(List.of("--fault", "swallow produce once " + target));
+        for (String target : targets) {
+            args.addAll(List.of("--fault", "swallow produce once " + target));
+        }
         args.add("--");
         args.addAll(client);
         TestCluster.Run run = TestCluster.run(Witness::run, args.toArray(String[]::new));
@@ -187,21 +194,29 @@ class WitnessTest {
         Upstream cluster = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
         try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), cluster, ledger);
                 Producer<String, String> producer = producer(proxy.port(), acks)) {
-            for (int n = 0; n < 50; n++)
+            for (int n = 0; n < 50; n++) {
                 producer.send(new ProducerRecord<>(topic, "before" + n, "")).get();
+            }
             int leader = producer.partitionsFor(topic).get(0).leader().id();
             signal("STOP", leader);
             // A fetch that was under way takes the first batch: let that be one record.
             Future<RecordMetadata> first = producer.send(new ProducerRecord<>(topic, "alone", ""));
-            if (acks.equals("1")) first.get();
+            if (acks.equals("1")) {
+                first.get();
+            }
             List<Future<RecordMetadata>> sent = IntStream.range(1, 70)
                     .mapToObj(n -> producer.send(new ProducerRecord<>(topic, "alone" + n, "")))
                     .toList();
-            if (acks.equals("1")) for (Future<RecordMetadata> record : sent) record.get();
+            if (acks.equals("1")) {
+                for (Future<RecordMetadata> record : sent) {
+                    record.get();
+                }
+            }
             TestCluster.killNode("" + leader, "--force");
             signal("CONT", leader);
-            for (int n = 0; n < 30; n++)
+            for (int n = 0; n < 30; n++) {
                 producer.send(new ProducerRecord<>(topic, "after" + n, "")).get();
+            }
         }
         ledger.close();
         TestCluster.healthy();
@@ -222,7 +237,9 @@ class WitnessTest {
 
     private static void signal(String name, int allBut) throws Exception {
         for (Map.Entry<Integer, Object> node : TestCluster.pids().entrySet()) {
-            if (node.getKey() == allBut) continue;
+            if (node.getKey() == allBut) {
+                continue;
+            }
             assertEquals(
                     0,
                     new ProcessBuilder("kill", "-" + name, "" + node.getValue())

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import scripts.lib.cli.Cli;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
 /** Consumers in any language, as they are, read through a witness: what their group skipped is found, and only that. */
@@ -94,7 +94,9 @@ class WitnessedConsumersTest {
         TestCluster.createTopic("reset", "--partitions", "1");
         Map<String, Object> servers = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
         try (var producer = new KafkaProducer<>(servers, new StringSerializer(), new StringSerializer())) {
-            for (int n = 0; n < RECORDS; n++) producer.send(new ProducerRecord<>("delivered", n % 3, null, "" + n));
+            for (int n = 0; n < RECORDS; n++) {
+                producer.send(new ProducerRecord<>("delivered", n % 3, null, "" + n));
+            }
         }
     }
 

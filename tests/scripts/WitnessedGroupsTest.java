@@ -16,9 +16,15 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.cli.*;
-import scripts.lib.delivery.*;
-import scripts.lib.witness.*;
+import scripts.lib.checks.delivery.ConsumerAnomaly;
+import scripts.lib.checks.delivery.ConsumerVerdict;
+import scripts.lib.checks.delivery.DeliveryCheck;
+import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.clients.witness.Upstream;
+import scripts.lib.clients.witness.WitnessLedger;
+import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
 /** Consumer groups in trouble, seen by a witness: who is right is not accused, and what is skipped is found. */
@@ -49,7 +55,7 @@ class WitnessedGroupsTest {
         }
         ledger.close();
         TestCluster.healthy();
-        return DeliveryCheck.checkClients(common, List.of(file.toFile()), null, new JudgedTopics()).stream()
+        return DeliveryCheck.checkClients(common, List.of(file.toFile()), null, new TopicFilter()).stream()
                 .filter(verdict -> verdict instanceof ConsumerVerdict)
                 .map(verdict -> (ConsumerVerdict) verdict)
                 .findFirst()
@@ -59,7 +65,9 @@ class WitnessedGroupsTest {
     private static KafkaConsumer<String, String> consumer(String servers, String topic, String... settings) {
         Map<String, Object> all = new HashMap<>(
                 Map.of("bootstrap.servers", servers, "group.id", "of-" + topic, "auto.offset.reset", "earliest"));
-        for (int i = 0; i < settings.length; i += 2) all.put(settings[i], settings[i + 1]);
+        for (int i = 0; i < settings.length; i += 2) {
+            all.put(settings[i], settings[i + 1]);
+        }
         var consumer = new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(topic));
         return consumer;
@@ -68,7 +76,9 @@ class WitnessedGroupsTest {
     private static void produce(String topic, int records) {
         Map<String, Object> servers = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
         try (var producer = new KafkaProducer<>(servers, new StringSerializer(), new StringSerializer())) {
-            for (int n = 0; n < records; n++) producer.send(new ProducerRecord<>(topic, "" + n, ""));
+            for (int n = 0; n < records; n++) {
+                producer.send(new ProducerRecord<>(topic, "" + n, ""));
+            }
         }
     }
 
@@ -154,8 +164,11 @@ class WitnessedGroupsTest {
                     producer.beginTransaction();
                     producer.send(new ProducerRecord<>("copied", "" + n));
                     producer.flush(); // else what is aborted is never sent
-                    if (n % 2 == 0) producer.commitTransaction();
-                    else producer.abortTransaction();
+                    if (n % 2 == 0) {
+                        producer.commitTransaction();
+                    } else {
+                        producer.abortTransaction();
+                    }
                 }
                 readTo(consumer, 12);
                 producer.beginTransaction();

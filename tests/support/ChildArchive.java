@@ -18,8 +18,8 @@ import scripts.PerfTest;
 import scripts.ResilientConsumer;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
-import scripts.lib.cli.Jvm;
-import scripts.lib.cluster.ClassArchive;
+import scripts.lib.cluster.embedded.ClassArchive;
+import scripts.lib.core.cli.Jvm;
 
 /**
  * A CDS archive beside the tests' jar: with it, lanes and the scripts that tests start as children, some hundred, need

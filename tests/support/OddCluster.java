@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.raft.DynamicVoters;
-import scripts.lib.cli.Endpoint;
-import scripts.lib.cluster.KafkaJvm;
+import scripts.lib.cluster.embedded.KafkaJvm;
+import scripts.lib.core.cli.Endpoint;
 
 /**
  * A cluster that differs from the lab's, on its own loopback ports: dedicated controllers, or one node with listeners

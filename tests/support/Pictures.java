@@ -30,8 +30,11 @@ public final class Pictures {
         try (Browser browser = new Browser()) {
             Pictures pictures = new Pictures(browser, folder);
             for (String page : List.of(args).subList(1, args.length)) {
-                if (page.startsWith("http:")) pictures.follow(URI.create(page));
-                else pictures.takeOfRun(Path.of(page).toAbsolutePath());
+                if (page.startsWith("http:")) {
+                    pictures.follow(URI.create(page));
+                } else {
+                    pictures.takeOfRun(Path.of(page).toAbsolutePath());
+                }
             }
         }
     }

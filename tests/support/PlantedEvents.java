@@ -55,7 +55,9 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
     /** Adds fields to the last event, or replaces them. */
     public T with(Object... fields) {
         Map<String, Object> event = events.get(events.size() - 1);
-        for (int i = 0; i < fields.length; i += 2) event.put((String) fields[i], fields[i + 1]);
+        for (int i = 0; i < fields.length; i += 2) {
+            event.put((String) fields[i], fields[i + 1]);
+        }
         return self();
     }
 
@@ -134,14 +136,18 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
 
     /** Fails unless docs/events.md describes each event. */
     public T validate() throws Exception {
-        for (Map<String, Object> event : events) EventSchema.validate(event);
+        for (Map<String, Object> event : events) {
+            EventSchema.validate(event);
+        }
         return self();
     }
 
     /** Returns a line of JSON for each event. */
     public List<String> lines() throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Map<String, Object> event : events) lines.add(JSON.std.asString(event));
+        for (Map<String, Object> event : events) {
+            lines.add(JSON.std.asString(event));
+        }
         return lines;
     }
 

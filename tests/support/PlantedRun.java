@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import scripts.lib.processing.ProcessingAnomaly;
-import scripts.lib.report.ReportRun;
+import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.checks.processing.ProcessingAnomaly;
 
 /**
  * Plants a run, at times in seconds. A test names single events and their times, or tells a story: three nodes with six
@@ -70,7 +70,9 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
         for (int i = 0; i < 500; i++) {
             double at = i * 0.05;
             double took = at > 15.45 && at < 15.6 ? 5.6 : 0.004 + i / 1e6;
-            if (at < 9.9 || at > 15.45) run.ack(i % 2, at - took, at).with("seq", i);
+            if (at < 9.9 || at > 15.45) {
+                run.ack(i % 2, at - took, at).with("seq", i);
+            }
         }
         run.stall(-1, 9.85, 15.5).stall(0, 9.9, 15.5).stall(1, 9.85, 15.6);
         return run.delivery("pass", 388, 0).validate();
@@ -157,7 +159,9 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     public PlantedRun processing(String verdict, String mode, Object... anomalies) {
         found("check-processing", "processing-verdict", "verdict", verdict, "group", "lab", "topic", topic);
         with("mode", mode, "members", List.of("m-1", "m-2"), "committed", 388, "processed", 388, "behind", 0);
-        for (ProcessingAnomaly anomaly : ProcessingAnomaly.values()) with(anomaly.field(), 0);
+        for (ProcessingAnomaly anomaly : ProcessingAnomaly.values()) {
+            with(anomaly.field(), 0);
+        }
         return with("incomplete", List.of(), "examples", List.of()).with(anomalies);
     }
 
@@ -205,10 +209,14 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
         }
         controller(3, controller, epoch);
         inSync(3.5, 18, null, controllers > 0 ? DEDICATED : new Integer[0]);
-        for (int p = 0; p < PARTITIONS; p++) led(4, p, 1 + p % 3, 1, 1, 2, 3);
+        for (int p = 0; p < PARTITIONS; p++) {
+            led(4, p, 1 + p % 3, 1, 1, 2, 3);
+        }
         now = 4;
         step(4, "Load test", "\u041d\u0430\u0433\u0440\u0443\u0437\u043a\u0430");
-        for (int i = 1; i <= 4; i++) loaded(4 + i, 250_000, 6.0, 38.0 + i, 90.0);
+        for (int i = 1; i <= 4; i++) {
+            loaded(4 + i, 250_000, 6.0, 38.0 + i, 90.0);
+        }
         now = 9;
         return producer(now, "start", "p1").with("acks", acks);
     }
@@ -230,7 +238,9 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     }
 
     private double latency(int record) {
-        if (late == 0) return 0.003 + 0.00009 * (record % 40);
+        if (late == 0) {
+            return 0.003 + 0.00009 * (record % 40);
+        }
         return waited + 0.1 * (PARTITIONS - late--);
     }
 
@@ -243,14 +253,18 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
             controller = node % 100 % 3 + 1 + node / 100 * 100;
             controller(now + 0.2, -1, -1).controller(now + 1.7, controller, ++epoch);
         }
-        if (silentSeconds > 0) takeOver(node, silentSeconds);
+        if (silentSeconds > 0) {
+            takeOver(node, silentSeconds);
+        }
         return this;
     }
 
     private void takeOver(int node, double seconds) {
         Integer[] others = NODES.stream().filter(id -> id != node).toArray(Integer[]::new);
         double at = now + seconds - 0.3;
-        for (int p = 0; p < PARTITIONS; p++) led(at, p, 1 + p % 3 == node ? others[p % 2] : 1 + p % 3, 1, others);
+        for (int p = 0; p < PARTITIONS; p++) {
+            led(at, p, 1 + p % 3 == node ? others[p % 2] : 1 + p % 3, 1, others);
+        }
         inSync(at, 12, null);
         double ms = seconds * 1000;
         stall(-1, now, now + seconds).outage(now, node, "kill", "electMs", 1_700, "leadMs", ms - 2_000, "ackMs", 300);
@@ -275,7 +289,9 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     public PlantedRun cutPower(double seconds) {
         step(seconds, "Power cut", "\u041e\u0442\u043a\u043b\u044e\u0447\u0435\u043d\u0438\u0435");
         lastAck = now - 0.1;
-        for (int node : NODES) powerCut(now, node);
+        for (int node : NODES) {
+            powerCut(now, node);
+        }
         controller(now + 0.2, -1, -1)
                 .controller(now + seconds + 1.7, 2, ++epoch)
                 .stall(-1, now, now + seconds);
@@ -289,7 +305,9 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
 
     /** Starts nodes again, with all replicas in sync three seconds later. */
     public PlantedRun start(int... nodes) {
-        for (int node : nodes) restored(now, node).node(now + 0.9, node, "answers");
+        for (int node : nodes) {
+            restored(now, node).node(now + 0.9, node, "answers");
+        }
         return inSync(now + 3, 18, null);
     }
 
@@ -303,7 +321,9 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
             examples.add(Map.of("anomaly", "lost", "partition", 0, "offset", 50 + i, "timestamp", at));
         }
         delivery(lost > 0 ? "fail" : "pass", acknowledged, lost).with("examples", examples);
-        if (lost > 0) with("lostFrom", ts(lastAck - 2), "lostTo", ts(lastAck));
+        if (lost > 0) {
+            with("lostFrom", ts(lastAck - 2), "lostTo", ts(lastAck));
+        }
         return load(lostOfLoad > 0 ? "fail" : "pass", 1_000_000, lostOfLoad);
     }
 

@@ -18,8 +18,11 @@ public final class Shrinking {
             for (int from = 0; from + size <= least.size(); ) {
                 List<T> fewer = new ArrayList<>(least);
                 fewer.subList(from, from + size).clear();
-                if (trial.fails(fewer)) least = fewer;
-                else from += size;
+                if (trial.fails(fewer)) {
+                    least = fewer;
+                } else {
+                    from += size;
+                }
             }
         }
         return least.size() < steps.size() ? shrink(least, trial) : least;

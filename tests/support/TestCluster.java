@@ -19,15 +19,15 @@ import scripts.Cluster;
 import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.WatchIsr;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Connection;
-import scripts.lib.cluster.BrokerJars;
-import scripts.lib.cluster.ClassArchive;
-import scripts.lib.cluster.ClusterOptions;
-import scripts.lib.cluster.EmbeddedCluster;
-import scripts.lib.cluster.NodeSpec;
-import scripts.lib.host.LocalProcess;
-import scripts.lib.host.OwnFiles;
+import scripts.lib.cluster.embedded.BrokerJars;
+import scripts.lib.cluster.embedded.ClassArchive;
+import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.EmbeddedCluster;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import scripts.lib.core.os.LocalProcess;
+import scripts.lib.core.os.OwnFiles;
 import toolkit.EventSchema;
 
 /**

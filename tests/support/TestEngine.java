@@ -9,8 +9,8 @@ import java.util.*;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
-import scripts.lib.cluster.BrokerJars;
-import scripts.lib.cluster.NodeSpec;
+import scripts.lib.cluster.embedded.BrokerJars;
+import scripts.lib.cluster.embedded.NodeSpec;
 
 /**
  * The compose cluster that the tests on a Docker engine share. It starts when the first test calls {@link #up()}, and

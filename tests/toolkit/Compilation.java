@@ -19,7 +19,9 @@ final class Compilation {
     final Map<Path, Set<Path>> needs = new HashMap<>();
 
     static synchronized Compilation ofAll() throws Exception {
-        if (only == null) only = new Compilation();
+        if (only == null) {
+            only = new Compilation();
+        }
         return only;
     }
 

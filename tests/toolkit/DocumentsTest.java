@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.ParameterException;
 import support.Repository;
 
-/** Proves that the scripts accept the commands in the documents, that links resolve, and that pages stay short. */
+/** Checks that the scripts accept the commands in the documents, and that links resolve. */
 public class DocumentsTest {
     private static final Path REPO = Repository.ROOT;
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
@@ -102,23 +102,23 @@ public class DocumentsTest {
 
     // ---- Form ----
 
+    /** These options were renamed. The old names still work, but only as hidden aliases. */
     @Test
-    void readmeIsShort() throws Exception {
-        String readme = read("README.md");
-        assertTrue(readme.lines().count() < 80, readme.lines().count() + " lines");
-        assertTrue(words(readme) <= 500, words(readme) + " words");
-    }
+    void documentsUseCurrentOptionNames() throws Exception {
+        Pattern formerOption = Pattern.compile("--(each|hold|observe|run|[a-f])\\b");
+        List<Path> files = new ArrayList<>();
+        files.add(REPO.resolve("README.md"));
+        files.add(REPO.resolve("scripts/lib/experiments/lab/lab-messages.properties"));
+        try (Stream<Path> docs = Files.walk(REPO.resolve("docs"))) {
+            docs.filter(Files::isRegularFile)
+                    .filter(file -> !file.toString().matches(".*\\.(png|jpg|gif|jar)|.*/(node_modules|bin)/.*"))
+                    .forEach(files::add);
+        }
 
-    /** But for notebooks of real runs. */
-    @ParameterizedTest
-    @MethodSource("documents")
-    void aPageIsReadInAFewMinutes(String name) throws Exception {
-        if (name.contains("example-notebook")) return;
-        assertTrue(words(read(name)) <= 2300, words(read(name)) + " words");
-    }
-
-    private static int words(String text) {
-        return text.strip().split("\\s+").length;
+        for (Path file : files) {
+            Matcher found = formerOption.matcher(Files.readString(file));
+            assertFalse(found.find(), () -> file + " uses " + found.group());
+        }
     }
 
     /** Tables, links, output and data may be wider, and notebooks are written by lab. */

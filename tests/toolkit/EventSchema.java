@@ -21,14 +21,17 @@ public final class EventSchema {
             Pattern.compile("`(\\w+)` (" + TYPE + "(?: or " + TYPE + ")*)(\\?)?(?: \\(([^)]*)\\))?");
 
     static synchronized Map<String, List<Spec>> types() throws IOException {
-        if (types != null) return types;
+        if (types != null) {
+            return types;
+        }
         Map<String, List<Spec>> read = new TreeMap<>();
         String tables = Files.readString(Repository.ROOT.resolve("docs/events.md"))
                 + Files.readString(Repository.ROOT.resolve("docs/event-results.md"));
         for (String row : tables.lines().toList()) {
             String[] cell = row.split("\\s*\\|\\s*");
-            if (cell.length != 4 || !cell[1].matches("`[a-z-]+`") || cell[2].equals("string"))
+            if (cell.length != 4 || !cell[1].matches("`[a-z-]+`") || cell[2].equals("string")) {
                 continue; // ts, source, type: see problems()
+            }
             Matcher like = Pattern.compile("as `([a-z-]+)`, and (.*)").matcher(cell[2]);
             List<Spec> fields = new ArrayList<>(like.matches() ? read.get(like.group(1)) : List.of());
             for (String text : (like.matches() ? like.group(2) : cell[2]).split(", (?![^(]*\\))")) {
@@ -53,26 +56,31 @@ public final class EventSchema {
     public static void validate(Map<String, Object> event) throws Exception {
         Map<String, Object> json = JSON.std.mapFrom(JSON.std.asString(event));
         List<String> problems = problems(json);
-        if (!problems.isEmpty()) fail(problems + " in " + json);
+        if (!problems.isEmpty()) {
+            fail(problems + " in " + json);
+        }
     }
 
     static List<String> problems(Map<String, Object> event) throws Exception {
         List<String> problems = new ArrayList<>();
         if (!(event.get("ts") instanceof String ts)
-                || !ts.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z"))
+                || !ts.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z")) {
             problems.add("ts is not UTC with microseconds");
-        if (ContractTest.aliases().stream().noneMatch(a -> a.name().equals(event.get("source"))))
+        }
+        if (ContractTest.aliases().stream().noneMatch(a -> a.name().equals(event.get("source")))) {
             problems.add("source is no alias");
+        }
         if (!(event.get("type") instanceof String type) || !types().containsKey(type)) {
             problems.add("type is none of " + types().keySet());
             return problems;
         }
         for (Spec f : types().get(type)) {
             Object value = event.get(f.name);
-            if (value == null ? !f.optional : f.types.stream().noneMatch(t -> is(t, value)))
+            if (value == null ? !f.optional : f.types.stream().noneMatch(t -> is(t, value))) {
                 problems.add(f.name + " is not " + String.join(" or ", f.types));
-            else if (value != null && !f.values.isEmpty() && !f.values.contains(value))
+            } else if (value != null && !f.values.isEmpty() && !f.values.contains(value)) {
                 problems.add(f.name + " is none of " + f.values);
+            }
         }
         return problems;
     }

@@ -35,7 +35,9 @@ class JupyterTest {
                     .redirectErrorStream(true)
                     .start();
             asked.getInputStream().readAllBytes();
-            if (asked.waitFor() == 0) return python;
+            if (asked.waitFor() == 0) {
+                return python;
+            }
         }
         return Assumptions.abort("There is no Jupyter: install python3-nbconvert and python3-ipykernel.");
     }
@@ -45,8 +47,9 @@ class JupyterTest {
     @ValueSource(strings = {ENGLISH, RUSSIAN})
     void everyCellRuns(String name) throws Exception {
         String ran = run(name, withSmallLoad(Files.readString(Repository.ROOT.resolve(name))));
-        for (String expected : List.of("in-sync replicas 48 of 48", "exit code 11", "PASS: ", "image/svg+xml"))
+        for (String expected : List.of("in-sync replicas 48 of 48", "exit code 11", "PASS: ", "image/svg+xml")) {
             assertTrue(ran.contains(expected), expected + " expected in " + ran);
+        }
         assertFalse(
                 Files.exists(folder.resolve("runs/notebook/home/cluster/kafka01")), "the last cell deletes the data");
     }
@@ -59,16 +62,18 @@ class JupyterTest {
                 .replace("OPTIONS = []", "OPTIONS = ['--seed', '8']")
                 .replaceFirst("answer\\(....\\)\"", "answer(1)\"");
         String ran = run(MYSTERY, text);
-        for (String expected : List.of("is dead", "was fenced", "1 of 5 answers about the mystery", "exit code 15"))
+        for (String expected : List.of("is dead", "was fenced", "1 of 5 answers about the mystery", "exit code 15")) {
             assertTrue(ran.contains(expected), expected + " expected in " + ran);
+        }
     }
 
     /** Returns a notebook with what its cells have printed. */
     private String run(String name, String text) throws Exception {
         String python = python();
         TestCluster.down(); // frees its ports
-        for (String needed : List.of("jbang", "jbang-catalog.json", "scripts", "compose"))
+        for (String needed : List.of("jbang", "jbang-catalog.json", "scripts", "compose")) {
             Files.createSymbolicLink(folder.resolve(needed), Repository.ROOT.resolve(needed));
+        }
         Files.createDirectory(folder.resolve("docs"));
         Path notebook = Files.writeString(folder.resolve(name), text);
         ProcessBuilder convert = new ProcessBuilder(
@@ -129,7 +134,9 @@ class JupyterTest {
                 .map(link -> link.group(1))
                 .toList();
         assertFalse(links.isEmpty(), text);
-        for (String link : links) assertTrue(Files.exists(Repository.ROOT.resolve("docs/" + link)), link);
+        for (String link : links) {
+            assertTrue(Files.exists(Repository.ROOT.resolve("docs/" + link)), link);
+        }
     }
 
     /** What it printed belongs to whoever ran it. */
@@ -147,8 +154,9 @@ class JupyterTest {
         List<String> sources = new ArrayList<>();
         for (Map<?, ?> cell : cells(name)) {
             List<?> lines = (List<?>) cell.get("source");
-            if (cell.get("cell_type").equals(type))
+            if (cell.get("cell_type").equals(type)) {
                 sources.add(lines.stream().map(String::valueOf).collect(Collectors.joining()));
+            }
         }
         return sources;
     }
@@ -157,7 +165,9 @@ class JupyterTest {
         Map<String, Object> notebook =
                 JSON.std.mapFrom(Repository.ROOT.resolve(name).toFile());
         List<Map<?, ?>> cells = new ArrayList<>();
-        for (Object cell : (List<?>) notebook.get("cells")) cells.add((Map<?, ?>) cell);
+        for (Object cell : (List<?>) notebook.get("cells")) {
+            cells.add((Map<?, ?>) cell);
+        }
         return cells;
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.cli.Jvm;
+import scripts.lib.core.cli.Jvm;
 import support.Repository;
 
 /** Proves that compared commands run with the same JVM options, and that no JVM warns about native code. */

@@ -14,7 +14,7 @@ import java.util.*;
 import java.util.regex.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.cluster.BrokerJars;
+import scripts.lib.cluster.embedded.BrokerJars;
 import support.ApacheTool;
 import support.Repository;
 
@@ -44,7 +44,9 @@ public class ManifestsTest {
 
     @AfterAll
     static void closeModel() throws IOException {
-        if (model != null) model.close();
+        if (model != null) {
+            model.close();
+        }
     }
 
     /** Returns the container of the Job that loads a topic. */
@@ -56,7 +58,9 @@ public class ManifestsTest {
     void everyFieldIsKnown() throws Exception {
         assertTrue(manifests().containsKey(GUIDE), "" + manifests().keySet());
         for (List<JsonNode> ofOneFile : manifests().values()) {
-            for (JsonNode manifest : ofOneFile) assertNotNull(read(manifest));
+            for (JsonNode manifest : ofOneFile) {
+                assertNotNull(read(manifest));
+            }
         }
     }
 
@@ -105,8 +109,9 @@ public class ManifestsTest {
             try (Stream<Path> files = Files.walk(Repository.ROOT.resolve(folder))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     List<JsonNode> found = manifests(file);
-                    if (!found.isEmpty())
+                    if (!found.isEmpty()) {
                         manifests.put(Repository.ROOT.relativize(file).toString(), found);
+                    }
                 }
             }
         }
@@ -115,14 +120,20 @@ public class ManifestsTest {
 
     private static List<JsonNode> manifests(Path file) throws IOException {
         List<String> texts = new ArrayList<>();
-        if (file.toString().matches(".*\\.ya?ml")) texts.add(Files.readString(file));
+        if (file.toString().matches(".*\\.ya?ml")) {
+            texts.add(Files.readString(file));
+        }
         if (file.toString().endsWith(".md")) {
             Matcher block = Pattern.compile("(?ms)^```ya?ml\\n(.*?)^```").matcher(Files.readString(file));
-            while (block.find()) texts.add(block.group(1));
+            while (block.find()) {
+                texts.add(block.group(1));
+            }
         }
         List<JsonNode> manifests = new ArrayList<>();
         for (String text : texts) {
-            if (!text.contains("apiVersion:")) continue;
+            if (!text.contains("apiVersion:")) {
+                continue;
+            }
             STRICT.readerFor(JsonNode.class).<JsonNode>readValues(text).forEachRemaining(manifests::add);
         }
         return manifests;

@@ -31,9 +31,9 @@ import scripts.ProbeCluster;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
 import scripts.WatchLeaders;
-import scripts.lib.cli.Cli;
-import scripts.lib.cli.Connection;
-import scripts.lib.leaders.LeaderWatch;
+import scripts.lib.cluster.leaders.LeaderWatch;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
 import support.OddCluster;
 import support.TestCluster;
 

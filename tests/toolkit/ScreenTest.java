@@ -20,10 +20,10 @@ import scripts.Outages;
 import scripts.PerfTest;
 import scripts.ResilientProducer;
 import scripts.WatchIsr;
-import scripts.lib.cli.Messages;
-import scripts.lib.host.OwnFiles;
-import scripts.lib.lab.LabChartsTest;
-import scripts.lib.lab.LabJournal;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.experiments.lab.LabChartsTest;
+import scripts.lib.experiments.lab.LabJournal;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
@@ -55,18 +55,18 @@ public class ScreenTest {
                 "\u043b\u0438\u0434\u0435\u0440 \u043f\u0430\u0440\u0442\u0438\u0446\u0438\u0438",
                 "\ud83d\ude00\ud83d\ude00\ud83d\ude00 \ud83d\ude00"))
             for (int columns = 3; columns < 40; columns++) {
-                String cut = WatchIsr.Screen.cut(line, columns);
-                assertTrue(WatchIsr.Screen.width(cut) <= columns, cut + " at " + columns);
-                assertEquals(WatchIsr.Screen.width(line) <= columns, cut.equals(line), cut + " at " + columns);
+                String cut = WatchIsr.StatusArea.cut(line, columns);
+                assertTrue(WatchIsr.StatusArea.width(cut) <= columns, cut + " at " + columns);
+                assertEquals(WatchIsr.StatusArea.width(line) <= columns, cut.equals(line), cut + " at " + columns);
             }
         assertEquals(
                 "a?[31mb?",
-                WatchIsr.Screen.cut("a\033[31mb\n", 20),
+                WatchIsr.StatusArea.cut("a\033[31mb\n", 20),
                 "nothing that comes from elsewhere controls the terminal");
         assertEquals(
                 List.of(6, 4, 5),
                 Stream.of("\u63a7\u5236\u5668", "e\u0301e\u0301e\u0301e", "abcde")
-                        .map(WatchIsr.Screen::width)
+                        .map(WatchIsr.StatusArea::width)
                         .toList());
     }
 

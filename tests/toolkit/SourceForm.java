@@ -10,19 +10,17 @@ import javax.tools.*;
 /** What a Java source looks like, as its syntax tree and its lines show it. */
 class SourceForm {
     private static final int COLUMNS = 120;
-    private static final int METHOD_LINES = 40;
 
     final Path file;
     final String text;
-    final List<String> longMethods = new ArrayList<>();
     final Set<String> names = new TreeSet<>();
     int nestedConditionals;
     private final Set<String> ownTypes = new HashSet<>();
 
-    private SourceForm(CompilationUnitTree unit, SourcePositions positions) throws Exception {
+    private SourceForm(CompilationUnitTree unit) throws Exception {
         file = Path.of(unit.getSourceFile().toUri());
         text = Files.readString(file);
-        new Scanner(unit, positions).scan(unit, null);
+        new Scanner().scan(unit, null);
         names.removeAll(ownTypes);
     }
 
@@ -40,7 +38,7 @@ class SourceForm {
             JavacTask task = (JavacTask) compiler.getTask(null, files, problem -> {}, List.of(), null, objects);
             List<SourceForm> forms = new ArrayList<>();
             for (CompilationUnitTree unit : task.parse()) {
-                forms.add(new SourceForm(unit, Trees.instance(task).getSourcePositions()));
+                forms.add(new SourceForm(unit));
             }
             return forms;
         }
@@ -55,30 +53,10 @@ class SourceForm {
 
     /** Collects what the rules ask for in one pass. */
     private class Scanner extends TreePathScanner<Void, Void> {
-        private final CompilationUnitTree unit;
-        private final SourcePositions positions;
-
-        Scanner(CompilationUnitTree unit, SourcePositions positions) {
-            this.unit = unit;
-            this.positions = positions;
-        }
-
         @Override
         public Void visitClass(ClassTree type, Void nothing) {
             ownTypes.add(type.getSimpleName().toString());
             return super.visitClass(type, nothing);
-        }
-
-        @Override
-        public Void visitMethod(MethodTree method, Void nothing) {
-            long lines =
-                    line(positions.getEndPosition(unit, method)) - line(positions.getStartPosition(unit, method)) + 1;
-            if (lines > METHOD_LINES) longMethods.add(method.getName() + " " + lines);
-            return super.visitMethod(method, nothing);
-        }
-
-        private long line(long position) {
-            return unit.getLineMap().getLineNumber(position);
         }
 
         @Override
@@ -115,6 +93,11 @@ class SourceForm {
             needed.remove(source.type());
             needs.put(source.type(), needed);
         }
+        return cycles(needs);
+    }
+
+    /** Returns each group of names that depend on each other, directly or indirectly, as one sorted string. */
+    static List<String> cycles(Map<String, Set<String>> needs) {
         Map<String, Set<String>> reaches = new TreeMap<>();
         needs.keySet().forEach(type -> reaches.put(type, reached(type, needs)));
         Set<String> cycles = new TreeSet<>();

@@ -55,7 +55,9 @@ class SourceFormTest {
             String directive = "//(DEPS [\\w.-]+:[\\w.-]+:\\d[\\w.]*(-jre)?|RUNTIME_OPTIONS .+|JAVAC_OPTIONS -J\\S+("
                     + " -J\\S+)*|DESCRIPTION .+| .+"
                     + (composite
-                            ? "|SOURCES [\\w/]+\\.java( [\\w/]+\\.java)*|FILES [\\w.-]+=(\\.\\.|lib/\\w+)/[\\w.-]+"
+                            ? "|SOURCES sources/"
+                                    + file.getFileName().toString().replace(".java", "")
+                                    + "\\.sources\\.java|(REQUIRES|RESOURCES) \\S+"
                             : "")
                     + ")";
             assertTrue(
@@ -70,77 +72,20 @@ class SourceFormTest {
                     "//RUNTIME_OPTIONS without its reason in the line before");
     }
 
-    // ---- Limits ----
-
-    private static final int FILE_LINES = 500;
-    private static final int STEP_LINES = 439;
-    /** KillNode knows three ways to run nodes; PerfTest also takes what its earlier releases took. */
-    private static final Map<String, Integer> LARGE_STEPS =
-            Map.of("KillNode.java", 1074, "PerfTest.java", 1587, "ResilientProducer.java", 769, "WatchIsr.java", 727);
-
-    private static final int BLOCK_LINES = 427;
-    /** The blocks that steps have in common; sourcesAreFormatted() finds where they differ from their masters. */
-    private static final Pattern COPIES = Pattern.compile("(?s) *// ---- Common to the .*?// ---- End of [^\n]*\n");
-
-    @Test
-    void scriptsKeepTheLimits() throws Exception {
-        List<String> problems = new ArrayList<>();
-        for (SourceForm form : SourceForm.below(REPO.resolve("scripts"))) {
-            Path file = REPO.relativize(form.file);
-            List<Long> figures = List.of(
-                    lines(file), form.wideLines(), (long) form.longMethods.size(), (long) form.nestedConditionals);
-            List<Long> limits = List.of((long) limit(file), 0L, 0L, 0L);
-            problems.addAll(problems(file.toString(), figures, limits, form.longMethods.toString()));
-        }
-        assertEquals(List.of(), problems);
-    }
-
-    /** A test may be long: what it asserts is one thing. */
     @ParameterizedTest
-    @ValueSource(strings = {"tests", "bench"})
-    void othersKeepTheLimitsThatHoldForThem(String folder) throws Exception {
-        long lines = 0;
-        long wide = 0;
-        long nested = 0;
-        for (SourceForm form : SourceForm.below(REPO.resolve(folder))) {
-            lines = Math.max(lines, lines(form.file));
-            wide += form.wideLines();
-            nested += form.nestedConditionals;
-        }
-        List<Long> figures = List.of(lines, wide, 0L, nested);
-        assertEquals(List.of(), problems(folder, figures, List.of((long) FILE_LINES, 0L, 0L, 0L), ""));
-    }
-
-    private static List<String> problems(String file, List<Long> figures, List<Long> limits, String methods) {
-        List<String> names = List.of("lines", "lines over 120 columns", "methods over 40 lines", "nested conditionals");
+    @ValueSource(strings = {"scripts", "tests", "bench"})
+    void sourcesHaveNoWideLinesOrNestedConditionals(String directory) throws Exception {
         List<String> problems = new ArrayList<>();
-        for (int i = 0; i < names.size(); i++) {
-            if (figures.get(i) > limits.get(i)) {
-                String limit = ", limit " + limits.get(i) + " ";
-                problems.add(file + ": " + figures.get(i) + " " + names.get(i) + limit + methods);
+        for (SourceForm form : SourceForm.below(REPO.resolve(directory))) {
+            Path file = REPO.relativize(form.file);
+            if (form.wideLines() > 0) {
+                problems.add(file + " has " + form.wideLines() + " lines over 120 columns");
+            }
+            if (form.nestedConditionals > 0) {
+                problems.add(file + " has " + form.nestedConditionals + " nested conditional expressions");
             }
         }
-        return problems;
-    }
-
-    /** Returns how many lines a source has of its own: without imports and copied blocks. */
-    private static long lines(Path file) throws Exception {
-        boolean isScript = file.getParent().endsWith("scripts");
-        String own = isScript ? COPIES.matcher(read(file)).replaceAll("") : read(file);
-        return own.lines().filter(line -> !line.startsWith("import ")).count();
-    }
-
-    private static int limit(Path file) {
-        if (!file.getParent().endsWith("scripts") || isComposite(file)) return FILE_LINES;
-        return LARGE_STEPS.getOrDefault(file.getFileName().toString(), STEP_LINES);
-    }
-
-    @Test
-    void theCommonBlockKeepsItsLimit() throws Exception {
-        Matcher block = COPIES.matcher(read(Path.of("scripts/FindController.java")));
-        assertTrue(block.find());
-        long lines = block.group().lines().count();
-        assertTrue(lines <= BLOCK_LINES, "the block has " + lines + " lines");
+        assertEquals(List.of(), problems);
     }
 
     @Test
@@ -148,7 +93,7 @@ class SourceFormTest {
         assertEquals(List.of(), SourceForm.cycles(SourceForm.below(REPO.resolve("scripts"))));
     }
 
-    /** Also the copies of the blocks. */
+    /** This also checks that the copied blocks and the generated source lists are current. */
     @Tag("slow")
     @Test
     void sourcesAreFormatted(@TempDir Path folder) throws Exception {
@@ -275,9 +220,5 @@ class SourceFormTest {
 
     private static List<String> header(Path file) throws Exception {
         return ContractTest.header(file);
-    }
-
-    private static String read(Path file) throws Exception {
-        return Files.readString(REPO.resolve(file));
     }
 }

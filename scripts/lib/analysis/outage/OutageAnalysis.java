@@ -1,0 +1,284 @@
+package scripts.lib.analysis.outage;
+
+import java.io.File;
+import java.time.Instant;
+import java.util.*;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.events.Event;
+
+/** Finds, for each fault, the wait of each partition and the moments that divide it. */
+public final class OutageAnalysis {
+    private static final long NEVER = OutageStream.NEVER;
+    private static final long NOTICEABLE = OutageWaits.NOTICEABLE;
+    /** By how much the producer's own figure may differ from the events before it is worth a remark. */
+    private static final double DIFFERENCE_MS = 50;
+
+    /** A producer that is seen for less than this after a fault may not have felt it yet: leaders move in a second. */
+    private static final long SHORT = 3_000_000;
+
+    private final OutageMoments moments;
+    private final OutageWaits waits;
+    private final OutageCauses causes;
+    private final List<GroupAnalysis> groups;
+    private final List<List<OutageStream.Fault>> faults;
+    private final long lastSign;
+
+    private OutageAnalysis(OutageStream stream) {
+        moments = new OutageMoments(stream);
+        causes = new OutageCauses(moments);
+        waits = new OutageWaits(stream);
+        faults = stream.faultsOfSteps();
+        lastSign = stream.end();
+        groups = stream.groups.keySet().stream()
+                .map(group -> new GroupAnalysis(group, stream, moments, causes))
+                .toList();
+    }
+
+    /** Returns what the events of a stream come to so far. */
+    public static OutageFindings of(OutageStream stream) {
+        return new OutageAnalysis(stream).findings();
+    }
+
+    /** Returns what the events of a file come to; damaged lines are left out. */
+    public static OutageFindings of(File file) {
+        OutageStream stream = new OutageStream();
+        stream.read(file.toString());
+        return of(stream);
+    }
+
+    private OutageFindings findings() {
+        List<Outage> outages = new ArrayList<>();
+        for (List<OutageStream.Fault> together : faults) {
+            long at = together.get(0).at();
+            outages.add(Outage.of(together.stream()
+                    .map(fault -> new Case(fault, at).outage(outages))
+                    .toList()));
+        }
+        List<OutageFindings.Stall> stalls = groups.stream()
+                .flatMap(GroupAnalysis::unexplained)
+                .sorted(Comparator.comparing(
+                        (OutageFindings.Stall stall) -> -stall.gap().ms()))
+                .toList();
+        return new OutageFindings(outages, waits.availability(), unattributed(), stalls);
+    }
+
+    /** Returns the waits that no fault explains, the longest first. */
+    private List<Gap> unattributed() {
+        return waits.byPartition.entrySet().stream()
+                .flatMap(entry -> causes.unexplained(entry.getKey(), entry.getValue(), NOTICEABLE).stream()
+                        .map(wait -> new Division(wait).gap(entry.getKey(), null)))
+                .sorted(Comparator.comparing(Gap::ms).reversed())
+                .toList();
+    }
+
+    // ---- One fault ----
+
+    /** A fault, the waits because of it, and the moments that divide all of them alike. */
+    private final class Case {
+        private final OutageStream.Fault fault;
+        /** When the first of the faults was applied that this one belongs to. */
+        private final long began;
+
+        private final Map<TopicPartition, SendTimes.Wait> caused = new TreeMap<>(OutageStream.BY_NAME);
+        private final Optional<SendTimes.Wait> causedForAll;
+        private final long until;
+        private final OutageMoments.Election election;
+        private final List<OutageMoments.NoQuorum> noQuorum;
+        private final List<Outage.Note> notes = new ArrayList<>();
+
+        Case(OutageStream.Fault fault, long began) {
+            this.fault = fault;
+            this.began = began;
+            waits.byPartition.forEach((partition, all) ->
+                    causes.waitOf(fault, partition, all).ifPresent(wait -> caused.put(partition, wait)));
+            causedForAll = causes.waitOf(fault, Gap.ALL, possibleForAll());
+            long beforeOthersElection = moments.beforeOthersElection(fault);
+            until = Math.min(beforeOthersElection, endOfWaits());
+            election = moments.election(fault, beforeOthersElection);
+            noQuorum = elected() == null
+                    ? List.of()
+                    : moments.noQuorum(fault, Event.micros(elected().at()));
+        }
+
+        private SendTimes.Waits possibleForAll() {
+            boolean concernsAny =
+                    waits.byPartition.keySet().stream().anyMatch(partition -> moments.concerns(fault, partition));
+            return concernsAny ? waits.all : OutageCauses.notBegunBy(fault, waits.all);
+        }
+
+        private Outage.Elected elected() {
+            return election.elected();
+        }
+
+        /** Returns until when a moment can end a wait: until the next fault after all of them ended. */
+        private long endOfWaits() {
+            if (!caused.values().stream().allMatch(SendTimes.Wait::ended)) return NEVER;
+            long ended =
+                    caused.values().stream().mapToLong(SendTimes.Wait::to).max().orElse(fault.at());
+            return moments.beforeNext(Math.max(ended, fault.at()));
+        }
+
+        Outage outage(List<Outage> before) {
+            List<Gap> gaps = new ArrayList<>();
+            caused.forEach((partition, wait) -> gaps.add(divided(partition, wait, ledDuring(partition, wait))));
+            List<Gap> felt = gaps.stream().filter(OutageAnalysis::isNoticeable).toList();
+            Integer during = stillLasting(before);
+            Integer moved = moments.countLed(fault);
+            Long inSync = moments.inSync(fault);
+            addNotes(during, gaps, felt, inSync);
+            boolean hasReplicas = !moments.isWithoutReplicas(fault);
+            return new Outage(
+                    before.size() + 1,
+                    new Outage.Fault(List.of(fault), during, moved, hasReplicas),
+                    recovery(inSync),
+                    new Outage.Gaps(gapOfAll(), gaps),
+                    groups.stream().flatMap(group -> group.of(fault).stream()).toList(),
+                    notes);
+        }
+
+        private Outage.Moments recovery(Long inSync) {
+            List<SendTimes.Wait> first = firstWaits();
+            List<Instant> acks = first.stream()
+                    .filter(SendTimes.Wait::ended)
+                    .map(wait -> OutageStream.instant(wait.to()))
+                    .sorted()
+                    .toList();
+            boolean allEnded = acks.size() == first.size();
+            return new Outage.Moments(
+                    OutageStream.instant(moments.restored(fault)),
+                    elected(),
+                    OutageStream.instant(moments.ledEverywhere(fault, until)),
+                    acks.isEmpty() ? null : acks.get(0),
+                    acks.isEmpty() || !allEnded ? null : acks.get(acks.size() - 1),
+                    OutageStream.instant(inSync));
+        }
+
+        /**
+         * Returns the first noticeable wait of each partition: a later one, such as when the node is back, finds it
+         * writable again. Only where none began with the fault, those that began a little later count.
+         */
+        private List<SendTimes.Wait> firstWaits() {
+            List<SendTimes.Wait> first = new ArrayList<>();
+            waits.byPartition.forEach((partition, all) -> causes.connected(fault, partition, all)
+                    .filter(wait -> wait.to() - Math.max(wait.from(), fault.at()) >= NOTICEABLE)
+                    .filter(wait -> causes.isFirst(fault, wait.from()) && !isOfReturn(wait))
+                    .findFirst()
+                    .ifPresent(first::add));
+            List<SendTimes.Wait> atOnce = first.stream()
+                    .filter(wait -> causes.isAtOnce(fault, wait.from()))
+                    .toList();
+            return atOnce.isEmpty() ? first : atOnce;
+        }
+
+        /** Returns whether a partition took writes for as long as the fault lasted, and waited only after that. */
+        private boolean isOfReturn(SendTimes.Wait wait) {
+            Long restored = moments.restored(fault);
+            return restored != null && wait.from() >= restored && wait.previous() - fault.at() > SHORT;
+        }
+
+        /** Returns whether a partition waited because of the fault, and not only when its node was back. */
+        private boolean isFirst(Gap gap) {
+            return causes.isFirst(fault, Event.micros(gap.from()));
+        }
+
+        /** Returns the number of the first earlier fault whose outage still lasted. */
+        private Integer stillLasting(List<Outage> before) {
+            return before.stream()
+                    .filter(outage -> outage.partitions().stream().anyMatch(this::lasted))
+                    .map(Outage::number)
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        private boolean lasted(Gap gap) {
+            return isNoticeable(gap) && Event.micros(gap.to()) > fault.at();
+        }
+
+        // ---- Its phases ----
+
+        private Long ledDuring(TopicPartition partition, SendTimes.Wait wait) {
+            long seen = causes.seenUntil(wait);
+            return wait.ended()
+                    ? moments.ledBeforeAnswer(fault, partition, seen)
+                    : moments.led(fault, partition, Math.min(seen, until));
+        }
+
+        /** Returns the time in which nothing was acknowledged; it ended where the first partition was back. */
+        private Gap gapOfAll() {
+            if (causedForAll.isEmpty()) return null;
+            SendTimes.Wait wait = causedForAll.get();
+            Optional<TopicPartition> firstBack = caused.entrySet().stream()
+                    .filter(partition -> partition.getValue().to() == wait.to())
+                    .map(Map.Entry::getKey)
+                    .findFirst();
+            Long led = firstBack.map(partition -> ledDuring(partition, wait)).orElse(null);
+            SendTimes.Wait silence = new SendTimes.Wait(wait.previous(), wait.to(), wait.ended(), wait.previous());
+            return divided(Gap.ALL, silence, led);
+        }
+
+        private Gap divided(TopicPartition partition, SendTimes.Wait wait, Long led) {
+            Division division = new Division(wait);
+            division.until(Gap.Phase.BEFORE, began);
+            for (OutageMoments.NoQuorum time : noQuorum) {
+                division.until(Gap.Phase.ELECT, time.from()); // the loss of the majority broke the election off
+                division.until(Gap.Phase.QUORUM, time.to());
+            }
+            division.until(
+                    Gap.Phase.ELECT,
+                    elected() == null ? null : Event.micros(elected().at()));
+            division.until(Gap.Phase.LEAD, led);
+            division.end(Gap.Phase.ACK);
+            return division.gap(partition, waits.measuredMs(partition, wait));
+        }
+
+        // ---- Its remarks ----
+
+        private void addNotes(Integer during, List<Gap> gaps, List<Gap> felt, Long inSync) {
+            moments.noElection(fault, election).ifPresent(notes::add);
+            for (OutageMoments.NoQuorum time : noQuorum) note("note.quorum", (time.to() - fault.at()) / 1e6);
+            if (during != null) note("note.during", during);
+            noteProducer(gaps, felt);
+            noteWatchers(inSync);
+        }
+
+        private void noteProducer(List<Gap> gaps, List<Gap> felt) {
+            if (waits.byPartition.isEmpty()) {
+                note("note.no-producer");
+            } else if (lastSign <= fault.at()) {
+                note("note.no-sign");
+            } else if (felt.isEmpty() && lastSign - fault.at() < SHORT) {
+                note("note.too-short", (lastSign - fault.at()) / 1e6);
+            } else if (felt.isEmpty()) {
+                note("note.no-outage");
+            } else if (felt.stream().noneMatch(this::isFirst)) {
+                note("note.only-back", fault.subject());
+            }
+            long lasting = gaps.stream().filter(gap -> !gap.ended()).count();
+            if (lasting > 0) note("note.not-ended", lasting, gaps.size());
+            felt.stream()
+                    .filter(gap -> gap.measuredMs() != null && Math.abs(gap.measuredMs() - gap.ms()) > DIFFERENCE_MS)
+                    .findFirst()
+                    .ifPresent(gap -> note("note.measured", gap.measuredMs(), gap.name()));
+        }
+
+        private void noteWatchers(Long inSync) {
+            if (!moments.isrsWereWatched()) {
+                note("note.nobody-watched");
+            } else if (!moments.leadersWereWatched()) {
+                note("note.coarse-leaders");
+            }
+            if (inSync == null && moments.isrsWereWatched() && !moments.isWithoutReplicas(fault)) {
+                boolean restored = moments.restored(fault) != null;
+                note(restored ? "note.not-in-sync" : "note.not-restored", fault.subject());
+            }
+        }
+
+        private void note(String key, Object... args) {
+            notes.add(new Outage.Note(key, args));
+        }
+    }
+
+    private static boolean isNoticeable(Gap gap) {
+        return gap.ms() * 1000 >= NOTICEABLE;
+    }
+}

@@ -1,0 +1,149 @@
+package scripts.lib.analysis.outage;
+
+import java.util.*;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** Decides which wait belongs to which fault. */
+final class OutageCauses {
+    private static final long NEVER = OutageStream.NEVER;
+    private static final long NOTICEABLE = OutageWaits.NOTICEABLE;
+    private static final long LATE = OutageWaits.LATE;
+    /**
+     * A wait that begins this soon after a fault, or after its node is back, is taken for its effect where nobody saw
+     * when all was in sync: a client's request.timeout.ms, a follower's replica.lag.time.max.ms.
+     */
+    private static final long AFTERMATH = 30_000_000;
+
+    private final OutageMoments moments;
+    private final Map<OutageStream.Fault, Windows> windows = new HashMap<>();
+
+    OutageCauses(OutageMoments moments) {
+        this.moments = moments;
+    }
+
+    /** Returns until when the moments of a wait are seen: what follows a next fault does not belong to this one. */
+    long seenUntil(SendTimes.Wait wait) {
+        return Math.min(wait.to() + LATE, moments.beforeNext(wait.to()));
+    }
+
+    /** Returns the waits that lasted at a fault, and the first short one after it: it shows that the client went on. */
+    static SendTimes.Waits notBegunBy(OutageStream.Fault fault, SendTimes.Waits all) {
+        Optional<SendTimes.Wait> next = all.after(fault.at())
+                .filter(wait -> wait.from() > fault.at() && wait.length() < NOTICEABLE)
+                .findFirst();
+        List<SendTimes.Wait> lasting = all.after(fault.at())
+                .takeWhile(wait -> wait.from() <= fault.at())
+                .toList();
+        SendTimes.Waits waits = lasting::stream;
+        return waits.and(next);
+    }
+
+    /**
+     * Returns a partition's wait because of a fault: the longest of those connected with it from the fault on. One from
+     * when its node was back counts only where nothing waited noticeably at first.
+     */
+    Optional<SendTimes.Wait> waitOf(OutageStream.Fault fault, TopicPartition partition, SendTimes.Waits all) {
+        ToLongFunction<SendTimes.Wait> length = wait -> wait.to() - Math.max(wait.from(), fault.at());
+        Predicate<SendTimes.Wait> preferred =
+                wait -> !wait.ended() || isFirst(fault, wait.from()) && length.applyAsLong(wait) >= NOTICEABLE;
+        return connected(fault, partition, all)
+                .max(Comparator.comparing(preferred::test).thenComparingLong(length));
+    }
+
+    /** Returns the waits of some length that no fault explains. */
+    List<SendTimes.Wait> unexplained(TopicPartition partition, SendTimes.Waits all, long least) {
+        Set<SendTimes.Wait> left = new LinkedHashSet<>();
+        all.stream().filter(wait -> wait.length() >= least).forEach(left::add);
+        moments.faults.forEach(fault -> connected(fault, partition, all).forEach(left::remove));
+        return List.copyOf(left);
+    }
+
+    /** Returns whether a wait that began then came from the fault itself, and not from the return of its node. */
+    boolean isFirst(OutageStream.Fault fault, long from) {
+        return from <= windowsOf(fault).lateEnds;
+    }
+
+    /** Returns whether a wait that began then began before the others led in place of the node. */
+    boolean isAtOnce(OutageStream.Fault fault, long from) {
+        return from <= windowsOf(fault).firstEnds;
+    }
+
+    /**
+     * Returns the waits of a partition that are connected with a fault. They last at the fault; or begin in one of its
+     * windows, and are the first after it and begin before the next, or have this as the last fault before them. So
+     * neither the next fault's wait is taken for this one's, unless this one's had not ended, nor a later one that has
+     * nothing to do with it.
+     */
+    Stream<SendTimes.Wait> connected(OutageStream.Fault fault, TopicPartition partition, SendTimes.Waits waits) {
+        SendTimes.Waits all = moments.concerns(fault, partition) ? waits : notBegunBy(fault, waits);
+        Windows windows = windowsOf(fault);
+        SendTimes.Wait first = firstAfter(fault.at(), all);
+        SendTimes.Wait late = firstAfter(windows.firstEnds, all);
+        long next = moments.beforeNextCause(fault, partition);
+        long soon = Math.min(next, fault.at() + AFTERMATH);
+        Predicate<SendTimes.Wait> isInWindow =
+                wait -> windows.have(wait) || wait.equals(late) && windows.haveLate(wait);
+        Predicate<SendTimes.Wait> isEffect = wait -> isInWindow.test(wait) && wait.to() <= next;
+        Predicate<SendTimes.Wait> isOwn = wait -> wait.to() <= next || next - wait.from() >= NOTICEABLE;
+        Predicate<SendTimes.Wait> isFirst = wait -> wait.equals(first)
+                && isOwn.test(wait)
+                && (wait.from() <= soon && windows.haveLate(wait) || isInWindow.test(wait) && wait.from() <= next);
+        long lastBegin = first == null ? fault.at() : Math.max(first.from(), Math.min(next, windows.end(late)));
+        return all.after(fault.at())
+                .takeWhile(wait -> wait.from() <= lastBegin)
+                .filter(wait -> wait.from() <= fault.at() || isFirst.test(wait) || isEffect.test(wait));
+    }
+
+    private static SendTimes.Wait firstAfter(long at, SendTimes.Waits all) {
+        return all.after(at).filter(wait -> wait.from() > at).findFirst().orElse(null);
+    }
+
+    /**
+     * When a wait may begin that belongs to a fault: until the others lead, or, if it is the first after that, since a
+     * client may be late to notice, half a minute later; and from when its node is back until it is in sync. What comes
+     * between is not its cost.
+     */
+    private record Windows(long firstEnds, long lateEnds, long backFrom, long backEnds) {
+        boolean have(SendTimes.Wait wait) {
+            return wait.from() <= firstEnds || wait.from() >= backFrom && wait.from() <= backEnds;
+        }
+
+        boolean haveLate(SendTimes.Wait wait) {
+            return wait.from() <= lateEnds;
+        }
+
+        /** Returns until when a wait may begin that they have. @param late the first after the others lead, or null */
+        long end(SendTimes.Wait late) {
+            long first = late == null ? firstEnds : Math.max(firstEnds, late.from());
+            return backFrom == NEVER ? first : Math.max(first, backEnds);
+        }
+    }
+
+    private Windows windowsOf(OutageStream.Fault fault) {
+        return windows.computeIfAbsent(fault, this::findWindows);
+    }
+
+    /** Where a moment was not seen, a window lasts for half a minute. */
+    private Windows findWindows(OutageStream.Fault fault) {
+        Long inSync = moments.inSync(fault);
+        Long restored = moments.restored(fault);
+        if (fault.isSlowness()) {
+            long end = restored == null ? NEVER : restored + LATE;
+            return new Windows(end, end, NEVER, NEVER);
+        }
+        Long led = moments.ledEverywhere(fault, moments.beforeNext(fault.at() + 1));
+        long first = led == null ? fault.at() + AFTERMATH : led + LATE;
+        long late = (led == null ? fault.at() : led) + AFTERMATH;
+        if (inSync != null) {
+            long from = restored == null ? inSync - AFTERMATH : restored;
+            long all = inSync + LATE;
+            return new Windows(Math.min(first, all), Math.min(late, all), from, all);
+        }
+        return restored == null
+                ? new Windows(first, late, NEVER, NEVER)
+                : new Windows(first, late, restored, restored + AFTERMATH);
+    }
+}

@@ -1,0 +1,490 @@
+package scripts.lib.analysis.outage;
+
+import java.util.*;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+
+/** The moments that the watchers saw: elections, new leaders, members back in sync. */
+final class OutageMoments {
+    private static final long NEVER = OutageStream.NEVER;
+
+    final List<OutageStream.Fault> faults;
+    private final List<OutageStream.Restored> restores;
+    private final List<OutageStream.Restored> votersBack;
+    private final List<OutageStream.Controller> controllers;
+    private final List<OutageStream.Isr> isrs;
+    private final Map<TopicPartition, List<OutageStream.Leader>> leaders;
+    private final Map<TopicPartition, SendTimes> sends;
+    /** When the node of a fault was back, and when it was broken again: each fault asks that of all others. */
+    private final Map<OutageStream.Fault, Optional<Long>> backAt = new HashMap<>();
+
+    private final Map<OutageStream.Fault, Long> brokenAgainAt = new HashMap<>();
+    private final List<OutageStream.Leader> leaderChanges;
+    private final List<Step> steps;
+    /** The voters that are no brokers; empty where brokers vote, or nobody named them. */
+    private final Set<Integer> dedicatedControllers = new HashSet<>();
+    /** How many voters have to fail until the others are no majority. */
+    private final int votersToLose;
+
+    OutageMoments(OutageStream stream) {
+        faults = stream.faults();
+        restores = stream.restores();
+        votersBack = stream.votersBack();
+        controllers = stream.controllers();
+        isrs = stream.isrs();
+        leaders = stream.leaders();
+        sends = stream.sends;
+        leaderChanges = leaders.values().stream()
+                .flatMap(List::stream)
+                .sorted(Comparator.comparingLong(OutageStream.Leader::at))
+                .toList();
+        steps = stepsInOrder();
+        isrs.forEach(seen -> dedicatedControllers.addAll(seen.controllers()));
+        int voters = dedicatedControllers.isEmpty() ? stream.voters() : dedicatedControllers.size();
+        votersToLose = Math.max(1, (voters + 1) / 2);
+    }
+
+    /** Returns whether the nodes of a fault are known to have no replicas, such as dedicated controllers. */
+    boolean isWithoutReplicas(OutageStream.Fault fault) {
+        return fault.followers().stream().allMatch(this::isWithoutReplicas);
+    }
+
+    private boolean isWithoutReplicas(int node) {
+        boolean hasNoneOfThese = leaders.values().stream()
+                .flatMap(List::stream)
+                .noneMatch(seen -> seen.replicas().contains(node));
+        return isDedicatedController(node) || leadersWereWatched() && hasNoneOfThese;
+    }
+
+    /** Returns whether a node is known to be a dedicated controller, for which no client ever waits. */
+    private boolean isDedicatedController(int node) {
+        return dedicatedControllers.contains(node);
+    }
+
+    /**
+     * Returns whether a partition may wait because of a fault: the node was in its ISR then, or nobody saw that.
+     * Consumer groups, which also need a coordinator, are no partition, and may wait for any broker.
+     */
+    boolean concerns(OutageStream.Fault fault, TopicPartition partition) {
+        if (fault.followers().stream().allMatch(this::isDedicatedController)) return false;
+        return stateAt(leaders.getOrDefault(partition, List.of()), fault.at())
+                .map(state -> fault.concerns(state, controllerAt(fault.at())))
+                .orElse(true);
+    }
+
+    boolean leadersWereWatched() {
+        return !leaders.isEmpty();
+    }
+
+    boolean isrsWereWatched() {
+        return !leaders.isEmpty() || !isrs.isEmpty();
+    }
+
+    // ---- Faults ----
+
+    /** Returns the moment before the next fault; NEVER if there is none. */
+    long beforeNext(long at) {
+        return faults.stream()
+                .mapToLong(fault -> fault.at() - 1)
+                .filter(before -> before >= at)
+                .min()
+                .orElse(NEVER);
+    }
+
+    /**
+     * Returns the moment before the next fault that found a partition recovered from this one: a wait that begins later
+     * has another cause. When several nodes fail at once, a partition waits for all of them.
+     */
+    long beforeNextCause(OutageStream.Fault fault, TopicPartition partition) {
+        long next = beforeNext(fault.at() + 1);
+        while (next != NEVER && isLost(fault, partition, next)) next = beforeNext(next + 2);
+        return next;
+    }
+
+    /** Returns whether a partition still has to wait; all together do for as long as each of them has to. */
+    private boolean isLost(OutageStream.Fault fault, TopicPartition partition, long at) {
+        Collection<TopicPartition> all = partition.equals(Gap.ALL) ? leaders.keySet() : Set.of(partition);
+        return !all.isEmpty() && all.stream().allMatch(each -> Objects.equals(led(fault, each, at), NEVER));
+    }
+
+    /** Returns when the node was brought back, or null. */
+    Long restored(OutageStream.Fault fault) {
+        return backAt.computeIfAbsent(fault, this::findRestored).orElse(null);
+    }
+
+    private Optional<Long> findRestored(OutageStream.Fault fault) {
+        if (fault.links() != null) return Optional.of(fault.links().until()).filter(until -> until != NEVER);
+        long until = brokenAgain(fault);
+        return restores.stream()
+                .filter(restored -> restored.node() == fault.node())
+                .map(OutageStream.Restored::at)
+                .filter(at -> at > fault.at() && at < until)
+                .findFirst();
+    }
+
+    /** Returns when the next fault found the process running that this one had ended; NEVER if none did. */
+    private long brokenAgain(OutageStream.Fault fault) {
+        return brokenAgainAt.computeIfAbsent(fault, this::findBrokenAgain);
+    }
+
+    private long findBrokenAgain(OutageStream.Fault fault) {
+        return faults.stream()
+                .filter(next -> fault.endsProcess() && next.node() == fault.node() && next.at() > fault.at())
+                .mapToLong(OutageStream.Fault::at)
+                .min()
+                .orElse(NEVER);
+    }
+
+    /** Returns when a node that was started again answered as a controller; else when it was brought back, or null. */
+    private Long votesAgain(OutageStream.Fault fault) {
+        Long restored = restored(fault);
+        if (restored == null || !fault.endsProcess()) return restored;
+        return votersBack.stream()
+                .filter(back -> back.node() == fault.node() && back.at() > restored && back.at() < brokenAgain(fault))
+                .map(OutageStream.Restored::at)
+                .findFirst()
+                .orElse(restored);
+    }
+
+    /** Returns the nodes that were broken and not back. @param back returns when that of a fault was, or null */
+    private Set<Integer> brokenAt(long at, Function<OutageStream.Fault, Long> back) {
+        Set<Integer> broken = new HashSet<>();
+        for (OutageStream.Fault fault : faults) {
+            if (fault.at() <= at && Objects.requireNonNullElse(back.apply(fault), brokenAgain(fault)) > at)
+                broken.addAll(fault.nodes());
+        }
+        return broken;
+    }
+
+    // ---- The controller ----
+
+    /** Who is elected after a fault, if anybody is; and whom the watchers saw before. */
+    record Election(Outage.Elected elected, OutageStream.Controller before, boolean vacant) {}
+
+    /** Returns the next election, which shows as another epoch or, where no epoch is reported, as another node. */
+    Election election(OutageStream.Fault fault, long until) {
+        OutageStream.Controller before = null;
+        boolean vacant = false;
+        for (OutageStream.Controller seen : controllers) {
+            if (seen.at() > until) break;
+            boolean leads = seen.node() >= 0;
+            if (seen.at() <= fault.at()) {
+                before = leads ? seen : before;
+                vacant = !leads;
+                continue;
+            }
+            vacant |= !leads;
+            boolean isNew = before == null ? vacant : isAnother(seen, before);
+            if (leads && isNew) {
+                Outage.Elected elected = new Outage.Elected(seen.node(), seen.epoch(), OutageStream.instant(seen.at()));
+                return new Election(elected, before, vacant);
+            }
+            vacant &= !leads || seen.epoch() == null; // in the same epoch it has only not been seen for a while
+        }
+        return new Election(null, before, vacant);
+    }
+
+    private static boolean isAnother(OutageStream.Controller seen, OutageStream.Controller before) {
+        if (before.epoch() != null && seen.epoch() != null)
+            return !before.epoch().equals(seen.epoch());
+        return before.node() != seen.node();
+    }
+
+    /** Returns the remark on an election that was not seen. */
+    Optional<Outage.Note> noElection(OutageStream.Fault fault, Election election) {
+        if (election.elected != null) return Optional.empty();
+        if (controllers.isEmpty()) return Optional.of(new Outage.Note("note.no-controller-watched"));
+        if (election.before == null) return Optional.of(new Outage.Note("note.controller-unknown"));
+        if (fault.nodes().contains(election.before.node()) || election.vacant) {
+            boolean staysLost = election.vacant && costsQuorum(brokenAt(NEVER - 1, this::restored));
+            return Optional.of(new Outage.Note(staysLost ? Outage.Note.NO_QUORUM : "note.not-elected"));
+        }
+        return Optional.of(new Outage.Note("note.no-election", fault.subject()));
+    }
+
+    /** From the loss of the majority until enough nodes were back, no controller could be elected. */
+    record NoQuorum(long from, long to) {}
+
+    /**
+     * Returns when the majority of the voters was lost and when it was back, as often as that was between a fault and
+     * its election: waiting for a quorum is a phase of its own.
+     */
+    List<NoQuorum> noQuorum(OutageStream.Fault fault, long elected) {
+        List<NoQuorum> found = new ArrayList<>();
+        Map<OutageStream.Fault, Long> back = votingBy(elected);
+        Long lost = null;
+        for (long at : changesOfNodes(fault.at(), elected, back)) {
+            if (costsQuorum(brokenAt(at, back::get))) {
+                lost = lost == null ? (Long) at : lost;
+            } else if (lost != null) {
+                if (!livingControllerAt(at, brokenAt(at - 1, back::get))) found.add(new NoQuorum(lost, at));
+                lost = null;
+            }
+        }
+        return found;
+    }
+
+    /** Returns when the node of each fault could vote again. An election proves that those that were started could. */
+    private Map<OutageStream.Fault, Long> votingBy(long elected) {
+        Map<OutageStream.Fault, Long> back = new HashMap<>();
+        for (OutageStream.Fault fault : faults) {
+            Long restored = restored(fault);
+            if (restored != null) back.put(fault, Math.min(votesAgain(fault), Math.max(restored, elected - 1)));
+        }
+        return back;
+    }
+
+    /** Returns when nodes were broken or back, from a fault until its election. */
+    private SortedSet<Long> changesOfNodes(long from, long elected, Map<OutageStream.Fault, Long> back) {
+        SortedSet<Long> changes = new TreeSet<>(back.values());
+        faults.forEach(fault -> changes.add(fault.at()));
+        return changes.subSet(from, elected);
+    }
+
+    /** Returns whether the voters that are left without these nodes cannot elect anybody. */
+    private boolean costsQuorum(Set<Integer> broken) {
+        return broken.stream().filter(this::isVoter).count() >= votersToLose;
+    }
+
+    private boolean isVoter(int node) {
+        return dedicatedControllers.isEmpty() || isDedicatedController(node);
+    }
+
+    /** Returns the active controller that was seen last; -1 if none was. */
+    private int controllerAt(long at) {
+        return controllers.stream()
+                .filter(seen -> seen.at() <= at && seen.node() >= 0)
+                .reduce((earlier, later) -> later)
+                .map(OutageStream.Controller::node)
+                .orElse(-1);
+    }
+
+    private boolean livingControllerAt(long at, Set<Integer> broken) {
+        return controllers.stream()
+                .filter(seen -> seen.at() <= at)
+                .reduce((earlier, later) -> later)
+                .filter(last -> last.node() >= 0 && !broken.contains(last.node()))
+                .isPresent();
+    }
+
+    /**
+     * Returns the moment before the first later fault that found a living controller: an election after that does not
+     * belong to this fault.
+     */
+    long beforeOthersElection(OutageStream.Fault fault) {
+        if (controllers.isEmpty()) return NEVER;
+        return faults.stream()
+                .filter(next -> next.at() > fault.at())
+                .mapToLong(next -> next.at() - 1)
+                .filter(before -> livingControllerAt(before, brokenAt(before, this::restored)))
+                .findFirst()
+                .orElse(NEVER);
+    }
+
+    // ---- Leaders ----
+
+    /** Returns how many partitions the nodes led that the others have to do without; null if nobody watched. */
+    Integer countLed(OutageStream.Fault fault) {
+        if (leaders.isEmpty()) return null;
+        return (int) leaders.values().stream()
+                .flatMap(states -> stateAt(states, fault.at()).stream())
+                .filter(state -> fault.nodes().contains(state.node()))
+                .count();
+    }
+
+    private static Optional<OutageStream.Leader> stateAt(List<OutageStream.Leader> states, long at) {
+        return states.stream().filter(state -> state.at() <= at).reduce((earlier, later) -> later);
+    }
+
+    /** Returns since when all partitions are led; null if none was concerned, or not all were seen to be led again. */
+    Long ledEverywhere(OutageStream.Fault fault, long until) {
+        if (leaders.isEmpty()) return ledByIsrs(fault, until);
+        List<Long> led = leaders.keySet().stream()
+                .map(partition -> led(fault, partition, until))
+                .filter(Objects::nonNull)
+                .toList();
+        return led.stream()
+                .max(Comparator.naturalOrder())
+                .filter(last -> last != NEVER)
+                .orElse(null);
+    }
+
+    /**
+     * Returns since when, and still at the end, a partition has a live leader and no failed replica in its ISR; null if
+     * it always had, NEVER if it has not.
+     *
+     * <p>A node that was killed and started again counts as dead until it was out of the ISR: what the ISR says of it
+     * is old. The last one in the ISR never is out of it, but is elected again. And a leader that was left alone in the
+     * ISR may not be allowed to acknowledge by acks=all before another one has joined; if it does, it is.
+     */
+    Long led(OutageStream.Fault fault, TopicPartition partition, long until) {
+        if (leaders.isEmpty()) return ledByIsrs(fault, until);
+        Replay replay = new Replay(partition, until);
+        boolean mustWait = replay.sends != null && replay.mustNotBeAlone(until);
+        return mustWait ? (Long) NEVER : replay.ledAfter(fault);
+    }
+
+    /** Returns the same for a wait that ended with an answer, which proves that the partition could give one. */
+    Long ledBeforeAnswer(OutageStream.Fault fault, TopicPartition partition, long until) {
+        return leaders.isEmpty() ? ledByIsrs(fault, until) : new Replay(partition, until).ledAfter(fault);
+    }
+
+    /** A fault or a restoration, of which every partition's replay takes notice. */
+    private record Step(long at, Consumer<Replay> change) {}
+
+    private List<Step> stepsInOrder() {
+        Stream<Step> broken = faults.stream()
+                .filter(fault -> !fault.isSlowness())
+                .map(fault -> new Step(fault.at(), replay -> replay.broken(fault)));
+        Stream<Step> back = restores.stream().map(restored -> new Step(restored.at(), r -> r.restored(restored)));
+        Stream<Step> healed = faults.stream()
+                .filter(fault -> fault.links() != null && restored(fault) != null)
+                .map(fault -> new Step(restored(fault), replay -> replay.cuts.remove(fault)));
+        return Stream.of(broken, back, healed)
+                .flatMap(Function.identity())
+                .sorted(Comparator.comparingLong(Step::at))
+                .toList();
+    }
+
+    private Long ledByIsrs(OutageStream.Fault fault, long until) {
+        return isrs.stream()
+                .filter(seen -> seen.at() > fault.at() && seen.at() <= until)
+                .filter(seen -> Collections.disjoint(seen.brokers(), fault.nodes()))
+                .filter(seen -> seen.online() == seen.partitions() && seen.underReplicated() > 0)
+                .map(OutageStream.Isr::at)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** A partition's state, change by change. */
+    private final class Replay {
+        private final Map<Integer, OutageStream.Fault> dead = new HashMap<>();
+        /** The nodes whose process was started again. */
+        private final Set<Integer> started = new HashSet<>();
+
+        private final Set<OutageStream.Fault> cuts = new HashSet<>();
+        /** The messages to the partition; null if none was seen. */
+        private final SendTimes sends;
+
+        private OutageStream.Leader state;
+        private long lostAt;
+        private long ledSince = NEVER;
+        private long aloneSince = NEVER;
+
+        Replay(TopicPartition partition, long until) {
+            sends = OutageMoments.this.sends.get(partition);
+            run(steps, leaders.getOrDefault(partition, List.of()), until);
+        }
+
+        /** Takes what happened until a moment; what happened at the same time is judged together. */
+        private void run(List<Step> steps, List<OutageStream.Leader> states, long until) {
+            int step = 0;
+            int state = 0;
+            while (step < steps.size() || state < states.size()) {
+                long nextStep = step < steps.size() ? steps.get(step).at() : NEVER;
+                long nextState = state < states.size() ? states.get(state).at() : NEVER;
+                long at = Math.min(nextStep, nextState);
+                if (at > until) return;
+                for (; step < steps.size() && steps.get(step).at() == at; step++)
+                    steps.get(step).change().accept(this);
+                for (; state < states.size() && states.get(state).at() == at; state++) changed(states.get(state));
+                judge(at);
+            }
+        }
+
+        void broken(OutageStream.Fault fault) {
+            started.remove(fault.node());
+            if (fault.links() == null) dead.put(fault.node(), fault);
+            else cuts.add(fault);
+        }
+
+        void restored(OutageStream.Restored restored) {
+            OutageStream.Fault fault = dead.get(restored.node());
+            if (fault == null) return;
+            if (fault.endsProcess()) started.add(restored.node());
+            else dead.remove(restored.node());
+        }
+
+        void changed(OutageStream.Leader changed) {
+            boolean isAtWork =
+                    state != null && (state.node() < 0 || !state.isr().containsAll(changed.isr()));
+            if (isAtWork && started.contains(changed.node())) dead.remove(changed.node());
+            state = changed;
+        }
+
+        void judge(long at) {
+            if (state == null) return;
+            dead.keySet().removeIf(node -> !state.involves(node));
+            boolean isCut = cuts.stream().anyMatch(fault -> fault.concerns(state, controllerAt(fault.at())));
+            boolean joined = state.isr().size() > 1 && mustNotBeAlone(at - OutageWaits.LATE);
+            if (!dead.isEmpty() || isCut || state.node() < 0) {
+                if (ledSince != NEVER) lostAt = at;
+                ledSince = NEVER;
+            } else if (ledSince == NEVER || joined) {
+                ledSince = at;
+            }
+            boolean isAlone = ledSince != NEVER
+                    && state.isr().size() == 1
+                    && state.replicas().size() > 1;
+            if (!isAlone) {
+                aloneSince = NEVER;
+            } else if (aloneSince == NEVER) { // where nothing was acknowledged before, it may have been seen late
+                aloneSince = ledSince == at ? Math.max(lostAt, at - OutageWaits.LATE) : at;
+            }
+        }
+
+        /** Returns whether the leader was alone in the ISR, and acknowledged nothing since. */
+        private boolean mustNotBeAlone(long until) {
+            return aloneSince != NEVER && (sends == null || !sends.isAcknowledged(aloneSince, until));
+        }
+
+        Long ledAfter(OutageStream.Fault fault) {
+            return state == null || ledSince <= fault.at() ? null : (Long) ledSince;
+        }
+    }
+
+    // ---- In sync ----
+
+    /** Returns when its nodes were in every ISR again after they had left one; null if that was not seen. */
+    Long inSync(OutageStream.Fault fault) {
+        if (isWithoutReplicas(fault)) return null;
+        long until = faults.stream()
+                .filter(next -> !Collections.disjoint(next.followers(), fault.followers()) && next.at() > fault.at())
+                .mapToLong(OutageStream.Fault::at)
+                .min()
+                .orElse(NEVER);
+        return leaders.isEmpty() ? inSyncByIsrs(fault, until) : inSyncByLeaders(fault, until);
+    }
+
+    private Long inSyncByIsrs(OutageStream.Fault fault, long until) {
+        boolean left = false;
+        for (OutageStream.Isr seen : isrs) {
+            if (seen.at() <= fault.at() || seen.at() >= until) continue;
+            if (left && seen.underReplicated() == 0) return seen.at();
+            left |= seen.underReplicated() > 0;
+        }
+        return null;
+    }
+
+    private Long inSyncByLeaders(OutageStream.Fault fault, long until) {
+        Set<TopicPartition> out = new HashSet<>();
+        boolean left = false;
+        for (OutageStream.Leader change : leaderChanges) {
+            if (change.at() >= until) break;
+            boolean isOut = fault.followers().stream()
+                    .anyMatch(node ->
+                            change.replicas().contains(node) && !change.isr().contains(node));
+            if (isOut) {
+                out.add(change.partition());
+            } else {
+                out.remove(change.partition());
+            }
+            boolean isAfter = change.at() > fault.at();
+            if (isAfter && left && out.isEmpty()) return change.at();
+            left = isAfter && left || !out.isEmpty();
+        }
+        return null;
+    }
+}

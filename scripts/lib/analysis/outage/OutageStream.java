@@ -1,0 +1,372 @@
+package scripts.lib.analysis.outage;
+
+import static java.util.Map.entry;
+
+import java.io.*;
+import java.time.Instant;
+import java.util.*;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.clients.group.GroupEvent;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventReader;
+
+/** Takes events in any order and keeps of each the few bytes that outages need. Times are microseconds. */
+public final class OutageStream {
+    static final long NEVER = SendTimes.NEVER;
+    static final Comparator<TopicPartition> BY_NAME =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
+    /** @param links what was cut or slowed; null if something was done to the node itself */
+    record Fault(int node, String mode, long at, LinkFault links) {
+        /** The node is the one that was cut off, or else one that the links begin at. */
+        static Fault of(LinkFault links) {
+            if (links.isolated().size() == 1) return new Fault(links.isolated().first(), "cut-off", links.at(), links);
+            String mode = links.delayMs() > 0 ? "slow" : "cut";
+            return new Fault(links.links().first().from(), mode, links.at(), links);
+        }
+
+        boolean endsProcess() {
+            return Set.of("kill", "stop", POWER_OFF).contains(mode);
+        }
+
+        /** Returns whether everything goes on, only later. */
+        boolean isSlowness() {
+            return mode.equals("slow");
+        }
+
+        /** Returns the nodes that the others have to do without. */
+        Set<Integer> nodes() {
+            return links == null ? Set.of(node) : links.isolated();
+        }
+
+        /** Returns the nodes whose replicas fall behind. */
+        Set<Integer> followers() {
+            return links == null ? Set.of(node) : links.followers();
+        }
+
+        /**
+         * Returns whether a partition in that state may have to wait: a node is dead or as good as dead, does not reach
+         * the active controller, which then takes it for dead, or cannot fetch from the leader.
+         */
+        boolean concerns(Leader state, int controller) {
+            if (!nodes().isEmpty()) return nodes().stream().anyMatch(state::involves);
+            return links.links().stream()
+                    .anyMatch(link -> link.to() == controller && state.involves(link.from())
+                            || link.to() == state.node() && state.isr.contains(link.from()));
+        }
+
+        /** Returns what remarks on it are about: a node's number, or links. */
+        Object subject() {
+            return links == null || mode.equals("cut-off") ? (Object) node : links;
+        }
+    }
+
+    /** The mode of a power cut, which kills the nodes before it takes what their disks do not have yet. */
+    public static final String POWER_OFF = "power-off";
+    /** What is done at once to several nodes is not done later to another one. */
+    private static final long TOGETHER = 1_000_000;
+
+    record Restored(int node, long at) {}
+
+    record Controller(long at, int node, Long epoch) {}
+
+    record Leader(long at, TopicPartition partition, int node, List<Integer> isr, List<Integer> replicas) {
+        boolean involves(int other) {
+            return node == other || isr.contains(other);
+        }
+    }
+
+    /** @param controllers the dedicated ones */
+    record Isr(
+            long at,
+            int partitions,
+            int online,
+            int underReplicated,
+            Collection<Integer> brokers,
+            Collection<Integer> controllers) {}
+
+    /** A wait that a producer reported itself. */
+    record Stall(TopicPartition partition, long from, long to, boolean ended) {
+        /** Returns whether it is of that partition, or, as the other, of all. */
+        boolean isOf(TopicPartition other) {
+            return partition.partition() == other.partition() && (isOfAll() || partition.equals(other));
+        }
+
+        boolean isOfAll() {
+            return partition.partition() < 0;
+        }
+    }
+
+    final Map<TopicPartition, SendTimes> sends = new TreeMap<>(BY_NAME);
+    final SendTimes allSends = new SendTimes();
+    private final Set<Fault> faults = new LinkedHashSet<>();
+    /** Nodes whose disks have lost something, and when. */
+    private final Set<Restored> powerCuts = new LinkedHashSet<>();
+    /** When the steps of the lab began. */
+    private final NavigableSet<Long> steps = new TreeSet<>();
+
+    private final Set<Restored> restores = new LinkedHashSet<>();
+    /** When controllers answered again: one that was started takes seconds until it can vote. */
+    private final Set<Restored> votersBack = new LinkedHashSet<>();
+
+    private final LinkChanges links = new LinkChanges();
+    private final Set<Controller> controllers = new LinkedHashSet<>();
+    private final Set<Leader> leaders = new LinkedHashSet<>();
+    private final Set<Isr> isrs = new LinkedHashSet<>();
+    final Set<Stall> stalls = new LinkedHashSet<>();
+    /** What each consumer group did, by its name. */
+    final Map<String, Set<GroupEvent>> groups = new TreeMap<>();
+
+    private final Set<Long> producerEnds = new TreeSet<>();
+    private final Map<String, Long> lastSigns = new HashMap<>();
+    /** How many nodes vote for a controller; most clusters have three that do. */
+    private int voters = 3;
+
+    private long firstAcknowledgement = NEVER;
+    private long lastError;
+    private boolean producersSeen;
+    private boolean errorsWithoutPartition;
+
+    private final Map<String, Consumer<Event>> handlers = Map.ofEntries(
+            entry("experiment", this::experiment),
+            entry("fault", e -> faults.add(new Fault(e.id("node"), e.text("mode"), e.at(), null))),
+            entry("power-cut", e -> powerCuts.add(new Restored(e.id("node"), e.at()))),
+            entry("phase", this::step),
+            entry("restored", e -> restores.add(new Restored(e.id("node"), e.at()))),
+            entry("voter-back", e -> votersBack.add(new Restored(e.id("node"), e.at()))),
+            entry("link", links::add),
+            entry("controller", this::controller),
+            entry("leader", this::leader),
+            entry("isr", this::isr),
+            entry("stall", this::stall),
+            entry("producer", this::producer),
+            entry("send-error", this::unanswered),
+            entry("ack", this::acknowledged),
+            entry("processed", this::group),
+            entry("assignment", this::group),
+            entry("member", this::group),
+            entry("commit", this::group));
+
+    /**
+     * Takes an event. Of types that outages do not need, nothing is read; nor of a ledger's lines.
+     *
+     * @throws IllegalArgumentException which says what is wrong, if it lacks what is needed of its type
+     */
+    public void add(Event event) {
+        if (event.isOfLedger()) return;
+        handlers.getOrDefault(event.type(), ignored -> {}).accept(event);
+    }
+
+    /** Takes the events of a JSON Lines file, or of stdin ({@code -}). Returns the lines that are damaged. */
+    public List<EventReader.Damage> read(String file) {
+        List<EventReader.Damage> damaged = new ArrayList<>();
+        try (InputStream in = file.equals("-") ? TextFile.plain(System.in) : TextFile.open(new File(file))) {
+            new EventReader(this::add, damaged::add).readAll(in);
+        } catch (IOException e) {
+            throw new Cli.Exit(2, "Cannot read " + file + ": " + TextFile.reason(e) + ".");
+        }
+        return damaged;
+    }
+
+    // ---- The types of events ----
+
+    private void experiment(Event event) {
+        int dedicated = event.id("controllers");
+        int known = dedicated > 0 ? dedicated : event.id("nodes");
+        if (known > 0) voters = known;
+    }
+
+    private void step(Event event) {
+        if (event.text("state").equals("start")) steps.add(event.time());
+    }
+
+    private void controller(Event event) {
+        Long epoch = event.has("epoch") ? (Long) event.whole("epoch") : null;
+        controllers.add(new Controller(event.at(), event.id("controller"), epoch));
+    }
+
+    private void leader(Event event) {
+        leaders.add(new Leader(
+                event.time(), event.partition(), event.id("leader"), event.ids("isr"), event.ids("replicas")));
+    }
+
+    private void isr(Event event) {
+        isrs.add(new Isr(
+                event.time(),
+                event.id("partitions"),
+                event.id("online"),
+                event.id("underReplicated"),
+                ids(event, "brokers"),
+                ids(event, "controllers")));
+    }
+
+    private static Set<Integer> ids(Event event, String field) {
+        return event.has(field) ? Set.copyOf(event.ids(field)) : Set.of();
+    }
+
+    private void stall(Event event) {
+        long from = event.time("from");
+        long to = from + Math.round(event.number("ms") * 1000);
+        TopicPartition partition = event.partition();
+        stalls.add(new Stall(partition, from, to, !event.denies("ended")));
+        lastSigns.merge(partition.topic(), to, Math::max);
+    }
+
+    private void producer(Event event) {
+        producersSeen = true;
+        if (event.text("state").equals("end")) producerEnds.add(event.time());
+    }
+
+    private void unanswered(Event event) {
+        long at = event.time();
+        lastError = Math.max(lastError, at);
+        if (!event.has("partition") || !event.has("latencyUs")) { // of an earlier version
+            errorsWithoutPartition = true;
+            return;
+        }
+        long sent = at - event.whole("latencyUs");
+        sendsTo(event.partition(), at).unanswered(sent, at);
+        allSends.unanswered(sent, at);
+    }
+
+    private void acknowledged(Event event) {
+        long at = event.time();
+        long sent = at - event.whole("latencyUs");
+        SendTimes sends = sendsTo(event.partition(), at);
+        sends.acknowledged(sent, at);
+        if (event.has("offset")) sends.written(event.whole("offset"), at);
+        allSends.acknowledged(sent, at);
+        firstAcknowledgement = Math.min(firstAcknowledgement, at);
+    }
+
+    private SendTimes sendsTo(TopicPartition partition, long at) {
+        lastSigns.merge(partition.topic(), at, Math::max);
+        return sends.computeIfAbsent(partition, p -> new SendTimes());
+    }
+
+    private void group(Event event) {
+        Set<GroupEvent> group = groups.computeIfAbsent(event.text("group"), name -> new LinkedHashSet<>());
+        GroupEvent.of(event).ifPresent(group::add);
+    }
+
+    // ---- What is kept, in the order of time ----
+
+    /** Returns how many faults there are, as far as one can know before all events are there. */
+    public int countFaults() {
+        return faults.size() + links.countMoments();
+    }
+
+    List<Fault> faults() {
+        List<Fault> all = new ArrayList<>(faults);
+        for (Restored cut : powerCuts) {
+            all.stream()
+                    .filter(fault -> fault.node == cut.node && fault.at <= cut.at)
+                    .max(Comparator.comparingLong(Fault::at))
+                    .ifPresent(kill -> all.set(all.indexOf(kill), new Fault(kill.node, POWER_OFF, kill.at, null)));
+        }
+        links.faults(nodes()).forEach(fault -> all.add(Fault.of(fault)));
+        return sorted(all, Fault::at);
+    }
+
+    /** Returns together what one step of the lab did to nodes, or one power cut: it is one fault. */
+    List<List<Fault>> faultsOfSteps() {
+        List<List<Fault>> all = new ArrayList<>();
+        for (Fault fault : faults()) {
+            Optional<List<Fault>> same = all.stream()
+                    .filter(together -> isSame(together.get(0), fault))
+                    .findFirst();
+            same.ifPresentOrElse(together -> together.add(fault), () -> all.add(new ArrayList<>(List.of(fault))));
+        }
+        return all;
+    }
+
+    private boolean isSame(Fault first, Fault next) {
+        if (first.links != null || !next.mode.equals(first.mode)) return false;
+        Long step = steps.floor(next.at);
+        return step == null
+                ? next.mode.equals(POWER_OFF) && next.at - first.at <= TOGETHER
+                : step.equals(steps.floor(first.at));
+    }
+
+    /** Returns the nodes that were seen. */
+    private Set<Integer> nodes() {
+        Set<Integer> nodes = new HashSet<>();
+        leaders.forEach(leader -> nodes.addAll(leader.replicas));
+        isrs.forEach(isr -> nodes.addAll(isr.brokers));
+        isrs.forEach(isr -> nodes.addAll(isr.controllers));
+        return nodes;
+    }
+
+    /** Returns how many voters there are, where no watcher names them. */
+    int voters() {
+        return voters;
+    }
+
+    List<Restored> restores() {
+        return sorted(restores, Restored::at);
+    }
+
+    List<Restored> votersBack() {
+        return sorted(votersBack, Restored::at);
+    }
+
+    List<Controller> controllers() {
+        return sorted(controllers, Controller::at);
+    }
+
+    List<Isr> isrs() {
+        return sorted(isrs, Isr::at);
+    }
+
+    Map<TopicPartition, List<Leader>> leaders() {
+        Map<TopicPartition, List<Leader>> byPartition = new TreeMap<>(BY_NAME);
+        for (Leader leader : sorted(leaders, Leader::at)) {
+            byPartition
+                    .computeIfAbsent(leader.partition, p -> new ArrayList<>())
+                    .add(leader);
+        }
+        return byPartition;
+    }
+
+    /** Returns from when on waits count: the first acknowledgement; where there was none, the first message. */
+    long begin() {
+        return firstAcknowledgement < NEVER ? firstAcknowledgement : allSends.firstUnansweredSend();
+    }
+
+    /** Returns a topic's last sign of life. */
+    long endOf(String topic) {
+        long end = lastSigns.get(topic);
+        boolean errorsAreOfThisTopic = lastSigns.size() == 1; // of several topics an old error does not say which
+        return errorsAreOfThisTopic ? Math.max(end, lastError) : end;
+    }
+
+    long end() {
+        return lastSigns.keySet().stream().mapToLong(this::endOf).max().orElse(NEVER);
+    }
+
+    /** Returns whether there are errors of an earlier version, which do not say of which partition they are. */
+    boolean hasErrorsWithoutPartition() {
+        return errorsWithoutPartition;
+    }
+
+    /**
+     * Returns whether a silence was between two producers. One that reports its end did not end as long as it does not
+     * report so.
+     */
+    boolean nobodyProduced(long from, long to) {
+        return !producersSeen || producerEnds.stream().anyMatch(end -> end >= from && end <= to);
+    }
+
+    private static <T> List<T> sorted(Collection<T> events, ToLongFunction<T> at) {
+        return events.stream().sorted(Comparator.comparingLong(at)).toList();
+    }
+
+    /** Returns the moment; null for null and NEVER. */
+    static Instant instant(Long micros) {
+        return micros == null || micros == NEVER ? null : Event.instant(micros);
+    }
+}

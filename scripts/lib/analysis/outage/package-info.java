@@ -1,0 +1,2 @@
+/** Attributes stalls to faults and splits them into phases. */
+package scripts.lib.analysis.outage;

@@ -1,0 +1,227 @@
+package scripts.lib.analysis.report;
+
+import java.util.*;
+import java.util.function.LongToDoubleFunction;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import scripts.lib.clients.group.GroupEvent;
+import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.core.events.Event;
+
+/** What consumers did, as far as the stream says so: records processed by time, and the history of each group. */
+final class ConsumerGroups {
+    private static final Set<String> FAULTS = Set.of("killed", "paused");
+    private static final int GROUPS = 50;
+    private static final int MEMBERS = 500;
+    /** Of a group: further partitions are counted, and have no history. */
+    private static final int PARTITIONS = 2_000;
+    /** Of a group: how often one may be given to a member, before its history ends. */
+    private static final int ASSIGNED = 1_000_000;
+
+    private static final int DRAWN_PARTITIONS = 48;
+    private static final int DRAWN_REBALANCES = 1_000;
+    private static final int DRAWN_OWNERS = 500;
+    private static final int DRAWN_STALLS = 200;
+    private static final long DRAWN_STALL_US = 1_000_000;
+    private static final long NOBODY = -1;
+    /** The group has stopped, or has not begun: nobody has to own anything. */
+    private static final long STOPPED = -2;
+
+    /** m-2 comes before m-10. */
+    private static final Comparator<String> BY_NUMBER =
+            Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder());
+
+    private final TimeBins processed = new TimeBins(1_000_000);
+    private final TimeBins refusedCommits = new TimeBins(1_000_000);
+    private final Map<String, Group> groups = new LinkedHashMap<>();
+    private final Set<String> members = new HashSet<>();
+    private final List<Fault> faults = new ArrayList<>();
+    private long records;
+
+    /** What was done to a member. */
+    record Fault(long time, String member, String state) {}
+
+    private static final class Group {
+        private final GroupHistory history = new GroupHistory();
+        /** The longest of a second and more of each partition. */
+        private final Map<Integer, LongestGaps> stalls = new HashMap<>();
+
+        private String topic = "";
+        private int assigned;
+
+        /** Returns the times in which not every partition had an owner, the last one until the end if it has none. */
+        private Stream<LongestGaps.Gap> rebalances(long end) {
+            Stream<LongestGaps.Gap> ended = history.ownerless().stream()
+                    .filter(time -> !time.isStart())
+                    .map(time -> new LongestGaps.Gap(time.from(), time.to()));
+            return Stream.concat(
+                    ended, history.ownerlessSince().stream().map(since -> new LongestGaps.Gap(since, end)));
+        }
+    }
+
+    void processed(Event event) {
+        long count = event.whole("records");
+        Group group = group(event);
+        group.topic = event.text("topic");
+        int partition = event.id("partition");
+        if (partition < PARTITIONS) {
+            GroupEvent.of(event)
+                    .flatMap(group.history::accept)
+                    .filter(wait -> wait.length() >= DRAWN_STALL_US)
+                    .ifPresent(wait -> group.stalls
+                            .computeIfAbsent(partition, p -> new LongestGaps(DRAWN_STALLS))
+                            .add(wait.from(), wait.to()));
+        }
+        processed.count(event.time(), count);
+        records += count;
+    }
+
+    void commitRefused(Event event) {
+        refusedCommits.count(event.time(), 1);
+    }
+
+    /** Takes that a member came, went, or owns other partitions. */
+    void member(Event event) {
+        String member = event.text("member");
+        if (members.size() < MEMBERS) members.add(member);
+        String state = event.text("state", "");
+        if (FAULTS.contains(state) && faults.size() < MEMBERS) faults.add(new Fault(event.time(), member, state));
+        Group group = group(event);
+        List<Integer> partitions = event.has("partitions") ? event.ids("partitions") : List.of();
+        group.assigned += partitions.size();
+        boolean isKept =
+                group.assigned <= ASSIGNED && partitions.stream().allMatch(partition -> partition < PARTITIONS);
+        if (isKept) GroupEvent.of(event).ifPresent(group.history::accept);
+    }
+
+    /** Returns what was done to members, in the order of time. */
+    List<Fault> faults() {
+        return faults.stream().sorted(Comparator.comparingLong(Fault::time)).toList();
+    }
+
+    /** Returns the times of a second and more in which records of a partition waited. */
+    Stream<LongestGaps.Gap> stalls() {
+        return groups.values().stream()
+                .flatMap(group -> group.stalls.values().stream())
+                .flatMap(LongestGaps::inOrder);
+    }
+
+    boolean hasGroups() {
+        return !groups.isEmpty();
+    }
+
+    private Group group(Event event) {
+        String name = event.text("group", "");
+        boolean isListed = groups.size() < GROUPS || groups.containsKey(name);
+        return groups.computeIfAbsent(isListed ? name : "others", group -> new Group());
+    }
+
+    // ---- The page ----
+
+    /** Puts what the page draws of them, and says what of it is summed up. */
+    void putInto(
+            Map<String, Object> page, List<ReportTranslator.Text> summedUp, long end, LongToDoubleFunction seconds) {
+        page.put("processed", processed.forPage(seconds));
+        page.put("refusedCommits", refusedCommits.forPage(seconds));
+        page.put("groups", groups.keySet());
+        List<String> sorted = new ArrayList<>(members);
+        sorted.sort(BY_NUMBER);
+        if (members.size() == MEMBERS) sorted.add("others");
+        page.put("members", sorted);
+        page.put("memberFaults", faults(seconds));
+        page.put("records", records);
+        page.put("longestStall", longestStall());
+        Map<String, Integer> places = new HashMap<>();
+        for (String member : sorted) places.put(member, places.size());
+        page.put("owned", owned(owner -> numberOf(owner, places), seconds));
+        LongestGaps rebalances = rebalances(end);
+        page.put("rebalances", rebalances.forPage(seconds));
+        if (processed.widthUs() > 1_000_000) {
+            summedUp.add(ReportTranslator.Text.of(
+                    "processed records are counted over {0} s", processed.widthUs() / 1_000_000));
+        }
+        if (rebalances.leftOut() > 0 || groups.values().stream().anyMatch(ConsumerGroups::isSummedUp)) {
+            summedUp.add(ReportTranslator.Text.of(
+                    "of many rebalances the longest are drawn, and not every change of a partition's owner"));
+        }
+    }
+
+    private static boolean isSummedUp(Group group) {
+        return group.assigned > ASSIGNED
+                || group.history.owners().values().stream().anyMatch(owners -> owners.size() > 2 * DRAWN_OWNERS);
+    }
+
+    private static long numberOf(GroupHistory.Owner owner, Map<String, Integer> places) {
+        if (owner.member() == null) return owner.isNeeded() ? NOBODY : STOPPED;
+        return places.getOrDefault(owner.member(), places.size() - 1);
+    }
+
+    private List<Map<String, Object>> faults(LongToDoubleFunction seconds) {
+        return faults().stream()
+                .map(fault -> Map.<String, Object>of(
+                        "t", seconds.applyAsDouble(fault.time), "member", fault.member, "state", fault.state))
+                .toList();
+    }
+
+    /** Returns in seconds how long records waited at most. */
+    double longestStall() {
+        long us = groups.values().stream()
+                .map(group -> group.history.longestWait())
+                .filter(Objects::nonNull)
+                .mapToLong(GroupHistory.Wait::length)
+                .max()
+                .orElse(0);
+        return Math.round(us / 1e3) / 1e3;
+    }
+
+    /** Returns until when records of every partition were processed that ever had any. */
+    long processedUntil() {
+        return groups.values().stream()
+                .flatMap(group -> group.history.processedUntil())
+                .min(Comparator.naturalOrder())
+                .orElse(0L);
+    }
+
+    /** Returns the partitions that ever had an owner: those with stalls and changes first, if they are too many. */
+    private List<Map<String, Object>> owned(ToLongFunction<GroupHistory.Owner> number, LongToDoubleFunction seconds) {
+        List<Map<String, Object>> partitions = new ArrayList<>();
+        groups.forEach((name, group) -> {
+            Map<Integer, List<GroupHistory.Owner>> owners = group.history.owners();
+            Comparator<Integer> byInterest = Comparator.comparing((Integer p) -> !group.stalls.containsKey(p))
+                    .thenComparing(p -> -owners.get(p).size())
+                    .thenComparing(p -> p);
+            for (int p : owners.keySet().stream()
+                    .sorted(byInterest)
+                    .limit(DRAWN_PARTITIONS - partitions.size())
+                    .sorted()
+                    .toList()) {
+                StateChanges<Long> changes = new StateChanges<>(owner -> owner, DRAWN_OWNERS);
+                owners.get(p).forEach(owner -> changes.add(owner.from(), number.applyAsLong(owner)));
+                Map<String, Object> page = new HashMap<>(Map.of("group", name, "topic", group.topic, "p", p));
+                page.put("x", StateChanges.times(changes.inOrder(), seconds));
+                page.put("owner", StateChanges.values(changes.inOrder(), owner -> owner));
+                page.put(
+                        "stalls",
+                        group.stalls.getOrDefault(p, new LongestGaps(0)).forPage(seconds));
+                partitions.add(page);
+            }
+        });
+        return partitions;
+    }
+
+    /** Returns the times in which not every partition of each group had an owner; those that overlap are one. */
+    private LongestGaps rebalances(long end) {
+        Deque<LongestGaps.Gap> joined = new ArrayDeque<>();
+        groups.values().stream()
+                .flatMap(group -> group.rebalances(end))
+                .sorted(Comparator.comparingLong(LongestGaps.Gap::from))
+                .forEach(next -> {
+                    boolean overlaps =
+                            !joined.isEmpty() && next.from() <= joined.getLast().to();
+                    joined.add(overlaps ? joined.removeLast().with(next) : next);
+                });
+        LongestGaps rebalances = new LongestGaps(DRAWN_REBALANCES);
+        joined.forEach(gap -> rebalances.add(gap.from(), gap.to()));
+        return rebalances;
+    }
+}

@@ -1,0 +1,169 @@
+package scripts.lib.analysis.report;
+
+import java.time.Instant;
+import java.util.*;
+import java.util.function.LongToDoubleFunction;
+import scripts.lib.analysis.outage.Gap;
+import scripts.lib.analysis.outage.Outage;
+import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.analysis.outage.OutageStream;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.events.Event;
+
+/**
+ * What followed each fault. Of a run that has just ended, it is worked out from every event, once. Of another one, it
+ * is what outages says in the stream, as the lab has it at its end, and before that, what the same analysis finds
+ * without the acknowledgements, of which there may be millions: a gap is then one that the producer reports, of a
+ * second or more.
+ */
+final class FaultCosts {
+    /** The mode of a fault that a power cut is, as the page's scripts know it. */
+    static final String POWER_CUT = "power cut";
+
+    private static final Set<String> TYPES = Set.of(
+            "experiment",
+            "phase",
+            "fault",
+            "power-cut",
+            "restored",
+            "voter-back",
+            "link",
+            "controller",
+            "leader",
+            "isr",
+            "stall");
+    private static final int MOST_EVENTS = 100_000;
+    private static final int MOST_FAULTS = 100;
+    private static final int MOST_REPORTED = 500;
+    /** Whether every event counts, until somebody asks. */
+    private final boolean isWhole;
+
+    private OutageStream stream = new OutageStream();
+    private final List<Outage> reported = new ArrayList<>();
+    /** The longest wait of writes that belongs to no fault, as outages has reported it. */
+    private Optional<Gap> unexplained = Optional.empty();
+
+    private int events;
+    private List<Outage> outages = List.of();
+    private int eventsOfOutages;
+
+    /** What every event came to; null before. */
+    private OutageFindings findings;
+    /** When nodes came back after that: a lab that ends leaves the cluster of others repaired. */
+    private final Map<Integer, Instant> restoredLater = new HashMap<>();
+
+    FaultCosts(boolean isWhole) {
+        this.isWhole = isWhole;
+    }
+
+    void accept(Event event) {
+        if (findings != null && event.type().equals("restored"))
+            restoredLater.put(event.id("node"), Event.instant(event.time("at")));
+        boolean isLeftOut = isWhole ? findings != null : !TYPES.contains(event.type()) || isFull();
+        if (isLeftOut) return;
+        try {
+            stream.add(event);
+            events++;
+        } catch (IllegalArgumentException incomplete) {
+            // the page draws what the event has
+        }
+    }
+
+    /** Returns whether there was more than is kept. */
+    boolean isFull() {
+        return !isWhole && (events == MOST_EVENTS || stream.countFaults() >= MOST_FAULTS);
+    }
+
+    /** Takes what outages found out with every acknowledgement. */
+    void reported(Event event) {
+        Outage outage = Outage.of(event);
+        if (reported.size() < MOST_REPORTED) reported.add(outage);
+    }
+
+    /** Takes a wait that outages connects with no fault. */
+    void reportedWait(Event event) {
+        if (event.has("group")) return;
+        Gap wait = Gap.of(event, event.time());
+        unexplained = unexplained.filter(longest -> longest.ms() >= wait.ms()).or(() -> Optional.of(wait));
+    }
+
+    /** Returns the longest wait of writes that belongs to no fault. */
+    Optional<Gap> unexplained() {
+        return isWhole ? findings().unattributed().stream().findFirst() : unexplained;
+    }
+
+    /** Returns all that a run comes to that has ended: what comes later does not change it. */
+    OutageFindings findings() {
+        if (findings == null) {
+            findings = OutageAnalysis.of(stream);
+            stream = new OutageStream(); // the other one may have millions of times
+        }
+        return findings;
+    }
+
+    /** Returns what each fault cost, in the order of time. */
+    List<Outage> outages() {
+        if (isWhole)
+            return findings().outages().stream()
+                    .map(outage -> outage.restoredBy(restoredLater))
+                    .toList();
+        if (eventsOfOutages != events) {
+            outages = OutageAnalysis.of(stream).outages();
+            eventsOfOutages = events;
+        }
+        return outages.stream().map(this::asReported).toList();
+    }
+
+    /** Of a step that earlier releases took for several faults, the one that clients waited for longest counts. */
+    private Outage asReported(Outage outage) {
+        return reported.stream()
+                .filter(other -> outage.fault().includes(other.fault()))
+                .max(Comparator.comparing(
+                        other -> other.worst() == null ? 0 : other.worst().ms()))
+                .map(outage::with)
+                .orElse(outage);
+    }
+
+    // ---- The page ----
+
+    /** Returns a map for each fault. What did not happen, or cannot be seen, is absent. */
+    List<Map<String, Object>> forPage(ReportTranslator words, LongToDoubleFunction seconds) {
+        return outages().stream().map(outage -> forPage(outage, words, seconds)).toList();
+    }
+
+    private static Map<String, Object> forPage(Outage outage, ReportTranslator words, LongToDoubleFunction seconds) {
+        Outage.Fault fault = outage.fault();
+        Outage.Moments moments = outage.moments();
+        Map<String, Instant> known = new LinkedHashMap<>();
+        known.put("at", fault.applied());
+        known.put("restored", moments.restored());
+        known.put(
+                "elected", moments.elected() == null ? null : moments.elected().at());
+        known.put("firstAck", moments.firstAck());
+        known.put("allAck", moments.lastAck());
+        known.put("inSync", moments.inSync());
+        known.values().removeIf(Objects::isNull);
+        Map<String, Object> page = new LinkedHashMap<>();
+        page.put("node", fault.links().<Object>map(links -> links).orElse(fault.node()));
+        page.put("name", nameOf(fault, words));
+        page.put("mode", modeOf(fault));
+        page.put("hasReplicas", fault.hasReplicas());
+        page.put("notes", outage.remarks().stream().map(Outage.Note::key).toList());
+        known.forEach((moment, time) -> page.put(moment, seconds.applyAsDouble(Event.micros(time))));
+        page.put("gap", outage.worst() == null ? null : outage.worst().fields().asMap());
+        return page;
+    }
+
+    /** Returns the name that a fault has everywhere. */
+    static String nameOf(Outage.Fault fault, ReportTranslator words) {
+        return fault.in(Messages.of(words.language, Outage.MESSAGES));
+    }
+
+    /** Returns a mode as the page's scripts know it. */
+    static String modeOf(Outage.Fault fault) {
+        return fault.mode().equals(OutageStream.POWER_OFF)
+                ? POWER_CUT
+                : fault.mode().replace('-', ' ');
+    }
+}

@@ -1,0 +1,245 @@
+package scripts.lib.analysis.report;
+
+import static scripts.lib.analysis.report.Verdicts.Check.*;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.HistogramIterationValue;
+import scripts.lib.core.events.Event;
+
+/** A run as the page gets it: numbers and words for its panels and tables, times in seconds since the run's begin. */
+public final class PageData {
+    /** What is known of a run besides its events. */
+    record Source(
+            String name,
+            Set<ReportTranslator.Text> notes,
+            Damage damage,
+            Map<String, Histogram> latency,
+            Object cluster,
+            Optional<VerdictFile> end) {}
+
+    /** What the page's script gets of a run, and what stands on top of the page. */
+    record OnPage(Map<String, Object> data, RunSummary summary) {}
+
+    /** Lines that are no event, and what is wrong with the first of them. */
+    public record Damage(long lines, String first) {}
+
+    private final RunModel run;
+    private final Source source;
+    private final ReportTranslator words;
+    private final Map<String, Object> page = new LinkedHashMap<>();
+    private final List<ReportTranslator.Text> summedUp;
+
+    PageData(RunModel run, Source source, ReportTranslator words) {
+        this.run = run;
+        this.source = source;
+        this.words = words;
+        summedUp = new ArrayList<>(source.notes());
+    }
+
+    OnPage make() {
+        run.sort();
+        overview();
+        run.acks.putInto(page, summedUp, run::seconds);
+        page.put("errorTimes", run.errorTimes.forPage(run::seconds));
+        run.consumers.putInto(page, summedUp, run.to, run::seconds);
+        controllersAndReplicas();
+        page.put("nodes", nodes());
+        page.put("links", run.links.forPage(run::seconds));
+        gapsAndPartitions();
+        marksAndSteps();
+        page.put("windows", run.windows.forPage(summedUp, run::seconds));
+        page.put("summaries", run.loadSummaries);
+        page.put("errors", errors());
+        page.put("curves", curves());
+        page.put("outages", run.costs.forPage(words, run::seconds));
+        if (run.costs.isFull()) {
+            summedUp.add(ReportTranslator.Text.of("what faults cost is worked out from the first events only"));
+        }
+        page.put("cluster", source.cluster());
+        page.put("summed", summedUp.stream().map(words::say).toList());
+        RunSummary summary = RunSummary.of(source.name(), run, source.end(), words);
+        page.put("brokeOff", summary.brokeOff());
+        page.put("deeds", TimelineMarkers.of(run, summary.incidents(), words));
+        page.put(
+                "worst",
+                Incident.worst(summary.incidents()).stream().map(Incident::at).toList());
+        page.put(
+                "waits",
+                summary.incidents().stream()
+                        .filter(incident -> !incident.phases().isEmpty())
+                        .map(incident -> wait(incident))
+                        .toList());
+        return new OnPage(page, summary);
+    }
+
+    /** Returns a wait with the moments at which its phases begin and end. */
+    private Map<String, Object> wait(Incident wait) {
+        List<Map<String, Object>> phases = new ArrayList<>();
+        double from = wait.longest().from();
+        for (Incident.Phase phase : wait.phases()) {
+            double to = from + phase.seconds();
+            phases.add(Map.of(
+                    "kind", phase.kind(),
+                    "name", Incident.nameOf(phase.kind(), words),
+                    "time", words.duration(phase.seconds()),
+                    "x", new double[] {from, to}));
+            from = to;
+        }
+        String time = words.duration(wait.seconds());
+        return Map.of("isOfConsumers", wait.isOfConsumers(), "time", time, "phases", phases);
+    }
+
+    private void overview() {
+        boolean isEmpty = run.events == 0 && source.cluster() == null;
+        page.put("name", source.name());
+        page.put("t0", isEmpty ? 0.0 : run.from / 1e3);
+        page.put("end", isEmpty ? 0.0 : run.seconds(run.to));
+        page.put("events", run.events);
+        page.put("damaged", source.damage().lines());
+        page.put("firstDamage", source.damage().first());
+        page.put("undrawn", run.unknownTypes);
+        verdicts();
+        page.put("producer", run.producers.forPage(run::seconds));
+        page.put("waiting", run.producers.waiting(run::seconds));
+    }
+
+    private void verdicts() {
+        List<Event> groups = run.verdicts.of(PROCESSING, CONSUMERS);
+        page.put("verdict", run.verdicts.sum(DELIVERY));
+        page.put("load", run.verdicts.sum(LOAD));
+        long lost = new CheckResults(run, words).lostOfProducers();
+        page.put("lostRecords", run.losses.forPage(lost, run::seconds));
+        page.put("processing", groups.isEmpty() ? null : groups.get(0).fields());
+        if (groups.size() > 1) {
+            summedUp.add(
+                    ReportTranslator.Text.of("of {0} verdicts on consumers the figures have the worst", groups.size()));
+        }
+    }
+
+    private void controllersAndReplicas() {
+        List<StateChanges.Change<RunModel.Controller>> controllers = run.controllers.inOrder();
+        page.put(
+                "controller",
+                Map.of(
+                        "x", StateChanges.times(controllers, run::seconds),
+                        "node", StateChanges.values(controllers, RunModel.Controller::node),
+                        "epoch", StateChanges.values(controllers, RunModel.Controller::epoch)));
+        List<StateChanges.Change<IsrState>> replicas = run.replicas.inOrder();
+        page.put(
+                "isr",
+                Map.of(
+                        "x", StateChanges.times(replicas, run::seconds),
+                        "inSync", StateChanges.values(replicas, IsrState::inSync),
+                        "replicas", StateChanges.values(replicas, IsrState::replicas),
+                        "urp", StateChanges.values(replicas, IsrState::underReplicated),
+                        "online",
+                                StateChanges.values(
+                                        replicas, state -> state.online().partitions()),
+                        "partitions",
+                                StateChanges.values(
+                                        replicas, state -> state.online().of()),
+                        "frozen", frozen(replicas)));
+        if (run.controllers.isThinned() || run.replicas.isThinned()) {
+            summedUp.add(ReportTranslator.Text.of(
+                    "of the states of controller and replicas only the worst and the last of each while are shown"));
+        }
+    }
+
+    /** Returns since when the metadata was frozen, -1 where it was not: of several watchers, the first to see it. */
+    private double[] frozen(List<StateChanges.Change<IsrState>> replicas) {
+        double[] frozen = new double[replicas.size()];
+        double before = -1;
+        for (int i = 0; i < frozen.length; i++) {
+            long since = replicas.get(i).state().frozenSince();
+            double seen = since == 0 ? -1 : Math.max(0, run.seconds(since));
+            frozen[i] = seen < 0 || before < 0 ? seen : Math.min(seen, before);
+            before = frozen[i];
+        }
+        return frozen;
+    }
+
+    private Map<String, Object> nodes() {
+        Map<String, Object> nodes = new LinkedHashMap<>();
+        run.nodes.forEach((id, states) -> {
+            List<StateChanges.Change<RunModel.Liveness>> changes = states.inOrder();
+            double[] times = StateChanges.times(changes, run::seconds);
+            nodes.put("" + id, Map.of("x", times, "state", StateChanges.values(changes, Enum::ordinal)));
+        });
+        return nodes;
+    }
+
+    private void gapsAndPartitions() {
+        page.put("gaps", run.gaps.forPage(run::seconds));
+        page.put("leastGap", run.leastGap());
+        if (run.gaps.leftOut() > 0) {
+            long all = run.gaps.leftOut() + RunModel.DRAWN_GAPS;
+            summedUp.add(ReportTranslator.Text.of("of {0} gaps the longest {1} are drawn", all, RunModel.DRAWN_GAPS));
+        }
+        page.put("partitions", run.partitions.forPage(run.replicas.inOrder(), summedUp, run::seconds));
+    }
+
+    private void marksAndSteps() {
+        page.put("faults", run.faults.stream().map(this::mark).toList());
+        page.put("restored", run.restorations.stream().map(this::mark).toList());
+        if (run.marksLeftOut > 0) {
+            summedUp.add(
+                    ReportTranslator.Text.of("{0} further faults and restorations are not drawn", run.marksLeftOut));
+        }
+        page.put("controllersOnly", run.controllersOnly);
+        page.put("phases", run.steps.stream().map(this::step).toList());
+    }
+
+    private Map<String, Object> mark(RunModel.Mark mark) {
+        return Map.of("t", run.seconds(mark.time()), "node", mark.node(), "mode", mark.mode());
+    }
+
+    private Map<String, Object> step(RunModel.Step step) {
+        Map<String, Object> onPage = new TreeMap<>(Map.of("name", step.name(), "from", run.seconds(step.from())));
+        if (step.to() != null) onPage.put("to", run.seconds(step.to()));
+        return onPage;
+    }
+
+    private List<Map<String, Object>> errors() {
+        List<Map<String, Object>> errors = new ArrayList<>();
+        run.errors.forEach((error, tally) ->
+                errors.add(Map.of("error", error, "n", tally.count, "first", run.seconds(tally.first))));
+        return errors;
+    }
+
+    private Map<String, Object> curves() {
+        Map<String, Object> curves = new LinkedHashMap<>();
+        source.latency().forEach((tag, histogram) -> curves.put(tag, curve(histogram)));
+        if (run.acks.histogram().getTotalCount() > 0) curves.put("acknowledgements", curve(run.acks.histogram()));
+        return curves;
+    }
+
+    /** Returns percentiles and milliseconds, five points for each time that the distance to 100 has halved. */
+    private static Map<String, Object> curve(Histogram us) {
+        List<Double> percentiles = new ArrayList<>();
+        List<Double> milliseconds = new ArrayList<>();
+        for (HistogramIterationValue value : us.percentiles(5)) {
+            if (value.getPercentileLevelIteratedTo() < 100) {
+                percentiles.add(LoadWindows.rounded(value.getPercentileLevelIteratedTo()));
+                milliseconds.add(LoadWindows.rounded(value.getValueIteratedTo() / 1e3));
+            }
+        }
+        Map<String, Object> curve = new LinkedHashMap<>();
+        curve.put("n", us.getTotalCount());
+        curve.put("avg", us.getMean() / 1e3);
+        curve.put("max", us.getMaxValue() / 1e3);
+        curve.put("p", percentiles);
+        curve.put("ms", milliseconds);
+        curve.put("p50", us.getValueAtPercentile(50) / 1e3);
+        curve.put("p95", us.getValueAtPercentile(95) / 1e3);
+        curve.put("p99", us.getValueAtPercentile(99) / 1e3);
+        curve.put("p999", us.getValueAtPercentile(99.9) / 1e3);
+        return curve;
+    }
+}

@@ -1,0 +1,315 @@
+package scripts.lib.analysis.report;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.HdrHistogram.Histogram;
+import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventReader;
+
+/** A run: its event files and latency files, read as far as they go, and what is kept of them for the page. */
+public final class ReportRun implements Consumer<Map<String, Object>> {
+    private static final long LATENCY_INTERVAL_NANOS = 2_000_000_000L;
+
+    public final String name;
+    final Set<Path> files = new LinkedHashSet<>();
+    /** Which of them have histograms. */
+    private final Set<Path> latencyFiles = new LinkedHashSet<>();
+    /** What the reader of the page has to know about the files. */
+    public final Set<ReportTranslator.Text> notes =
+            new ConcurrentSkipListSet<>(Comparator.comparing(ReportTranslator.Text::toString));
+
+    final Map<String, Histogram> latency = new TreeMap<>();
+    private final RunModel model;
+    private final Map<Path, EventReader> followed = new LinkedHashMap<>();
+    private final Map<Path, Long> sizes = new HashMap<>();
+    /** Followed files with histograms that are not named like one. */
+    private final Set<Path> othersLatencyFiles = new HashSet<>();
+    /** The unit of latency files that do not say it, or null. */
+    public String unit;
+    /** Where files are looked for, or null. */
+    public Path folder;
+    /** The names of those that count there; null: all. */
+    private Set<String> own;
+    /** Another source of events, or null. */
+    public InputStream stdin;
+
+    private long damagedLines;
+    private long foreignLines;
+    private String firstDamage = "";
+    private Map<String, Object> cluster;
+    private long clusterUpdates;
+    private long latencyBytes;
+    private long latencyReadAt;
+
+    public ReportRun(String name) {
+        this(name, new RunModel(false));
+    }
+
+    private ReportRun(String name, RunModel model) {
+        this.name = name;
+        this.model = model;
+    }
+
+    /** Returns the run that a folder holds, its files not listed yet. */
+    public static ReportRun ofFolder(Path folder) {
+        return of(folder, new RunModel(false));
+    }
+
+    /**
+     * Returns the same of a run that has just ended: whoever has to say something of it asks this one. It reads the
+     * lab's own files, since its folder may have others.
+     */
+    public static ReportRun ofEnded(Path folder) {
+        ReportRun run = of(folder, new RunModel(true));
+        run.own = Set.of("events.jsonl", "perf.hlog");
+        return run;
+    }
+
+    private static ReportRun of(Path folder, RunModel model) {
+        String name = folder.toAbsolutePath().normalize().getFileName().toString();
+        ReportRun run = new ReportRun(name, model);
+        run.folder = folder;
+        return run;
+    }
+
+    public synchronized long events() {
+        return model.events;
+    }
+
+    public synchronized PageData.Damage damage() {
+        return new PageData.Damage(damagedLines, firstDamage);
+    }
+
+    /** Returns how many lines are JSON, but no event, such as a ledger's. */
+    public synchronized long foreignLines() {
+        return foreignLines;
+    }
+
+    public boolean isEmpty() {
+        return events() == 0 && latency.isEmpty();
+    }
+
+    /** Returns a number that changes with whatever is new. */
+    synchronized long version() {
+        return model.events + damagedLines + foreignLines + latencyBytes + clusterUpdates;
+    }
+
+    /** Returns the language of its steps, which is English where nothing says so. */
+    synchronized String language() {
+        return model.language;
+    }
+
+    /** Returns what the faults of a run cost that has ended. */
+    public synchronized OutageFindings outages() {
+        return model.costs.findings();
+    }
+
+    /** Returns the same with the faults of consumers, as the page has them, in the order of time. */
+    public synchronized List<Incident> incidents() throws IOException {
+        model.sort();
+        return Incidents.of(model, ReportTranslator.of(model.language));
+    }
+
+    /** Returns how many records were acknowledged when. */
+    public synchronized AckRate rate() {
+        return model.acks.rate();
+    }
+
+    synchronized PageData.OnPage forPage(ReportTranslator words) {
+        Optional<VerdictFile> end = folder == null ? Optional.empty() : VerdictFile.read(folder);
+        return new PageData(model, new PageData.Source(name, notes, damage(), latency, cluster, end), words).make();
+    }
+
+    /** Adds something that the reader of the page has to know about the files. */
+    public void note(String english, Object... parts) {
+        notes.add(ReportTranslator.Text.of(english, parts));
+    }
+
+    // ---- Reading ----
+
+    /** Lists the folder's event files and latency files; a ledger is neither. */
+    public void list() throws IOException {
+        if (!Files.isDirectory(folder)) return;
+        try (Stream<Path> all = Files.list(folder)) {
+            all.sorted()
+                    .filter(ReportRun::isEventsOrLatency)
+                    .filter(file -> own == null || own.contains("" + file.getFileName()))
+                    .forEach(this::listIfRegular);
+        }
+    }
+
+    /** The folder may come from somebody else: a link in it could lead to any file of this user, a pipe never ends. */
+    private void listIfRegular(Path file) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            files.add(file);
+        } else {
+            files.remove(file);
+            note(
+                    "{0} is left out because it is not a regular file (name it as an argument to read it)",
+                    Cli.printable(file.getFileName()));
+        }
+    }
+
+    private static boolean isEventsOrLatency(Path file) {
+        String name = file.getFileName().toString();
+        return name.matches(".*\\.(jsonl|hlog)(\\.gz)?") && !name.contains("ledger");
+    }
+
+    private static boolean isLatencyFile(Path file) {
+        return file.toString().matches(".*\\.hlog(\\.gz)?");
+    }
+
+    /** Reads everything once. */
+    public void readAll() throws IOException {
+        if (stdin != null) readStdin();
+        for (Path file : files) {
+            try (BufferedInputStream in = new BufferedInputStream(TextFile.open(file.toFile()))) {
+                if (isLatencyFile(file) || LatencyFile.begins(in)) {
+                    latencyFiles.add(file);
+                } else {
+                    reader().readAll(in);
+                }
+            } catch (IOException e) {
+                throw new Cli.Exit(2, "Cannot read " + file + ": " + TextFile.reason(e) + ".");
+            }
+        }
+        readLatencies();
+    }
+
+    public void readStdin() throws IOException {
+        reader().readAll(TextFile.plain(stdin));
+    }
+
+    /** Reads what the files have more than the last time. */
+    public void readNew() throws IOException {
+        if (folder != null) list();
+        long bytes = 0;
+        latencyFiles.clear();
+        for (Path file : files) {
+            if (!Files.exists(file)) continue;
+            if (isLatencyFile(file) || othersLatencyFiles.contains(file)) {
+                latencyFiles.add(file);
+                bytes += Files.size(file);
+            } else {
+                follow(file);
+            }
+        }
+        long now = System.nanoTime();
+        if (bytes != latencyBytes && now - latencyReadAt > LATENCY_INTERVAL_NANOS) {
+            latencyBytes = bytes;
+            latencyReadAt = now;
+            readLatencies();
+        }
+    }
+
+    /** Reads a file from where it ended the last time, or anew when it has become shorter. */
+    private void follow(Path file) throws IOException {
+        long size = Files.size(file);
+        long before = Objects.requireNonNullElse(sizes.put(file, size), 0L);
+        if (size == before) return; // a packed file is read from its beginning to get to the rest
+        if (size < before) followed.remove(file);
+        EventReader reader = followed.computeIfAbsent(file, f -> reader());
+        try (BufferedInputStream in = new BufferedInputStream(TextFile.open(file.toFile()))) {
+            if (before == 0 && LatencyFile.begins(in)) {
+                othersLatencyFiles.add(file);
+                return;
+            }
+            in.skipNBytes(reader.position());
+            reader.readAvailable(in);
+        } catch (Cli.Exit refusal) {
+            throw new IOException(refusal.getMessage(), refusal);
+        }
+    }
+
+    private synchronized void readLatencies() {
+        latency.clear();
+        latencyFiles.forEach(this::readLatencies);
+    }
+
+    private void readLatencies(Path file) {
+        String fileName = Cli.printable(file.getFileName());
+        LatencyFile latencies;
+        try {
+            latencies = LatencyFile.read(file, unit);
+        } catch (IOException e) {
+            latencies = LatencyFile.unreadable();
+        }
+        if (latencies.state() == LatencyFile.State.NO_UNIT) {
+            note(
+                    "{0} does not say in which unit its values are, and is left out: give --unit ns, us, ms or s.",
+                    fileName);
+        } else if (latencies.state() != LatencyFile.State.WHOLE) {
+            note("{0} is damaged or cut off: the latencies are those before.", fileName);
+        }
+        latencies.remark().ifPresent(remark -> note("{0}: {1}.", fileName, remark));
+        latencies
+                .byTag()
+                .forEach((tag, histogram) -> latency.computeIfAbsent(Event.shortened(tag), t -> new Histogram(3))
+                        .add(histogram));
+    }
+
+    // ---- Events ----
+
+    private EventReader reader() {
+        return new EventReader(this::event, this::damaged);
+    }
+
+    private synchronized void event(Event event) {
+        if (event.has("ts") && event.has("type")) {
+            model.accept(event);
+        } else {
+            foreignLines++;
+        }
+    }
+
+    private synchronized void damaged(EventReader.Damage damage) {
+        if (damagedLines++ == 0) firstDamage = damage.fault();
+    }
+
+    /** Takes an event that a script of this JVM emits. */
+    @Override
+    public void accept(Map<String, Object> event) {
+        try {
+            byte[] line = (JSON.std.asString(event) + "\n").getBytes(StandardCharsets.UTF_8);
+            reader().readAll(new ByteArrayInputStream(line));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Takes the state of the live cluster; time goes on with it, whether there are events or not.
+     *
+     * @param state null: nobody watches it any more
+     */
+    public synchronized void cluster(Map<String, Object> state) {
+        cluster = state;
+        clusterUpdates++;
+        if (state != null) model.include(Math.max(model.to, System.currentTimeMillis() * 1000));
+    }
+}

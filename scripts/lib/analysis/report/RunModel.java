@@ -1,0 +1,353 @@
+package scripts.lib.analysis.report;
+
+import static java.util.Map.entry;
+import static scripts.lib.analysis.report.Verdicts.Check.*;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.delivery.PowerCuts;
+import scripts.lib.core.events.Event;
+
+/**
+ * What a page can show of a run, gathered event by event: counts, sums and maxima by time, states, the longest gaps. It
+ * needs no more memory for ten million events than for a thousand. Times are microseconds since 1970.
+ */
+final class RunModel {
+    static final int DRAWN_GAPS = 1_000;
+    /** Of whatever has no better limit. */
+    private static final int MANY = 500;
+
+    private static final int NODES = 100;
+    private static final int ERRORS = 20;
+    private static final int SUMMARIES = 20;
+    private static final int UNKNOWN_TYPES = 50;
+    private static final long YEAR_2000 = 946_684_800_000_000L;
+    private static final long YEAR_2100 = 4_102_444_800_000_000L;
+
+    long events;
+    long from = Long.MAX_VALUE;
+    long to = Long.MIN_VALUE;
+    final AckSummary acks = new AckSummary();
+    final LoadWindows windows = new LoadWindows();
+    final PartitionTimelines partitions = new PartitionTimelines();
+    final LongestGaps gaps = new LongestGaps(DRAWN_GAPS);
+    final ConsumerGroups consumers = new ConsumerGroups();
+    /** Where gaps stop that have not ended: with the producer, and not with an acknowledgement. */
+    final Set<Long> endsOfOpenGaps = new HashSet<>();
+
+    final StateChanges<Controller> controllers = new StateChanges<>(Controller::node);
+    final StateChanges<IsrState> replicas = new StateChanges<>(IsrState::goodness);
+    final Map<Integer, StateChanges<Liveness>> nodes = new TreeMap<>();
+    final LinkTimelines links = new LinkTimelines();
+    final List<Mark> faults = new ArrayList<>();
+    final List<Mark> restorations = new ArrayList<>();
+    long marksLeftOut;
+    final List<Step> steps = new ArrayList<>();
+    final FaultCosts costs;
+    final List<Map<String, Object>> loadSummaries = new ArrayList<>();
+    final TimeBins errorTimes = new TimeBins(1_000_000);
+    final Map<String, Tally> errors = new LinkedHashMap<>();
+    final Map<String, Long> unknownTypes = new TreeMap<>();
+    final Producers producers = new Producers();
+    final Verdicts verdicts = new Verdicts();
+    final PowerCuts powerCuts = new PowerCuts();
+    final LostRecords losses = new LostRecords();
+    /** What the lab says that it was done with; empty for what is no lab's. */
+    Map<String, Object> setup = Map.of();
+    /** For how long the lab's machine had no free core. */
+    double busyMs;
+    /** Of its steps' names, and of its page. */
+    String language = "en";
+    /** Voters that are no brokers. */
+    final Set<Integer> controllersOnly = new TreeSet<>();
+
+    private final Map<String, Consumer<Event>> handlers = Map.ofEntries(
+            entry("ack", this::acknowledgement),
+            entry("stall", this::stall),
+            entry("send-error", this::sendError),
+            entry("producer", producers::changed),
+            entry("processed", consumers::processed),
+            entry("commit-refused", consumers::commitRefused),
+            entry("assignment", consumers::member),
+            entry("member", consumers::member),
+            entry("controller", this::controller),
+            entry("isr", this::replicas),
+            entry("leader", this::leader),
+            entry("offline", this::offline),
+            entry("topic", this::topic),
+            entry("node", this::nodeState),
+            entry("link", links::changed),
+            entry("fault", event -> mark(faults, event)),
+            entry("restored", event -> mark(restorations, event)),
+            entry("power-cut", this::powerCut),
+            entry("experiment", this::experiment),
+            entry("phase", this::step),
+            entry("busy", event -> busyMs += event.number("ms")),
+            entry("voter-back", event -> event.id("node")),
+            entry("outage", this::outage),
+            entry("wait", this::unexplained),
+            entry("perf-window", event -> windows.add(event)),
+            entry("perf-summary", this::loadSummary),
+            entry("replicas-verdict", event -> verdicts.add(REPLICAS, event, "same", "replicas")),
+            entry("load-verdict", event -> verdicts.add(LOAD, event)),
+            entry("processing-verdict", event -> verdicts.add(PROCESSING, event, "committed", "processed")),
+            entry("consumer-verdict", event -> verdicts.add(CONSUMERS, event, "committed")),
+            entry("said-verdict", event -> verdicts.add(WORD, event, "said")),
+            entry("verdict", this::verdict));
+
+    /** @param isWhole whether what faults cost is worked out from every event, once the run has ended */
+    RunModel(boolean isWhole) {
+        costs = new FaultCosts(isWhole);
+    }
+
+    /** The active controller, -1 for none, and its epoch, -1 when not reported. */
+    record Controller(long node, long epoch) {}
+
+    /** The mode of a fault that a power cut is, in place of the kill that it begins with. */
+    static final String POWER_CUT = FaultCosts.POWER_CUT;
+
+    /** What was done to a node. */
+    record Mark(long time, long node, String mode) {}
+
+    /** A step of the lab; one that has not ended ends at null. */
+    record Step(String name, long from, Long to) {}
+
+    /** How often something happened, and when first. */
+    static final class Tally {
+        final long first;
+        long count;
+
+        Tally(long first) {
+            this.first = first;
+        }
+    }
+
+    /** What a node's reported state means on the page, which knows them by their place in this list. */
+    enum Liveness {
+        DOWN("refuses", "down"),
+        SILENT("silent", "paused", "disconnected", "stopping"),
+        UP("answers", "running", "up"),
+        UNKNOWN("unknown");
+
+        private final List<String> states;
+
+        Liveness(String... states) {
+            this.states = List.of(states);
+        }
+
+        static Liveness of(String state) {
+            for (Liveness liveness : values()) {
+                if (liveness.states.contains(state)) return liveness;
+            }
+            return UNKNOWN;
+        }
+    }
+
+    /** Takes an event, or refuses it when a field is missing that its type has to have. */
+    void accept(Event event) {
+        long time = plausible(event.time());
+        handlers.getOrDefault(event.type(), this::unknown).accept(event);
+        costs.accept(event);
+        powerCuts.accept(event);
+        events++;
+        include(time);
+    }
+
+    /** Refuses what a wrong clock would say: it would leave all else in a single point of the time axis. */
+    private static long plausible(long us) {
+        if (us < YEAR_2000 || us > YEAR_2100) throw new IllegalArgumentException("a time out of all reason");
+        return us;
+    }
+
+    /** Extends the time that the page shows. */
+    void include(long us) {
+        from = Math.min(from, us);
+        to = Math.max(to, us);
+    }
+
+    /** Returns how many seconds a gap has to last for producers to report it: longer than their schedule explains. */
+    double leastGap() {
+        double interval = setup.get("rate") instanceof Number rate && rate.doubleValue() > 0
+                ? 1 / rate.doubleValue()
+                : producers.interval();
+        return Math.max(1, Math.ceil(30 * interval) / 10);
+    }
+
+    /** Returns a time in seconds of the run, rounded to milliseconds. */
+    double seconds(long us) {
+        return Math.round((us - from) / 1e3) / 1e3;
+    }
+
+    /** Sorts what the page shows in the order of time. */
+    void sort() {
+        faults.sort(Comparator.comparingLong(Mark::time));
+        restorations.sort(Comparator.comparingLong(Mark::time));
+    }
+
+    // ---- Producers ----
+
+    private void acknowledgement(Event event) {
+        TopicPartition partition = event.partition();
+        acks.add(event);
+        producers.acknowledged(event);
+        partitions.of(partition).ifPresent(PartitionTimelines.Timeline::acknowledged);
+    }
+
+    private void stall(Event event) {
+        long began = plausible(event.time("from"));
+        long ended = began + Math.round(event.number("ms") * 1000);
+        if (event.denies("ended") && endsOfOpenGaps.size() < MANY) endsOfOpenGaps.add(ended);
+        if (event.whole("partition", -1) < 0) {
+            gaps.add(began, ended);
+        } else {
+            partitions
+                    .of(event.partition())
+                    .ifPresent(timeline -> timeline.gaps().add(began, ended));
+        }
+        from = Math.min(from, began);
+    }
+
+    private void sendError(Event event) {
+        String message = event.text("message", "");
+        String what = message.isEmpty() ? event.text("error") : event.text("error") + ": " + message;
+        String error = what + " (" + event.text("outcome", null) + ")";
+        boolean listed = errors.size() < ERRORS || errors.containsKey(error);
+        errors.computeIfAbsent(listed ? error : "others", e -> new Tally(event.time())).count++;
+        errorTimes.add(event.time(), 1);
+    }
+
+    // ---- The cluster ----
+
+    private void controller(Event event) {
+        controllers.add(event.time(), new Controller(event.whole("controller"), event.whole("epoch", -1)));
+    }
+
+    private void replicas(Event event) {
+        replicas.add(event.time(), IsrState.of(event));
+        if (event.has("controllers")) controllersOnly.addAll(event.ids("controllers"));
+    }
+
+    private void leader(Event event) {
+        long leader = event.whole("leader");
+        partitions.of(event.partition()).ifPresent(timeline -> timeline.watchedLeader(leader, event.time()));
+    }
+
+    private void offline(Event event) {
+        partitions
+                .of(event.partition())
+                .ifPresent(timeline -> timeline.ledBy(PartitionTimelines.NO_LEADER, event.time()));
+    }
+
+    private void topic(Event event) {
+        String topic = event.text("topic");
+        for (Object state : event.list("partitions")) {
+            boolean isLed = state instanceof Map<?, ?> fields
+                    && fields.get("partition") instanceof Integer
+                    && fields.get("leader") instanceof Integer;
+            if (isLed) {
+                Map<?, ?> fields = (Map<?, ?>) state;
+                partitions
+                        .of(new TopicPartition(topic, (Integer) fields.get("partition")))
+                        .ifPresent(timeline -> timeline.ledBy((Integer) fields.get("leader"), event.time()));
+            }
+        }
+    }
+
+    private void nodeState(Event event) {
+        Liveness liveness = Liveness.of(event.text("state"));
+        List<Integer> ids = event.value("node") instanceof List<?> ? event.ids("node") : List.of(event.id("node"));
+        for (int node : ids) {
+            if (nodes.containsKey(node) || nodes.size() < NODES) {
+                nodes.computeIfAbsent(node, n -> new StateChanges<>(Liveness::ordinal))
+                        .add(event.time(), liveness);
+            }
+        }
+    }
+
+    // ---- The experiment ----
+
+    private void mark(List<Mark> marks, Event event) {
+        long node = event.whole("node");
+        long time = plausible(event.at());
+        Mark mark = new Mark(time, node, event.text("mode", ""));
+        if (marks.size() == MANY) {
+            marksLeftOut++;
+        } else if (!marks.contains(mark)) {
+            marks.add(mark);
+        }
+        from = Math.min(from, time);
+    }
+
+    private void experiment(Event event) {
+        event.whole("nodes");
+        event.whole("controllers");
+        setup = event.scalars();
+    }
+
+    private void powerCut(Event event) {
+        int node = event.id("node");
+        for (int i = faults.size() - 1; i >= 0; i--) {
+            Mark fault = faults.get(i);
+            if (fault.node() == node) {
+                faults.set(i, new Mark(fault.time(), node, POWER_CUT));
+                return;
+            }
+        }
+    }
+
+    private void step(Event event) {
+        String name = event.text("phase");
+        language = event.text("language", language);
+        if ("start".equals(event.value("state"))) {
+            if (steps.size() < MANY) steps.add(new Step(name, event.time(), null));
+            return;
+        }
+        for (int i = steps.size() - 1; i >= 0; i--) {
+            Step step = steps.get(i);
+            if (step.name().equals(name)) {
+                steps.set(i, step.to() == null ? new Step(name, step.from(), event.time()) : step);
+                return;
+            }
+        }
+    }
+
+    private void outage(Event event) {
+        costs.reported(event);
+    }
+
+    private void unexplained(Event event) {
+        costs.reportedWait(event);
+    }
+
+    // ---- Load and verdicts ----
+
+    boolean isChecked() {
+        return !verdicts.isEmpty();
+    }
+
+    private void loadSummary(Event event) {
+        event.number("recordsPerSec");
+        if (loadSummaries.size() < SUMMARIES) loadSummaries.add(event.scalars());
+    }
+
+    private void verdict(Event event) {
+        boolean isOfLedger = event.has("acknowledged");
+        verdicts.add(isOfLedger ? DELIVERY : TOPIC, event);
+        if (isOfLedger) losses.add(event);
+    }
+
+    private void unknown(Event event) {
+        if (unknownTypes.size() < UNKNOWN_TYPES || unknownTypes.containsKey(event.type())) {
+            unknownTypes.merge(event.type(), 1L, Long::sum);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package scripts.lib.checks.delivery;
+
+import java.util.*;
+import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.events.EventFields;
+
+/**
+ * What a check of a group's commits in a topic says.
+ *
+ * @param clients the names of its consumers
+ * @param committed how many offsets it committed past
+ * @param neverRead how many offsets were before the first that it asked for, having committed nothing
+ */
+public record ConsumerVerdict(
+        Verdict.Outcome<ConsumerAnomaly> outcome,
+        String group,
+        String topic,
+        List<String> clients,
+        long committed,
+        long neverRead)
+        implements Verdict<ConsumerAnomaly> {
+
+    @Override
+    public EventFields fields() {
+        return new EventFields()
+                .with("verdict", verdict())
+                .with("group", group)
+                .with("topic", topic)
+                .with("clients", clients)
+                .with("committed", committed)
+                .with("neverRead", neverRead)
+                .withCounts(outcome.findings().counts(), ConsumerAnomaly::field)
+                .with("incomplete", incomplete())
+                .with("partitions", outcome.findings().partitions())
+                .with("examples", outcome.findings().examples());
+    }
+
+    @Override
+    public List<String> tables() {
+        EventFields columns = new EventFields()
+                .with("PARTITION", "partition")
+                .with("FROM", "from")
+                .with("COMMITTED", "to");
+        outcome.findings()
+                .counts()
+                .keySet()
+                .forEach(kind -> columns.with(kind.words().toUpperCase(Locale.ROOT), kind.field()));
+        return List.of(
+                Verdict.table(outcome.findings().partitions(), columns),
+                Verdict.table(outcome.findings().rows(), Findings.columns().with("TIME", "timestamp")));
+    }
+
+    @Override
+    public String sentence() {
+        List<String> parts = new ArrayList<>();
+        parts.add(committed + " offsets of " + topic + " committed by group " + group);
+        if (outcome.result() == Verdict.Result.PASS) {
+            parts.add("each was delivered to it");
+        }
+        parts.addAll(outcome.findings().inWords(kind -> true));
+        parts.addAll(incomplete());
+        return String.join("; ", parts);
+    }
+
+    @Override
+    public String explanation(ConsumerAnomaly kind) {
+        return kind == ConsumerAnomaly.AHEAD
+                ? "The group commits offsets that have no record yet, and will never be delivered them: commit the"
+                        + " offset of the last record that was processed, plus 1."
+                : "";
+    }
+
+    @Override
+    public String limits() {
+        String ahead = count(ConsumerAnomaly.AHEAD) == 0 ? "" : explanation(ConsumerAnomaly.AHEAD) + "\n";
+        String notRead = neverRead == 0
+                ? ""
+                : "Group " + group + " had committed nothing before, and began after " + neverRead + " offsets of "
+                        + topic + " that it never reads: auto.offset.reset=earliest begins with them.\n";
+        return ahead + notRead + "What was delivered need not have been processed: that is not on the wire.";
+    }
+}

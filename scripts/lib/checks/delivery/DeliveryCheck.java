@@ -1,0 +1,165 @@
+package scripts.lib.checks.delivery;
+
+import java.io.File;
+import java.io.IOException;
+import java.util.*;
+import scripts.lib.checks.log.TolerantTopicReader;
+import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
+
+/** Compares topics with the ledgers of those who wrote them. */
+public final class DeliveryCheck {
+    private DeliveryCheck() {}
+
+    /**
+     * Reads ledgers of resilient-producer and their topic, and emits the verdict.
+     *
+     * @param eventsFrom the run's events, with its faults; null: unknown
+     * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+     */
+    public static DeliveryVerdict check(
+            Cli.Common common, List<File> ledgers, File eventsFrom, boolean mayAllHaveLostPower) throws Exception {
+        DeliveryChecker checker = checker(common, eventsFrom);
+        checker.load(ledgers);
+        TopicReader.read(common, checker);
+        return judge(common, checker, mayAllHaveLostPower);
+    }
+
+    /** Reads ledgers of resilient-producer, which may be of several topics, and emits a verdict for each topic. */
+    public static List<DeliveryVerdict> checkEachTopic(
+            Cli.Common common, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
+        Map<String, List<File>> byTopic = new LinkedHashMap<>();
+        for (File ledger : ledgers)
+            byTopic.computeIfAbsent(LedgerReader.headOf(ledger).topic, topic -> new ArrayList<>())
+                    .add(ledger);
+        topics.requireKnown(byTopic.keySet());
+        byTopic.keySet().removeIf(topic -> !topics.include(topic));
+        boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(ledgers.get(0), eventsFrom);
+        if (byTopic.size() == 1)
+            return List.of(check(common, byTopic.values().iterator().next(), eventsFrom, isAfterPowerCut));
+        List<DeliveryVerdict> verdicts = new ArrayList<>();
+        for (List<File> ofTopic : byTopic.values()) {
+            DeliveryChecker checker = checker(common, eventsFrom);
+            checker.load(ofTopic);
+            TolerantTopicReader.read(common, checker);
+            verdicts.add(judge(common, checker, isAfterPowerCut));
+            if (checker.interrupted) break;
+        }
+        return verdicts;
+    }
+
+    /** Returns whether a ledger is a witness's, who may have seen clients write to several topics. */
+    public static boolean isWitnessed(File ledger) throws IOException {
+        return LedgerReader.isWitnessed(LedgerReader.firstLine(ledger));
+    }
+
+    /**
+     * Judges all clients in ledgers of witnesses: a verdict for each topic that they wrote to, and for each group and
+     * topic that they read from.
+     */
+    public static List<Verdict<?>> checkClients(
+            Cli.Common common, List<File> ledgers, File eventsFrom, TopicFilter topics) throws Exception {
+        ConsumerLedger consumers = ConsumerLedger.read(ledgers);
+        Map<List<String>, DeliveryChecker> written = written(common, ledgers, eventsFrom);
+        Set<String> known = new TreeSet<>();
+        written.values().forEach(checker -> known.add(checker.topic));
+        consumers.committed().forEach(committed -> known.add(committed.topic));
+        topics.requireKnown(known);
+        written.values().removeIf(checker -> !topics.include(checker.topic));
+        consumers.committed().removeIf(committed -> !topics.include(committed.topic));
+        boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(ledgers.get(0), eventsFrom);
+        List<Verdict<?>> verdicts = new ArrayList<>(judge(common, written.values(), isAfterPowerCut));
+        boolean isInterrupted =
+                verdicts.stream().anyMatch(verdict -> verdict.outcome().interrupted());
+        if (!isInterrupted) verdicts.addAll(CommitChecker.check(common, consumers));
+        if (verdicts.isEmpty()) {
+            throw new Cli.Exit(Cli.INCOMPLETE, "Nothing was sent, and no group committed: there is nothing to check.");
+        }
+        return verdicts;
+    }
+
+    /** Emits a verdict for each group and topic that clients of witnesses read from, and committed. */
+    public static List<ConsumerVerdict> checkGroups(Cli.Common common, List<File> ledgers) throws Exception {
+        return CommitChecker.check(common, ConsumerLedger.read(ledgers));
+    }
+
+    /**
+     * Reads ledgers of witnesses and the topics that clients wrote to, and emits a verdict for each topic.
+     *
+     * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+     */
+    public static List<DeliveryVerdict> checkWitnessed(
+            Cli.Common common, List<File> ledgers, boolean mayAllHaveLostPower) throws Exception {
+        return judge(common, written(common, ledgers, null).values(), mayAllHaveLostPower);
+    }
+
+    /** Returns the topics that clients wrote to, by name and id: one may have been deleted and made again meanwhile. */
+    private static Map<List<String>, DeliveryChecker> written(Cli.Common common, List<File> ledgers, File eventsFrom)
+            throws Exception {
+        Map<List<String>, DeliveryChecker> checkers = new LinkedHashMap<>();
+        for (File ledger : ledgers) {
+            for (ProducerLedger producer : LedgerReader.read(ledger)) {
+                List<String> topic = List.of(producer.topic, "" + producer.topicId);
+                if (!checkers.containsKey(topic)) checkers.put(topic, checker(common, eventsFrom));
+                checkers.get(topic).add(producer);
+            }
+        }
+        return checkers;
+    }
+
+    private static List<DeliveryVerdict> judge(
+            Cli.Common common, Collection<DeliveryChecker> checkers, boolean mayAllHaveLostPower) throws Exception {
+        List<DeliveryVerdict> verdicts = new ArrayList<>();
+        for (DeliveryChecker checker : checkers) {
+            TolerantTopicReader.read(common, checker);
+            verdicts.add(judge(common, checker, mayAllHaveLostPower));
+            if (checker.interrupted) break;
+        }
+        return verdicts;
+    }
+
+    private static DeliveryChecker checker(Cli.Common common, File eventsFrom) throws Exception {
+        DeliveryChecker checker = new DeliveryChecker();
+        if (eventsFrom != null) {
+            checker.faults.addAll(FaultWindow.Reader.read(
+                    eventsFrom,
+                    lines -> common.say(
+                            "%d lines of %s cannot be read and are left out: a fault may be missing.",
+                            lines, eventsFrom)));
+        }
+        return checker;
+    }
+
+    private static DeliveryVerdict judge(Cli.Common common, DeliveryChecker checker, boolean mayAllHaveLostPower)
+            throws Exception {
+        checker.awaitLedgers();
+        DeliveryVerdict verdict = mayAllHaveLostPower ? checker.verdict().afterPowerCut() : checker.verdict();
+        common.emit("verdict", verdict.fields().toArray());
+        return verdict;
+    }
+
+    /**
+     * Reads ledgers of perf and their topics, and emits a verdict for each topic.
+     *
+     * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+     */
+    public static List<LoadVerdict> checkLoad(
+            Cli.Common common, List<File> ledgers, TopicFilter topics, boolean mayAllHaveLostPower) throws Exception {
+        Map<String, LoadChecker> checkers = new LinkedHashMap<>();
+        for (File ledger : ledgers) LoadLedger.read(ledger, checkers);
+        topics.requireKnown(checkers.keySet());
+        checkers.keySet().removeIf(topic -> !topics.include(topic));
+        List<LoadVerdict> verdicts = new ArrayList<>();
+        for (LoadChecker checker : checkers.values()) {
+            if (checkers.size() == 1) TopicReader.read(common, checker);
+            else TolerantTopicReader.read(common, checker);
+            checker.mayAllHaveLostPower = mayAllHaveLostPower;
+            LoadVerdict verdict = checker.verdict();
+            common.emit("load-verdict", verdict.fields().toArray());
+            verdicts.add(verdict);
+            if (checker.interrupted) break;
+        }
+        return verdicts;
+    }
+}

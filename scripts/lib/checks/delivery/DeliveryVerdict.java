@@ -1,0 +1,241 @@
+package scripts.lib.checks.delivery;
+
+import java.time.Instant;
+import java.util.*;
+import java.util.stream.Collectors;
+import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.events.EventFields;
+
+/**
+ * What a check of resilient-producer's records says, and what it covers.
+ *
+ * @param faults the count of anomalies that fall into each fault
+ */
+public record DeliveryVerdict(
+        Verdict.Outcome<Anomaly> outcome,
+        Scope scope,
+        ProducerLedger.Counts ledger,
+        LogCounts log,
+        LossTimes losses,
+        Map<FaultWindow, Long> faults)
+        implements Verdict<Anomaly> {
+
+    static final String NOTHING_ACKNOWLEDGED =
+            "nothing was acknowledged, so that nothing was promised, and nothing is proved";
+
+    /** What the verdict covers. @param producers as run/producer */
+    record Scope(String topic, List<String> producers, WitnessedClients clients) {}
+
+    /**
+     * Records of the log.
+     *
+     * @param other of other runs
+     * @param unknown in no line of a ledger that is truncated
+     * @param overwritten those lost at whose offset another record is: they are lost and inconsistent
+     * @param deleted those acknowledged that a program has deleted itself since
+     * @param equal those acknowledged that are equal to others: sent again after all, or meant so
+     */
+    public record LogCounts(long read, long other, long unknown, long overwritten, long deleted, long equal) {}
+
+    public String topic() {
+        return scope.topic;
+    }
+
+    public long acknowledged() {
+        return ledger.acknowledged();
+    }
+
+    @Override
+    public EventFields fields() {
+        EventFields fields = new EventFields()
+                .with("verdict", verdict())
+                .with("topic", scope.topic)
+                .with("producers", scope.producers)
+                .with("acknowledged", ledger.acknowledged())
+                .with("failed", ledger.failed())
+                .with("indeterminate", ledger.landed() + ledger.absent())
+                .with("indeterminateLanded", ledger.landed())
+                .with("indeterminateAbsent", ledger.absent())
+                .with("read", log.read)
+                .with("other", log.other)
+                .with("unknown", log.unknown)
+                .withCounts(outcome.findings().counts(), Anomaly::field)
+                .with("incomplete", incomplete())
+                .with("partitions", outcome.findings().partitions())
+                .with("faults", faultFields())
+                .with("examples", outcome.findings().examples());
+        if (losses.areKnown()) {
+            fields.with("lostFrom", Instant.ofEpochMilli(losses.from()).toString());
+            fields.with("lostTo", Instant.ofEpochMilli(losses.to()).toString());
+        }
+        boolean areKnown = !scope.clients.all().isEmpty();
+        if (areKnown) {
+            fields.with("deleted", log.deleted).with("equal", log.equal);
+            fields.with("clients", scope.clients.fields()).with("notes", notes());
+        }
+        if (areKnown || !reasons().isEmpty()) fields.with("reasons", Diagnosis.fields(reasons(), Diagnosis.ENGLISH));
+        return fields;
+    }
+
+    // ---- Why ----
+
+    /** Returns the same verdict where as many nodes lost their power as have to have a record. */
+    DeliveryVerdict afterPowerCut() {
+        Scope known = new Scope(scope.topic, scope.producers, scope.clients.afterPowerCut());
+        return new DeliveryVerdict(outcome, known, ledger, log, losses, faults);
+    }
+
+    /** Returns why records are lost, or there twice, as far as the evidence decides it. */
+    public List<Diagnosis> reasons() {
+        return scope.clients.reasons();
+    }
+
+    /** Returns the reasons for what fails the check: copies may be permitted. */
+    public List<Diagnosis> reasonsOfFailure() {
+        return reasons().stream()
+                .filter(reason -> outcome.failed().contains(reason.cause().of))
+                .toList();
+    }
+
+    /** Returns what fails nothing, and a team should know: what may be lost another time, or was sent in vain. */
+    public List<String> warnings(Messages words) {
+        List<String> warnings = new ArrayList<>(scope.clients.warnings(words));
+        if (outcome.result() == Verdict.Result.PASS && scope.clients.writeWithAcks1())
+            warnings.add(words.text("warning.leader-alone"));
+        return warnings;
+    }
+
+    /** Returns the fewest acknowledgements that a client asks for: of those that lost records, if any did. */
+    public Optional<String> acks() {
+        return scope.clients.acks();
+    }
+
+    /** Returns a sentence for each thing that is worth knowing. */
+    private List<String> notes() {
+        Messages words = Diagnosis.ENGLISH;
+        List<String> notes = new ArrayList<>();
+        scope.clients.inWords().ifPresent(notes::add);
+        reasons().forEach(reason -> notes.add(reason.sentences(words)));
+        notes.addAll(warnings(words));
+        scope.clients
+                .madeTopic()
+                .ifPresent(topic -> notes.add("Topic " + topic + " was not there when the program asked for it, which"
+                        + " makes a topic with the cluster's defaults."));
+        return notes;
+    }
+
+    /** What is at the offset of a lost record has the same reason. */
+    @Override
+    public String explanation(Anomaly kind) {
+        boolean isOfLoss = kind == Anomaly.INCONSISTENT && count(kind) == log.overwritten;
+        Anomaly explained = isOfLoss ? Anomaly.LOST : kind;
+        List<Diagnosis> reasons = reasons().stream()
+                .filter(reason -> reason.cause().of == explained)
+                .toList();
+        return Diagnosis.sentences(reasons, Diagnosis.ENGLISH);
+    }
+
+    @Override
+    public String limits() {
+        return String.join("\n", notes());
+    }
+
+    private List<EventFields> faultFields() {
+        return faults.entrySet().stream()
+                .map(fault -> fault.getKey().fields("anomalies", fault.getValue()))
+                .toList();
+    }
+
+    @Override
+    public List<String> tables() {
+        EventFields numbers = new EventFields()
+                .with("acknowledged", ledger.acknowledged())
+                .with("failed", ledger.failed())
+                .with("indeterminate, landed", ledger.landed())
+                .with("indeterminate, absent", ledger.absent())
+                .with("read", log.read)
+                .with("of other runs", log.other);
+        if (log.unknown > 0) numbers.with("not in the ledger", log.unknown);
+        if (log.deleted > 0) numbers.with("deleted by a program itself", log.deleted);
+        return List.of(counts(scope.topic, numbers), partitions(outcome.findings()), faultTable(), exampleTable());
+    }
+
+    /** Returns the table of partitions, with a column for each kind of anomaly that was found. */
+    static String partitions(Findings<Anomaly> findings) {
+        EventFields columns = new EventFields()
+                .with("PARTITION", "partition")
+                .with("ACKNOWLEDGED", "acknowledged")
+                .with("READ", "read");
+        findings.counts().forEach((kind, n) -> {
+            if (n > 0) columns.with(kind.words().toUpperCase(Locale.ROOT), kind.field());
+        });
+        return Verdict.table(findings.partitions(), columns);
+    }
+
+    private String faultTable() {
+        List<Map<String, Object>> rows = new ArrayList<>();
+        faults.forEach((fault, n) ->
+                rows.add(Map.of("name", fault.name(), "at", fault.beginText(), "until", fault.endText(), "count", n)));
+        EventFields columns = new EventFields()
+                .with("FAULT", "name")
+                .with("FROM", "at")
+                .with("UNTIL", "until")
+                .with("ANOMALIES", "count");
+        return Verdict.table(rows, columns);
+    }
+
+    private String exampleTable() {
+        List<Map<String, Object>> rows = outcome.findings().rows();
+        rows.forEach(row -> row.computeIfPresent("fault", (name, fault) -> sinceFault((Map<?, ?>) fault)));
+        EventFields columns = Findings.columns()
+                .with("EPOCH", "leaderEpoch")
+                .with("TIME", "timestamp")
+                .with("FAULT", "fault")
+                .with("IDENTITY", "identity");
+        return Verdict.table(rows, columns);
+    }
+
+    private static String sinceFault(Map<?, ?> fault) {
+        double seconds = (Long) fault.get("sinceMs") / 1e3;
+        return String.format(Locale.ROOT, "%s %s %+.2f s", fault.get("mode"), fault.get("node"), seconds);
+    }
+
+    @Override
+    public String sentence() {
+        String by = scope.producers.size() == 1
+                ? "producer " + scope.producers.get(0)
+                : scope.producers.size() + " producers";
+        String found = inWords(this);
+        String nothing = (log.deleted == 0 ? ": all in the log" : ": none lost") + noneTwice() + ", none out of order";
+        String deleted = log.deleted == 0 ? "" : "; " + log.deleted + " deleted by a program itself";
+        return acknowledged() + " acknowledged in " + scope.topic + ", of " + by
+                + (found.isEmpty() ? nothing : found + equalOnes()) + deleted + givenUp();
+    }
+
+    /** An equal record may be one that was sent again after it had been acknowledged. */
+    private String noneTwice() {
+        return log.equal == 0 ? ", none twice" : ", " + log.equal + " there twice or equal to others";
+    }
+
+    private String equalOnes() {
+        return log.equal == 0 ? "" : "; " + log.equal + " more there twice or equal to others";
+    }
+
+    /** Returns how many records a producer sent in vain: they were promised to nobody, but somebody may miss them. */
+    public long inVain() {
+        return ledger.failed() + ledger.absent();
+    }
+
+    private String givenUp() {
+        return inVain() == 0 ? "" : "; " + inVain() + " more were sent, never acknowledged, and are not in the log";
+    }
+
+    /** Returns the counts of what was found and why not everything is known, each after a semicolon. */
+    static String inWords(Verdict<Anomaly> verdict) {
+        List<String> parts = new ArrayList<>(verdict.outcome().findings().inWords(kind -> true));
+        parts.addAll(verdict.incomplete());
+        return parts.stream().map(part -> "; " + part).collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,112 @@
+package scripts.lib.checks.delivery;
+
+import java.io.*;
+import java.util.*;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextFile;
+
+/** Reads a ledger of perf: the offsets that were acknowledged, as ranges. docs/ledgers.md describes its form. */
+public final class LoadLedger {
+    private final String name;
+    private final Map<String, LoadChecker> topics = new LinkedHashMap<>();
+    private Map<String, Object> end;
+    private long damaged;
+    private long acknowledged;
+
+    private LoadLedger(String name) {
+        this.name = name;
+    }
+
+    /** Returns whether a file begins as a ledger of perf does. */
+    public static boolean isLoadLedger(File file) throws IOException {
+        return LedgerReader.firstLine(file).containsKey("ranges");
+    }
+
+    /** Adds what a file says to the checks of its topics. Ledgers may have been joined in it, as by cat. */
+    public static void read(File file, Map<String, LoadChecker> checkers) throws IOException {
+        try (BufferedReader in = TextFile.lines(LedgerReader.open(file))) {
+            String head = in.readLine();
+            while (head != null && head.isBlank()) head = in.readLine();
+            LoadLedger ledger = begin(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);
+            for (String text = in.readLine(); text != null; text = in.readLine()) {
+                if (text.isBlank()) continue;
+                Map<String, Object> line = LedgerReader.parse(text);
+                if (line.containsKey("ranges")) {
+                    ledger.finish();
+                    ledger = begin(file, line, checkers);
+                } else {
+                    ledger.readLine(line);
+                }
+            }
+            ledger.finish();
+        }
+    }
+
+    private static LoadLedger begin(File file, Map<String, Object> head, Map<String, LoadChecker> checkers) {
+        LoadLedger ledger = new LoadLedger(file.toString());
+        ledger.readHead(head, checkers);
+        return ledger;
+    }
+
+    private void readHead(Map<String, Object> head, Map<String, LoadChecker> checkers) {
+        if (!Integer.valueOf(1).equals(head.get("ranges"))
+                || !(head.get("topics") instanceof List<?> names)
+                || names.isEmpty()) {
+            throw new Cli.Exit(2, Cli.printable(name) + " is not a ledger of perf that can be read here.");
+        }
+        for (Object topic : names) {
+            topics.computeIfAbsent(String.valueOf(topic), t -> {
+                LoadChecker checker = checkers.computeIfAbsent(t, LoadChecker::new);
+                checker.addRun(String.valueOf(head.get("run")), head.get("acks") instanceof String acks ? acks : null);
+                checker.addTopicId(head.get("topicId") instanceof String id ? id : null);
+                return checker;
+            });
+        }
+    }
+
+    private void readLine(Map<String, Object> line) {
+        if (line.containsKey("end")) {
+            end = line;
+        } else if (!readRange(line)) {
+            damaged++;
+        }
+    }
+
+    /** Reads a range. @return whether it is one */
+    private boolean readRange(Map<String, Object> line) {
+        long partition = LedgerReader.number(line, "partition");
+        long first = LedgerReader.number(line, "first");
+        long last = LedgerReader.number(line, "last");
+        long count = LedgerReader.number(line, "count");
+        LoadChecker checker = line.get("topic") instanceof String topic ? topics.get(topic) : null;
+        if (checker == null || partition < 0 || partition > ProducerLedger.MAX_PARTITION) return false;
+        if (first < 0 || last < first || count != last - first + 1) return false;
+        checker.add((int) partition, first, last);
+        acknowledged += count;
+        return true;
+    }
+
+    private void finish() {
+        String lacks = lacks();
+        for (LoadChecker checker : topics.values()) {
+            if (lacks != null) checker.incomplete.add(name + " " + lacks);
+            if (end == null) {
+                checker.hasNoEnd();
+            } else {
+                checker.ends(new LoadChecker.End(count("failed"), count("unresolved"), count("untilMs")));
+            }
+        }
+    }
+
+    private long count(String field) {
+        return Math.max(0, LedgerReader.number(end, field));
+    }
+
+    /** Returns what the ledger lacks; null: nothing. */
+    private String lacks() {
+        if (damaged > 0) return "has " + damaged + " damaged lines";
+        if (end == null) return "has no end: perf was killed or still runs";
+        long all = LedgerReader.number(end, "acknowledged");
+        return acknowledged == all ? null : "has ranges for " + acknowledged + " of " + all + " acknowledged records";
+    }
+}

@@ -1,0 +1,74 @@
+package scripts.lib.checks.delivery;
+
+import java.util.*;
+import java.util.stream.Collectors;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.events.EventFields;
+
+/**
+ * What a check of perf's records says: which of the acknowledged offsets have a record of the run's time.
+ *
+ * @param reasons why records are lost, as far as that is known
+ */
+public record LoadVerdict(
+        Verdict.Outcome<Anomaly> outcome, String topic, List<String> runs, Counts counts, List<Diagnosis> reasons)
+        implements Verdict<Anomaly> {
+    /**
+     * Counts of records.
+     *
+     * @param gaps without a record inside a log that is compacted, or may be
+     */
+    public record Counts(long acknowledged, long found, long failed, long unresolved, long read, long gaps) {}
+
+    /** Returns how many acknowledged records are gone: also those whose offset has another record now. */
+    public long lost() {
+        return count(Anomaly.LOST) + count(Anomaly.INCONSISTENT);
+    }
+
+    @Override
+    public EventFields fields() {
+        EventFields fields = new EventFields()
+                .with("verdict", verdict())
+                .with("topic", topic)
+                .with("runs", runs)
+                .with("acknowledged", counts.acknowledged)
+                .with("found", counts.found)
+                .with("failed", counts.failed)
+                .with("unresolved", counts.unresolved)
+                .with("read", counts.read)
+                .withCounts(outcome.findings().counts(), Anomaly::field)
+                .with("gaps", counts.gaps)
+                .with("incomplete", incomplete())
+                .with("partitions", outcome.findings().partitions())
+                .with("examples", outcome.findings().examples());
+        return reasons.isEmpty() ? fields : fields.with("reasons", Diagnosis.fields(reasons, Diagnosis.ENGLISH));
+    }
+
+    @Override
+    public String explanation(Anomaly kind) {
+        return Diagnosis.sentences(reasons, Diagnosis.ENGLISH);
+    }
+
+    @Override
+    public List<String> tables() {
+        String examples = outcome.findings().rows().stream()
+                .map(x -> x.get("words") + " from offset " + x.get("offset") + " of partition " + x.get("partition")
+                        + " on\n")
+                .collect(Collectors.joining());
+        return List.of(DeliveryVerdict.partitions(outcome.findings()), examples);
+    }
+
+    @Override
+    public String sentence() {
+        return counts.found + " of " + counts.acknowledged + " acknowledged records of perf's run "
+                + String.join(", ", runs) + " are in " + topic + DeliveryVerdict.inWords(this);
+    }
+
+    @Override
+    public String limits() {
+        return (explanation(Anomaly.LOST)
+                        + "\nRecords of perf have no identity: a record at an acknowledged offset that is"
+                        + " not later than the run is taken for the one that was acknowledged.")
+                .strip();
+    }
+}

@@ -1,0 +1,61 @@
+package scripts.lib.checks.processing;
+
+import java.util.*;
+import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.events.EventFields;
+
+/** What a check of a group's processing says, and what it covers. */
+public record ProcessingVerdict(
+        Verdict.Outcome<ProcessingAnomaly> outcome, GroupLedger.Head head, List<String> members, Counts counts)
+        implements Verdict<ProcessingAnomaly> {
+
+    /**
+     * Records of the topic, from where the group began.
+     *
+     * @param committed records that the group's committed offset is beyond
+     * @param processed distinct records that a member processed
+     * @param behind records that the group has not committed yet
+     */
+    public record Counts(long committed, long processed, long behind) {}
+
+    @Override
+    public EventFields fields() {
+        return new EventFields()
+                .with("verdict", verdict())
+                .with("group", head.group())
+                .with("topic", head.topic())
+                .with("mode", head.mode().toString())
+                .with("members", members)
+                .with("committed", counts.committed)
+                .with("processed", counts.processed)
+                .with("behind", counts.behind)
+                .withCounts(outcome.findings().counts(), ProcessingAnomaly::field)
+                .with("incomplete", incomplete())
+                .with("examples", outcome.findings().examples());
+    }
+
+    @Override
+    public List<String> tables() {
+        EventFields numbers = new EventFields()
+                .with("committed", counts.committed)
+                .with("processed", counts.processed)
+                .with("not committed yet", counts.behind);
+        EventFields example = Findings.columns().with("KEY", "key").with("MEMBERS", "members");
+        return List.of(
+                counts(head.topic(), numbers), Verdict.table(outcome.findings().rows(), example));
+    }
+
+    @Override
+    public String sentence() {
+        List<String> parts = new ArrayList<>();
+        parts.add(counts.committed + " records of " + head.topic() + " committed by group " + head.group() + " ("
+                + head.mode() + ")");
+        parts.addAll(outcome.findings().inWords(anomaly -> true));
+        if (parts.size() == 1 && outcome.result() == Verdict.Result.PASS) {
+            parts.add("each processed once" + (head.isShareGroup() ? "" : ", in order"));
+        }
+        parts.addAll(incomplete());
+        return String.join("; ", parts);
+    }
+}

@@ -1,0 +1,2 @@
+/** Checks whether a consumer group skipped or repeated records. */
+package scripts.lib.checks.processing;

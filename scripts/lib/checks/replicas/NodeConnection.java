@@ -1,0 +1,72 @@
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+
+package scripts.lib.checks.replicas;
+
+import java.io.*;
+import java.util.*;
+import org.apache.kafka.clients.*;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.*;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/** A connection to one node, with TLS and SASL where the cluster wants them: a consumer chooses its node itself. */
+final class NodeConnection implements Closeable {
+    private static final int TIMEOUT_MS = 30_000;
+
+    private final Node node;
+    private final NetworkClient client;
+    private IOException failure;
+
+    /** @param properties of clients of the cluster */
+    NodeConnection(Node node, Properties properties) {
+        this.node = node;
+        client = ClientUtils.createNetworkClient(
+                new AdminClientConfig(properties),
+                List.of(),
+                "check-replicas",
+                new Metrics(),
+                "check-replicas",
+                new LogContext(),
+                new ApiVersions(),
+                Time.SYSTEM,
+                1, // request at a time
+                TIMEOUT_MS,
+                null,
+                new ManualMetadataUpdater(),
+                new DefaultHostResolver(),
+                null,
+                null);
+    }
+
+    /** Sends a request and waits for its answer. A node that did not answer once is not asked again. */
+    AbstractResponse ask(AbstractRequest.Builder<?> request) throws IOException {
+        if (failure != null) throw failure;
+        try {
+            return send(request);
+        } catch (IOException | KafkaException e) {
+            failure = new IOException(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
+            throw failure;
+        }
+    }
+
+    private AbstractResponse send(AbstractRequest.Builder<?> request) throws IOException {
+        if (!NetworkClientUtils.awaitReady(client, node, Time.SYSTEM, TIMEOUT_MS)) {
+            throw new IOException("no connection within " + TIMEOUT_MS / 1000 + " s");
+        }
+        ClientRequest sent = client.newClientRequest(node.idString(), request, System.currentTimeMillis(), true);
+        return NetworkClientUtils.sendAndReceive(client, sent, Time.SYSTEM).responseBody();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+
+    @Override
+    public String toString() {
+        return "node " + node.id() + " at " + node.host() + ":" + node.port();
+    }
+}

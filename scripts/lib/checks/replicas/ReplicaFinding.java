@@ -1,0 +1,57 @@
+package scripts.lib.checks.replicas;
+
+import java.util.*;
+
+/** How a replica of a partition differs from the others. */
+public record ReplicaFinding(String partition, int node, Kind kind, long offset, String place) {
+    enum Kind {
+        /** The checksum of a batch is wrong. */
+        CORRUPT("has a batch with a wrong checksum"),
+        /** A batch has other records, or another leader epoch, than in the other replicas. */
+        DIFFERENT("parts from the other replicas"),
+        /** Offsets are missing that the others have, and later ones are there. */
+        HOLE("has a hole"),
+        /** A batch is there that the others do not have. */
+        EXTRA("has a batch too many"),
+        /** It ends before the high watermark. */
+        SHORT("ends too early"),
+        /** The node has no folder of the partition. */
+        MISSING("has no replica"),
+        /** Its node does not answer, and its disk is not at hand. */
+        UNREACHABLE("cannot be read"),
+        /** It differs, but is not in sync: it follows the leader when its node is back. */
+        CATCHING_UP("is not in sync");
+
+        final String sentence;
+
+        Kind(String sentence) {
+            this.sentence = sentence;
+        }
+
+        /** Returns whether it is more than a follower that is behind, or a node that is down. */
+        boolean isDamage() {
+            return this != CATCHING_UP && this != UNREACHABLE;
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** Returns what it is if the replica has left the ISR while it was read. */
+    ReplicaFinding outOfSync() {
+        return new ReplicaFinding(partition, node, kind.isDamage() ? Kind.CATCHING_UP : kind, offset, place);
+    }
+
+    public String sentence() {
+        return partition + ": node " + node + " " + kind.sentence + " at offset " + offset + " (" + place + ")";
+    }
+
+    /** Returns the fields of the event {@code replica-difference}. */
+    Object[] fields() {
+        return new Object[] {
+            "partition", partition, "node", node, "kind", kind.toString(), "offset", offset, "place", place
+        };
+    }
+}

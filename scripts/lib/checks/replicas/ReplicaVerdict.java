@@ -1,0 +1,105 @@
+package scripts.lib.checks.replicas;
+
+import java.util.*;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
+
+/** What comparing the replicas has found. */
+public final class ReplicaVerdict {
+    /** What a build server reads the answer to. */
+    public static final JUnitReport.TestCase QUESTION =
+            new JUnitReport.TestCase("check-replicas", "all replicas are the same");
+
+    private static final int MOST_LINES = 20;
+
+    private final List<ReplicaFinding> findings = new ArrayList<>();
+    private int partitions;
+    private int unknown;
+    private int replicas;
+    private int same;
+    private long bytes;
+
+    /** Adds a partition. @param read bytes */
+    void add(ReplicaQuery.Partition partition, List<ReplicaFinding> found, long read) {
+        partitions++;
+        replicas += partition.replicas().size();
+        if (partition.task().end() < 0) {
+            unknown++;
+        } else {
+            same += partition.replicas().size() - found.size();
+        }
+        findings.addAll(found);
+        bytes += read;
+    }
+
+    public List<ReplicaFinding> findings() {
+        return findings;
+    }
+
+    public int replicas() {
+        return replicas;
+    }
+
+    public int same() {
+        return same;
+    }
+
+    private boolean isDamaged() {
+        return findings.stream().anyMatch(finding -> finding.kind().isDamage());
+    }
+
+    private Verdict.Result result() {
+        return Verdict.Result.of(isDamaged(), findings.isEmpty() && unknown == 0 && replicas > 0);
+    }
+
+    public String verdict() {
+        return result().word();
+    }
+
+    public int exitCode() {
+        return result().exitCode;
+    }
+
+    Object[] fields() {
+        return new Object[] {
+            "verdict", verdict(), "replicas", replicas, "same", same, "partitions", partitions, "bytes", bytes
+        };
+    }
+
+    /** Adds whether all replicas are the same. */
+    public void addTo(JUnitReport junit) {
+        if (result() == Verdict.Result.INCOMPLETE) junit.unknown(QUESTION, sentence());
+        else junit.answer(QUESTION, isDamaged() ? sentence() : null);
+    }
+
+    /** Returns what is printed: each difference, and the verdict. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        findings.stream()
+                .limit(MOST_LINES)
+                .map(finding -> Cli.printable(finding.sentence()))
+                .forEach(lines::add);
+        if (findings.size() > MOST_LINES) lines.add("... and " + (findings.size() - MOST_LINES) + " more");
+        if (isDamaged()) {
+            lines.add(
+                    "To mend a replica: stop its node, delete the partition's folder there, and start it; it copies the"
+                            + " partition from the leader. Move the leadership away first.");
+        }
+        lines.add(result() + ": " + sentence());
+        return lines;
+    }
+
+    private String sentence() {
+        String counts = String.format(
+                Locale.ROOT,
+                "%d of %d replicas are the same up to the high watermark (%d partitions, %.1f MB read)",
+                same,
+                replicas,
+                partitions,
+                bytes / 1e6);
+        String unasked =
+                unknown == 0 ? "" : "; " + unknown + " partitions have no leader, so nothing of them is compared";
+        return counts + unasked + ".";
+    }
+}

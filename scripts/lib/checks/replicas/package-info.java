@@ -1,0 +1,2 @@
+/** Compares the replicas of each partition. */
+package scripts.lib.checks.replicas;

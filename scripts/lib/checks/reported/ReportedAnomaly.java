@@ -1,0 +1,22 @@
+package scripts.lib.checks.reported;
+
+import scripts.lib.checks.verdict.Findings;
+
+/** What can be wrong with what a program says of its records; docs/verifier.md defines each kind. */
+public enum ReportedAnomaly implements Findings.Kind {
+    NOT_STORED("saidNotStored", "said to be stored, but not in the log"),
+    MORE_OFTEN("storedMoreOften", "more in the log than it says"),
+    NOT_PROCESSED("committedNotProcessed", "committed, but not said to be processed"),
+    PROCESSED_TWICE("saidProcessedTwice", "said to be processed more than once");
+
+    private final Findings.Name name;
+
+    ReportedAnomaly(String field, String words) {
+        name = new Findings.Name(field, words);
+    }
+
+    @Override
+    public Findings.Name named() {
+        return name;
+    }
+}

@@ -1,0 +1,43 @@
+package scripts.lib.checks.reported;
+
+import java.util.regex.Pattern;
+import picocli.CommandLine.Option;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.RegexConverter;
+
+/** The options that find in a program's log what it says to be stored. */
+public final class StoredOptions {
+    @Option(
+            names = "--stored",
+            paramLabel = "REGEX",
+            converter = RegexConverter.class,
+            description = "Lines in which the program says that a record is stored, with a group for the record's id,"
+                    + " as in 'order (\\S+) stored': each has to be in the log (docs/your-client.md).")
+    public Pattern stored;
+
+    @Option(
+            names = "--id-in-value",
+            paramLabel = "REGEX",
+            converter = RegexConverter.class,
+            description = "Where a value has that id, as in '\"id\":\"(.+?)\"' (default: the id is the record's key, or"
+                    + " the whole value of a record without a key).")
+    public Pattern idInValue;
+
+    /** Refuses patterns that cannot work, before anything runs. @param isIdNeeded whether ids are looked for */
+    public void requireUsable(boolean isIdNeeded) {
+        if (stored != null) {
+            ReportedRecords.requireGroup("--stored", stored);
+        }
+        if (idInValue == null) {
+            return;
+        }
+        ReportedRecords.requireGroup("--id-in-value", idInValue);
+        if (!isIdNeeded) {
+            throw new Cli.Exit(Cli.USAGE, "--id-in-value says where the ids of --stored are: add that.");
+        }
+    }
+
+    public RecordId id() {
+        return new RecordId(idInValue);
+    }
+}

@@ -1,0 +1,134 @@
+package scripts.lib.checks.topic;
+
+import java.util.*;
+import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.events.EventFields;
+
+/**
+ * What can be said of a topic without a ledger.
+ *
+ * @param compacted gaps have their reason
+ */
+public record TopicVerdict(
+        Verdict.Outcome<TopicVerdict.Finding> outcome, String topic, Counts counts, boolean compacted)
+        implements Verdict<TopicVerdict.Finding> {
+
+    /**
+     * Counts of records.
+     *
+     * @param aborted those of aborted transactions
+     * @param open those of open transactions
+     */
+    record Counts(long read, long numbered, long withoutKey, long aborted, long open) {}
+
+    /** Returns what a check asks of topics, for a build server. */
+    public static List<JUnitReport.TestCase> questions(String check, Collection<String> topics) {
+        return topics.stream()
+                .flatMap(topic ->
+                        JUnitReport.questions(JUnitReport.subject(check, topic), EnumSet.allOf(Finding.class)).stream())
+                .toList();
+    }
+
+    /** What check-topic finds, in the order in which it is printed; docs/verifier.md defines each kind. */
+    enum Finding implements Findings.Kind {
+        DUPLICATE("duplicates", "an identity a second time", Weight.PROVED),
+        REORDERED("reordered", "a number after a later one", Weight.PROVED),
+        EPOCH("epochs", "leader epoch goes back", Weight.PROVED),
+        GAP("gaps", "offsets without a record", Weight.OPEN),
+        MISSING("missing", "numbers in no record", Weight.OPEN),
+        REPEATED("repeatedKeys", "a key again (an update?)", Weight.REPORTED),
+        CLOCK("clock", "timestamp before the last one's", Weight.REPORTED);
+
+        private enum Weight {
+            PROVED,
+            OPEN,
+            REPORTED
+        }
+
+        private final Findings.Name name;
+        private final Weight weight;
+
+        Finding(String field, String words, Weight weight) {
+            name = new Findings.Name(field, words);
+            this.weight = weight;
+        }
+
+        @Override
+        public Findings.Name named() {
+            return name;
+        }
+
+        /** Returns whether it cannot be right. */
+        boolean isProved() {
+            return weight == Weight.PROVED;
+        }
+
+        /** Returns whether it may have its reason, or not. */
+        boolean isOpen() {
+            return weight == Weight.OPEN;
+        }
+    }
+
+    @Override
+    public EventFields fields() {
+        return new EventFields()
+                .with("verdict", verdict())
+                .with("topic", topic)
+                .with("read", counts.read)
+                .with("numbered", counts.numbered)
+                .with("withoutKey", counts.withoutKey)
+                .with("compacted", compacted)
+                .with("aborted", counts.aborted)
+                .with("open", counts.open)
+                .withCounts(outcome.findings().counts(), Finding::field)
+                .with("incomplete", incomplete())
+                .with("partitions", outcome.findings().partitions())
+                .with("examples", outcome.findings().examples());
+    }
+
+    @Override
+    public List<String> tables() {
+        EventFields partition = new EventFields()
+                .with("PARTITION", "partition")
+                .with("FROM", "from")
+                .with("TO", "to")
+                .with("READ", "read")
+                .with("GAPS", Finding.GAP.field())
+                .with("DUPLICATED", Finding.DUPLICATE.field())
+                .with("REORDERED", Finding.REORDERED.field());
+        EventFields example = Findings.columns()
+                .with("EPOCH", "leaderEpoch")
+                .with("TIMESTAMP", "timestamp")
+                .with("KEY", "key");
+        return List.of(
+                Verdict.table(outcome.findings().partitions(), partition),
+                Verdict.table(outcome.findings().rows(), example));
+    }
+
+    @Override
+    public String sentence() {
+        List<String> parts = new ArrayList<>(outcome.findings().inWords(finding -> !finding.isOpen()));
+        if (compacted && count(Finding.GAP) > 0) {
+            parts.add(count(Finding.GAP) + " offsets without a record, as compaction leaves them");
+        }
+        if (counts.aborted > 0) parts.add(counts.aborted + " of aborted transactions, which are not judged");
+        if (counts.open > 0) parts.add(counts.open + " in open transactions, which are not judged");
+        for (Map<String, Object> partition : outcome.findings().partitions()) {
+            if (!partition.get("from").equals(0L)) {
+                parts.add("partition " + partition.get("partition") + " begins at offset " + partition.get("from"));
+            }
+        }
+        parts.addAll(incomplete());
+        return counts.read + " records of " + topic + ", " + counts.numbered + " of them with a producer's number, "
+                + counts.withoutKey + " without a key; "
+                + (parts.isEmpty() ? "nothing is wrong with what is there" : String.join("; ", parts));
+    }
+
+    @Override
+    public String limits() {
+        return "Without the producers' ledger it is not known whether all that was acknowledged is there, whether"
+                + " anything is that was never sent, nor what was before the first offset.";
+    }
+}

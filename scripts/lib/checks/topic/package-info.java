@@ -1,0 +1,2 @@
+/** Checks a topic without a ledger. */
+package scripts.lib.checks.topic;

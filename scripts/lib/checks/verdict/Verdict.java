@@ -1,0 +1,122 @@
+package scripts.lib.checks.verdict;
+
+import java.io.PrintWriter;
+import java.util.*;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.events.EventFields;
+
+/** What a check says, in JSON and in words: what it found, what it covers, and why not everything is known. */
+public interface Verdict<K extends Enum<K> & Findings.Kind> {
+    /** The result of a check, from the best to the worst. */
+    enum Result {
+        PASS(0),
+        INCOMPLETE(Cli.INCOMPLETE),
+        FAIL(Cli.ANOMALY);
+
+        public final int exitCode;
+
+        Result(int exitCode) {
+            this.exitCode = exitCode;
+        }
+
+        /** Returns the result of a check: what is proved wrong counts even if not everything was read. */
+        public static Result of(boolean fails, boolean complete) {
+            if (fails) return FAIL;
+            return complete ? PASS : INCOMPLETE;
+        }
+
+        /** Returns the word for it in JSON. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * What all checks come to.
+     *
+     * @param failed the kinds of findings that fail the check
+     * @param incomplete why not everything is known; empty if it is
+     * @param interrupted whether Ctrl-C ended the check
+     */
+    record Outcome<K extends Enum<K> & Findings.Kind>(
+            Result result, Findings<K> findings, Set<K> failed, List<String> incomplete, boolean interrupted) {}
+
+    Outcome<K> outcome();
+
+    EventFields fields();
+
+    /** Returns the tables that are printed before the sentence; those without rows are empty. */
+    List<String> tables();
+
+    /** Returns what was checked, and what was found. */
+    String sentence();
+
+    /** Returns what the check can never know. */
+    default String limits() {
+        return "";
+    }
+
+    /** Returns why something was found, as far as the evidence decides it, and what helps; empty if that is unknown. */
+    default String explanation(K kind) {
+        return "";
+    }
+
+    default void print(PrintWriter out) {
+        tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
+        out.println(outcome().result + ": " + Cli.printable(sentence()) + ".");
+        limits().lines().forEach(out::println);
+    }
+
+    default String verdict() {
+        return outcome().result.word();
+    }
+
+    default int exitCode() {
+        return outcome().result.exitCode;
+    }
+
+    static Result worst(Collection<? extends Verdict<?>> verdicts) {
+        return Collections.max(
+                verdicts.stream().map(verdict -> verdict.outcome().result).toList());
+    }
+
+    /** Returns the exit code of several checks: that of the worst. */
+    static int exitCode(Collection<? extends Verdict<?>> verdicts) {
+        return worst(verdicts).exitCode;
+    }
+
+    default List<String> incomplete() {
+        return outcome().incomplete;
+    }
+
+    default void requireNotInterrupted() throws InterruptedException {
+        if (outcome().interrupted) throw new InterruptedException();
+    }
+
+    default long count(K kind) {
+        return outcome().findings.of(kind);
+    }
+
+    /** Returns a table of these numbers of records, and of what was found. */
+    default String counts(String topic, EventFields numbers) {
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("RECORDS OF " + Cli.printable(topic), "COUNT")));
+        numbers.withCounts(outcome().findings.counts(), K::words)
+                .asMap()
+                .forEach((what, n) -> rows.add(List.of(what, "" + n)));
+        return TextTable.of(rows);
+    }
+
+    /** Returns a table of objects. @param columns the titles, each with the name of a field */
+    static String table(List<Map<String, Object>> objects, EventFields columns) {
+        if (objects.isEmpty()) return "";
+        List<List<String>> rows =
+                new ArrayList<>(List.of(List.copyOf(columns.asMap().keySet())));
+        for (Map<String, Object> object : objects) {
+            rows.add(columns.asMap().values().stream()
+                    .map(field -> Cli.printable(object.getOrDefault(field, "-")))
+                    .toList());
+        }
+        return TextTable.of(rows);
+    }
+}

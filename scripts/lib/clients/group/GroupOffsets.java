@@ -1,0 +1,136 @@
+package scripts.lib.clients.group;
+
+import java.util.*;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import scripts.lib.core.cli.Cli;
+
+/** What a group has committed of a topic, and how far that is from the log's end. */
+public final class GroupOffsets {
+    private final Admin admin;
+    private final String group;
+    private final String topic;
+    private final boolean isShareGroup;
+
+    public GroupOffsets(Admin admin, String group, String topic, boolean isShareGroup) {
+        this.admin = admin;
+        this.group = group;
+        this.topic = topic;
+        this.isShareGroup = isShareGroup;
+    }
+
+    /** Returns the topic's partitions. Throws an Exit if there is no such topic. */
+    List<TopicPartition> partitions() throws Exception {
+        return describe().partitions().stream()
+                .map(p -> new TopicPartition(topic, p.partition()))
+                .toList();
+    }
+
+    /** Returns what tells the topic from others that have or had its name. */
+    String topicId() throws Exception {
+        return describe().topicId().toString();
+    }
+
+    private TopicDescription describe() throws Exception {
+        try {
+            return admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                throw new Cli.Exit(1, "Topic " + topic + " does not exist; create it with: create-topic " + topic);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the committed offset of each partition that has one; of a share group, where its records begin. */
+    public Map<TopicPartition, Long> committed() throws Exception {
+        try {
+            Map<TopicPartition, Long> offsets = isShareGroup ? shareOffsets() : consumerOffsets();
+            offsets.keySet().removeIf(p -> !p.topic().equals(topic));
+            return offsets;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof GroupIdNotFoundException) return new HashMap<>();
+            throw e;
+        }
+    }
+
+    private Map<TopicPartition, Long> consumerOffsets() throws Exception {
+        var all = admin.listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().requireStable(true));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        all.partitionsToOffsetAndMetadata().get().forEach((p, committed) -> {
+            if (committed != null) offsets.put(p, committed.offset());
+        });
+        return offsets;
+    }
+
+    /** A share group's start offset is written late. Without a lag, all that was there is acknowledged. */
+    private Map<TopicPartition, Long> shareOffsets() throws Exception {
+        Map<TopicPartition, Long> ends = ends(OffsetSpec.latest());
+        var all = admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        all.partitionsToOffsetInfo(group).get().forEach((p, info) -> {
+            if (info != null && ends.containsKey(p)) {
+                boolean hasNoLag = info.lag().orElse(-1L) == 0;
+                offsets.put(p, hasNoLag ? ends.get(p) : info.startOffset());
+            }
+        });
+        return offsets;
+    }
+
+    /** Returns the first offset of each partition, or the one after the last. */
+    public Map<TopicPartition, Long> ends(OffsetSpec which) throws Exception {
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        partitions().forEach(p -> asked.put(p, which));
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        for (var end : admin.listOffsets(asked).all().get().entrySet()) {
+            offsets.put(end.getKey(), end.getValue().offset());
+        }
+        return offsets;
+    }
+
+    /** Returns the condition that the group has committed all that is in the topic now. */
+    public Callable<Boolean> caughtUp() throws Exception {
+        Map<TopicPartition, Long> ends = ends(OffsetSpec.latest());
+        Map<TopicPartition, Long> starts = ends(OffsetSpec.earliest());
+        ends.keySet().removeIf(p -> starts.get(p) >= ends.get(p)); // nothing is there, so that nothing is committed
+        return () -> hasPassed(ends);
+    }
+
+    private boolean hasPassed(Map<TopicPartition, Long> ends) throws Exception {
+        try {
+            Map<TopicPartition, Long> committed = committed();
+            return ends.entrySet().stream().allMatch(end -> committed.getOrDefault(end.getKey(), 0L) >= end.getValue());
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RetriableException) {
+                return false; // the coordinator may be on its way to another node
+            }
+            throw e;
+        }
+    }
+
+    /** Returns how many offsets the group is behind the log's end. */
+    public long lag() throws Exception {
+        Map<TopicPartition, Long> committed = committed();
+        Map<TopicPartition, Long> starts = ends(OffsetSpec.earliest());
+        long lag = 0;
+        for (var end : ends(OffsetSpec.latest()).entrySet()) {
+            long start = starts.get(end.getKey());
+            long position = Math.max(start, committed.getOrDefault(end.getKey(), start));
+            lag += Math.max(0, end.getValue() - position);
+        }
+        return lag;
+    }
+
+    /** Has a share group begin here, where it has no offset yet: it would begin with what is written from now on. */
+    void beginShareGroup(Map<TopicPartition, Long> starts) throws Exception {
+        Map<TopicPartition, Long> missing = new HashMap<>(starts);
+        missing.keySet().removeAll(committed().keySet());
+        if (!missing.isEmpty())
+            admin.alterShareGroupOffsets(group, missing).all().get();
+    }
+}

@@ -1,0 +1,31 @@
+package scripts.lib.clients.group;
+
+/** A member in a thread of this JVM. */
+final class MemberThread implements RunningMember {
+    private final GroupMember member;
+    private final Thread thread;
+
+    /** @param failed gets what ended it, if it did not leave */
+    MemberThread(GroupMember member, Thread.UncaughtExceptionHandler failed) {
+        this.member = member;
+        thread = new Thread(member, member.id);
+        thread.setDaemon(true);
+        thread.setUncaughtExceptionHandler(failed);
+        thread.start();
+    }
+
+    @Override
+    public void leave() {
+        member.leave();
+    }
+
+    @Override
+    public boolean isAlive() {
+        return thread.isAlive();
+    }
+
+    @Override
+    public void join(long timeoutMs) throws InterruptedException {
+        thread.join(timeoutMs);
+    }
+}

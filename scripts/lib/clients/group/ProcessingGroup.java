@@ -1,0 +1,341 @@
+package scripts.lib.clients.group;
+
+import java.io.*;
+import java.time.Instant;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.*;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClientHints;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.EventWriter;
+
+/** A consumer group that processes a topic through failures: starts the members, and follows what they report. */
+public final class ProcessingGroup {
+    private final GroupOptions options;
+    private final Cli.Common common;
+    private static final long PRINT_NANOS = 100_000_000;
+
+    private final CountDownLatch stopping = new CountDownLatch(1);
+    private final EventWriter events = new EventWriter();
+    private volatile Throwable failure;
+    private volatile boolean leaving;
+    private boolean interrupted;
+    private volatile GroupOffsets offsets;
+    private volatile GroupRun run;
+    private final ProcessedRecords processed = new ProcessedRecords();
+    private volatile GroupHistory history;
+    private int partitions;
+    private int rebalances;
+    private long printedNanos;
+
+    public ProcessingGroup(GroupOptions options, Cli.Common common) {
+        this.options = options;
+        this.common = common;
+    }
+
+    /** Processes, and prints a summary. A member's process does so until its parent ends. Returns 130 after Ctrl-C. */
+    public int run() throws Exception {
+        if (options.member != null) {
+            runAsMember();
+            return 0;
+        }
+        render(consume());
+        return interrupted ? 130 : 0;
+    }
+
+    /**
+     * What a group has done.
+     *
+     * @param records processed, each time they were
+     * @param distinct records
+     * @param history when they waited, and who owned what
+     * @param lag -1: unknown, since the group's coordinator does not answer
+     */
+    public record Summary(long records, long distinct, GroupHistory history, long lag) {}
+
+    /** Processes until --duration, {@link #stop()}, an interrupt or the condition; then the members leave. */
+    public Summary consume() throws Exception {
+        requireValidOptions();
+        common.writer = events;
+        Consumer<Map<String, Object>> listener = common.listener;
+        common.listener = event -> {
+            report(new Event(event));
+            listener.accept(event);
+        };
+        common.nameCluster(common.client());
+        try (Admin admin = common.admin()) {
+            offsets = new GroupOffsets(admin, options.group, options.topic, options.protocol == GroupProtocol.SHARE);
+            begin(admin);
+            try {
+                startMembers();
+                awaitEnd();
+            } catch (InterruptedException | InterruptException e) {
+                Thread.interrupted();
+                interrupted = true;
+            } finally {
+                leaving = true;
+                run.leaveAll();
+                events.await();
+            }
+            if (failure instanceof Exception e) throw e;
+            if (failure != null) throw new ExecutionException(failure);
+            return new Summary(processed.count(), processed.distinct(), history, lag());
+        }
+    }
+
+    /** Ends {@link #consume()} from another thread. */
+    public void stop() {
+        stopping.countDown();
+    }
+
+    /** Returns the members, to break them or to add some. */
+    public GroupRun members() {
+        return run;
+    }
+
+    /** Returns what the group has done so far, once the members have started. */
+    public GroupHistory history() {
+        return history;
+    }
+
+    /** Returns whether every partition has an owner, and every member a partition as far as there are enough. */
+    public boolean isShared() {
+        return history != null && history.isShared(options.members);
+    }
+
+    /** Returns the number of partitions, once the members have started. */
+    public int partitions() {
+        return partitions;
+    }
+
+    /** Returns the condition that the group has committed all that is in the topic now. */
+    public Callable<Boolean> caughtUp() throws Exception {
+        return offsets.caughtUp();
+    }
+
+    // ---- Before the first record ----
+
+    private void requireValidOptions() {
+        require(options.members >= 1 && options.members <= 100, "--members must be a number from 1 to 100.");
+        require(
+                options.mode.hasOutput() == (options.outputTopic != null),
+                "--output-topic belongs to --mode exactly-once and copy, and they need it.");
+        require(
+                options.protocol != GroupProtocol.SHARE || options.mode == ProcessingMode.AT_LEAST_ONCE,
+                "A share group processes at least once: drop --mode.");
+    }
+
+    private static void require(boolean holds, String sentence) {
+        if (!holds) throw new Cli.Exit(2, sentence);
+    }
+
+    private void begin(Admin admin) throws Exception {
+        Map<TopicPartition, Long> starts = offsets.ends(OffsetSpec.earliest());
+        if (options.outputTopic != null) {
+            new GroupOffsets(admin, options.group, options.outputTopic, false)
+                    .partitions(); // ends with a sentence if there is none
+        }
+        if (options.protocol == GroupProtocol.SHARE) offsets.beginShareGroup(starts);
+        starts.putAll(offsets.committed());
+        List<Long> startOffsets = starts.entrySet().stream()
+                .sorted(Comparator.comparing(start -> start.getKey().partition()))
+                .map(Map.Entry::getValue)
+                .toList();
+        partitions = startOffsets.size();
+        history = new GroupHistory(partitions);
+        if (options.ledgerFile != null) beginLedger(startOffsets);
+        run = new GroupRun(options.processes ? this::startProcess : this::startThread);
+    }
+
+    private void startMembers() throws IOException {
+        for (int i = 0; i < options.members; i++) run.add();
+    }
+
+    private void beginLedger(List<Long> startOffsets) throws Exception {
+        EventFields head = new EventFields()
+                .with("processing", 1)
+                .with("group", options.group)
+                .with("topic", options.topic)
+                .with("topicId", offsets.topicId())
+                .with("mode", options.mode.toString())
+                .with("protocol", options.protocol.toString())
+                .with("isolation", consumerProperties().getOrDefault("isolation.level", "read_uncommitted"))
+                .with("startOffsets", startOffsets)
+                .with("ts", Cli.timestamp());
+        if (options.outputTopic != null) head.with("outputTopic", options.outputTopic);
+        try {
+            MemberLedger.begin(options.ledgerFile, head);
+        } catch (IOException e) {
+            throw new Cli.Exit(2, Cli.Common.notWritten("--ledger " + options.ledgerFile, e));
+        }
+    }
+
+    private GroupOptions.Isolation isolation() {
+        return options.mode == ProcessingMode.EXACTLY_ONCE ? GroupOptions.Isolation.READ_COMMITTED : options.isolation;
+    }
+
+    // ---- Members ----
+
+    private RunningMember startThread(String id) throws IOException {
+        return new MemberThread(newMember(id), (thread, e) -> fail(e.getCause() == null ? e : e.getCause()));
+    }
+
+    private void fail(Throwable e) {
+        failure = e;
+        stop();
+    }
+
+    private GroupMember newMember(String id) throws IOException {
+        var clients = new GroupMember.Clients(consumerProperties(), plain(common.client("acks", "all")));
+        var settings = new GroupMember.Settings(
+                options.topic, options.group, options.mode, options.outputTopic, options.work, clients);
+        GroupMember.Notes notes = new GroupMember.Notes(options.ledgerFile, this::emit);
+        if (options.protocol == GroupProtocol.SHARE) return new ShareMember(settings, id, notes);
+        return new GroupMember(
+                settings,
+                id,
+                notes,
+                switch (options.mode) {
+                    case AT_LEAST_ONCE -> MemberModes.ProcessThenCommit::new;
+                    case AT_MOST_ONCE -> MemberModes.CommitThenProcess::new;
+                    case AUTO_COMMIT -> MemberModes.HandOver::new;
+                    case EXACTLY_ONCE -> TransactionalCopy::new;
+                    case COPY -> MemberModes.Copy::new;
+                });
+    }
+
+    private Map<String, Object> consumerProperties() throws IOException {
+        Properties properties = common.client("group.id", options.group);
+        options.protocol.removeForeign(properties);
+        if (options.protocol != GroupProtocol.SHARE) {
+            properties.put("group.protocol", options.protocol.toString());
+            properties.put("isolation.level", isolation().toString());
+            properties.put("enable.auto.commit", options.mode == ProcessingMode.AUTO_COMMIT);
+            properties.putIfAbsent("auto.offset.reset", "earliest");
+        }
+        if (!options.work.isZero()) {
+            // What a poll returns is processed in about a second, so that a rebalance does not wait long for it.
+            properties.putIfAbsent("max.poll.records", (int)
+                    Math.max(1, Math.min(500, 1000 / options.work.toMillis())));
+        }
+        ClientHints.add(properties, options.commandProperties, common);
+        return plain(properties);
+    }
+
+    private static Map<String, Object> plain(Properties properties) {
+        Map<String, Object> map = new HashMap<>();
+        properties.forEach((name, value) -> map.put("" + name, value));
+        return map;
+    }
+
+    private RunningMember startProcess(String id) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("--member", id, "--json", "-b", common.bootstrapServer));
+        add(arguments, "--topic", options.topic);
+        add(arguments, "--group", options.group);
+        add(arguments, "--mode", options.mode);
+        add(arguments, "--protocol", options.protocol);
+        add(arguments, "--isolation", options.isolation);
+        add(arguments, "--output-topic", options.outputTopic);
+        add(arguments, "--work", options.work.toMillis() + "ms");
+        add(arguments, "--ledger", options.ledgerFile);
+        add(arguments, "--command-config", common.commandConfig);
+        options.commandProperties.forEach(pair -> add(arguments, "--command-property", pair));
+        return new MemberProcess(id, arguments, this::relay, this::memberFailed);
+    }
+
+    private void memberFailed(Cli.Exit e) {
+        if (!leaving) fail(e);
+    }
+
+    private static void add(List<String> arguments, String option, Object value) {
+        if (value != null) arguments.addAll(List.of(option, value.toString()));
+    }
+
+    /** Is one member, until the one who started it closes the standard input. */
+    private void runAsMember() throws Exception {
+        common.writer = events;
+        GroupMember self = newMember(options.member);
+        MemberProcess.obeyParent(self::leave);
+        self.run();
+        events.await();
+    }
+
+    // ---- What they report ----
+
+    private void emit(String type, EventFields fields) {
+        common.emit(type, fields.toArray());
+    }
+
+    /** Takes an event of a member in another process. */
+    private void relay(Map<String, Object> event) {
+        EventFields fields = new EventFields();
+        event.forEach(fields::with);
+        for (String added : List.of("ts", "source", "type")) fields.asMap().remove(added);
+        emit((String) event.get("type"), fields);
+    }
+
+    /** Takes every event as it is written: what is printed is what the stream says. */
+    private void report(Event event) {
+        Optional<GroupEvent> known = GroupEvent.of(event);
+        if (known.isEmpty() || history == null) return;
+        history.accept(known.get());
+        if (known.get() instanceof GroupEvent.Processed records) processed.add(records);
+        if (common.json) return;
+        List<GroupHistory.UnassignedPeriod> now = history.ownerless();
+        if (now.size() > rebalances) {
+            double length = now.get(now.size() - 1).length() / 1e6;
+            common.out.printf(Locale.ROOT, "Rebalance: %.1f s, then %s%n", length, history.ownersNow());
+        }
+        rebalances = now.size();
+        if (event.type().equals("processed") && System.nanoTime() - printedNanos > PRINT_NANOS) {
+            common.out.println("Processed: " + processed.count());
+            printedNanos = System.nanoTime();
+        }
+        if (common.out.checkError() || events.hasFailed()) stop();
+    }
+
+    // ---- The end ----
+
+    private void awaitEnd() throws Exception {
+        long deadline = System.nanoTime() + options.duration.toNanos();
+        long step = options.untilCaughtUp ? Math.min(200, options.duration.toMillis()) : options.duration.toMillis();
+        Callable<Boolean> isDone = options.untilCaughtUp ? caughtUp() : () -> false;
+        while (!stopping.await(step, TimeUnit.MILLISECONDS)) {
+            if (System.nanoTime() - deadline >= 0 || isDone.call()) return;
+        }
+    }
+
+    private long lag() throws InterruptedException {
+        try {
+            return offsets.lag();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception unanswered) {
+            return -1;
+        }
+    }
+
+    /** Prints the summary to stderr: stdout has the records. */
+    private void render(Summary s) {
+        double took = processed.micros() / 1e6;
+        common.say("Processed %d records in %.2f s, %d of them distinct.", s.records, took, s.distinct);
+        String times = s.history.ownerless().stream()
+                .map(r -> String.format(Locale.ROOT, "%.1f s", r.length() / 1e6))
+                .collect(Collectors.joining(", "));
+        common.say("Not every partition had an owner: %s.", times.isEmpty() ? "from start to end" : "for " + times);
+        GroupHistory.Wait stall = s.history.longestWait();
+        if (stall != null) {
+            int partition = stall.end().partition().partition();
+            Instant from = Event.instant(stall.from());
+            common.say("Longest stall: %.2f s, partition %d, from %s.", stall.length() / 1e6, partition, from);
+        }
+        common.say("Lag: %s.", s.lag < 0 ? "unknown, since the group's coordinator does not answer" : "" + s.lag);
+    }
+}

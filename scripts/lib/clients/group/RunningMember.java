@@ -1,0 +1,12 @@
+package scripts.lib.clients.group;
+
+/** A member of a group, whatever it runs in. */
+interface RunningMember {
+    /** Has it commit what it processed, and leave the group. */
+    void leave();
+
+    boolean isAlive();
+
+    /** Waits for its end. */
+    void join(long timeoutMs) throws InterruptedException;
+}

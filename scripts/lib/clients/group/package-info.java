@@ -1,0 +1,2 @@
+/** The built-in consumer group and its ledger. */
+package scripts.lib.clients.group;

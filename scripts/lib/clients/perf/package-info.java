@@ -1,0 +1,2 @@
+/** The measurements of consumer-perf. */
+package scripts.lib.clients.perf;

@@ -1,0 +1,82 @@
+package scripts.lib.cluster.embedded;
+
+import java.io.IOException;
+import java.util.*;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalProcess;
+
+/** Ends the embedded cluster: its processes, and its data if that is to go. */
+public final class ClusterEnd {
+    private final LocalCluster cluster;
+    private final Cli.Common common;
+
+    public ClusterEnd(LocalCluster cluster, Cli.Common common) {
+        this.cluster = cluster;
+        this.common = common;
+    }
+
+    /** Ends all nodes, by SIGKILL at once or after a grace. Returns how many were running. */
+    int endNodes(boolean atOnce) throws Exception {
+        Set<ProcessHandle> running = LocalNode.processes(cluster.nodes());
+        if (atOnce) {
+            running.forEach(ProcessHandle::destroyForcibly);
+        } else {
+            LocalProcess.terminate(running);
+        }
+        boolean interrupted = LocalProcess.awaitEnd(running);
+        cluster.links().end();
+        for (LocalNode each : cluster.nodes()) each.forget();
+        releaseClients();
+        if (!running.isEmpty()) {
+            common.emit("node", "node", cluster.nodes().stream().map(n -> n.id).toList(), "state", "down");
+        }
+        if (interrupted) Thread.currentThread().interrupt();
+        return running.size();
+    }
+
+    /**
+     * Deletes the clients' settings where another cluster may have the ports next. Ports that the user has chosen stay
+     * the cluster's own: commands do not turn to whoever has the usual ones.
+     */
+    private void releaseClients() throws IOException {
+        boolean isChosen = cluster.shape().portBase() != NodeSpec.PORT_BASE;
+        if (!isChosen || new RunData(cluster).run().isPresent()) cluster.forgetClients();
+    }
+
+    /** Makes way for another cluster: ends all nodes at once, and deletes everything if that one's ports are free. */
+    void clear(ClusterShape next) throws Exception {
+        endNodes(true);
+        NodePorts.requireFree(next.nodes(), NodePorts.OTHERS_WITHOUT_DATA);
+        cluster.delete();
+    }
+
+    /** Ends all nodes at once, and deletes everything. Returns a sentence on it. */
+    String delete() throws Exception {
+        if (!cluster.exists()) return "There is no cluster in " + cluster.dataDir + ".";
+        String size = cluster.size();
+        endNodes(true);
+        cluster.delete();
+        new RunData(cluster).keep();
+        return "Deleted the cluster in " + cluster.dataDir + " (" + size + ").";
+    }
+
+    /** Finishes what a command began that was killed while it made or deleted the cluster. */
+    public void clearUnfinished() throws Exception {
+        if (cluster.isUnfinished()) {
+            common.say(
+                    "A command was killed while it made or deleted the cluster in %s: what is left of it is deleted.",
+                    cluster.dataDir);
+            endNodes(true);
+            cluster.delete(); // whose the next data is may be noted already
+        }
+    }
+
+    /** Deletes everything, unless another command has started nodes meanwhile. */
+    void deleteIfDown() throws IOException {
+        if (LocalNode.processes(cluster.nodes()).isEmpty()) {
+            cluster.delete();
+        } else {
+            common.say("The nodes in %s were started again by another command: their data is kept.", cluster.dataDir);
+        }
+    }
+}

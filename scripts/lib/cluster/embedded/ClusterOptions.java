@@ -1,0 +1,193 @@
+package scripts.lib.cluster.embedded;
+
+import java.util.*;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+import scripts.lib.core.cli.ByteSize;
+import scripts.lib.core.cli.Cli;
+
+/** The options of 'cluster up': what a new cluster is made of, and how its nodes run. */
+public final class ClusterOptions {
+    private static final int MOST = 9;
+    private static final int LOWEST_PORT = 1024;
+    private static final int HIGHEST_PORT = 63_500; // the last controller's is 1801 above it
+    private static final String HEAP = "512m";
+    private static final String CONTROLLER_HEAP = "256m";
+
+    @Option(names = "--nodes", paramLabel = "N", description = "up: combined broker and controller nodes (default: 3).")
+    Integer nodes;
+
+    @Option(
+            names = "--brokers",
+            paramLabel = "N",
+            description = "up: brokers of a cluster with dedicated controllers (default with --controllers: 3).")
+    Integer brokers;
+
+    @Option(
+            names = "--controllers",
+            paramLabel = "N",
+            description = "up: dedicated controllers (default with --brokers: 3).")
+    Integer controllers;
+
+    @Option(
+            names = "--racks",
+            paramLabel = "RACK",
+            split = ",",
+            description = "up: the brokers' racks, in turn (default: one for each).")
+    List<String> racks = List.of();
+
+    @Option(
+            names = "--port-base",
+            paramLabel = "PORT",
+            description = "up: port of kafka01; those of the other nodes follow from it (default: 29192).")
+    public Integer portBase;
+
+    @Option(names = "--kafka", paramLabel = "VERSION", description = "up: an older version, to upgrade it later.")
+    String kafka = BrokerJars.OWN;
+
+    @Option(names = "--static-quorum", description = "up: fix the voters; always so before Kafka 3.9.")
+    boolean staticQuorum;
+
+    @Option(
+            names = "--security",
+            paramLabel = "none|tls|sasl|sasl-tls",
+            description = "up: TLS, logins by SCRAM, or both, with the users admin, producer and consumer.")
+    ClusterShape.Security security;
+
+    @Option(
+            names = "--expired",
+            description = "up: use a certificate that has expired, to see what clients make of it.")
+    boolean expired;
+
+    @Option(
+            names = "--timeouts",
+            paramLabel = "default|fast",
+            description = "Kafka's default timeouts, or fast ones, with outages a third as long (default: default).")
+    public Timeouts timeouts;
+
+    @Option(
+            names = "--links",
+            description = "up: have the nodes reach each other by links that can be cut and slowed (Linux only).")
+    public boolean links;
+
+    @Option(names = "--fresh", description = "up: stop running nodes and delete their data first.")
+    public boolean fresh;
+
+    @Option(names = "--force", description = "down, up --fresh: end a lab or failover-matrix that uses the cluster.")
+    boolean force;
+
+    @Option(
+            names = "--heap",
+            paramLabel = "SIZE",
+            converter = HeapSize.class,
+            description = "Heap of a broker or combined node (default: " + HEAP + ").")
+    String heap;
+
+    @Option(
+            names = "--controller-heap",
+            paramLabel = "SIZE",
+            converter = HeapSize.class,
+            description = "Heap of a dedicated controller (default: " + CONTROLLER_HEAP + ").")
+    String controllerHeap;
+
+    /** Reads the size of a heap, and has 1GB as 1024m, which Java takes. */
+    static final class HeapSize implements ITypeConverter<String> {
+        @Override
+        public String convert(String text) {
+            long mebibytes = ByteSize.bytes(text) >> 20;
+            if (mebibytes > 0) return mebibytes + "m";
+            throw new TypeConversionException("'" + text + "' is too small for a heap such as 512m");
+        }
+    }
+
+    /** Returns the shape of a cluster that is not there yet. */
+    ClusterShape make() {
+        if (portBase != null && (portBase < LOWEST_PORT || portBase > HIGHEST_PORT)) {
+            throw new Cli.Exit(2, "--port-base must be between " + LOWEST_PORT + " and " + HIGHEST_PORT + ".");
+        }
+        if (racks.contains("")) throw new Cli.Exit(2, "--racks has an empty name.");
+        if (BrokerJars.isBefore(kafka, 3, 3)) { // its brokers do not describe the quorum
+            throw new Cli.Exit(2, "Kafka " + kafka + " is too old: choose 3.3 or later with --kafka.");
+        }
+        List<NodeSpec> all = new ArrayList<>();
+        if (brokers == null && controllers == null) {
+            add(all, NodeSpec.Role.COMBINED, count("--nodes", nodes));
+        } else if (nodes != null) {
+            throw new Cli.Exit(2, "Choose --nodes, or --brokers and --controllers: not both.");
+        } else {
+            add(all, NodeSpec.Role.BROKER, count("--brokers", brokers));
+            add(all, NodeSpec.Role.CONTROLLER, count("--controllers", controllers));
+        }
+        ClusterShape.Security secured = Objects.requireNonNullElse(security, ClusterShape.Security.NONE);
+        if (expired && !secured.hasTls()) {
+            throw new Cli.Exit(2, "--expired needs a certificate: add --security tls or sasl-tls.");
+        }
+        if (secured != ClusterShape.Security.NONE && !kafka.equals(BrokerJars.OWN)) {
+            throw new Cli.Exit(2, "--security works with Kafka " + BrokerJars.OWN + " only: drop --kafka.");
+        }
+        return new ClusterShape(all, secured);
+    }
+
+    private static int count(String option, Integer given) {
+        int count = Objects.requireNonNullElse(given, 3);
+        if (count < 1 || count > MOST) throw new Cli.Exit(2, option + " must be between 1 and " + MOST + ".");
+        return count;
+    }
+
+    private void add(List<NodeSpec> all, NodeSpec.Role role, int count) {
+        int before = role == NodeSpec.Role.CONTROLLER ? NodeSpec.CONTROLLERS : 0;
+        for (int i = 1; i <= count; i++) {
+            boolean isVoter = role != NodeSpec.Role.BROKER;
+            boolean isDynamic = !staticQuorum && !BrokerJars.isBefore(kafka, 3, 9);
+            String directory = isVoter && isDynamic ? Uuid.randomUuid().toString() : "";
+            int port = NodeSpec.firstPort(Objects.requireNonNullElse(portBase, NodeSpec.PORT_BASE), before + i);
+            all.add(new NodeSpec(before + i, role, port, rack(i), directory, kafka));
+        }
+    }
+
+    private String rack(int i) {
+        return racks.isEmpty() ? "rack" + i : racks.get((i - 1) % racks.size());
+    }
+
+    /** Returns how the nodes of a cluster run: as asked, else with the timeouts of those that run. */
+    NodeSettings settings(LocalCluster cluster) {
+        Timeouts chosen =
+                timeouts != null ? timeouts : cluster.runningTimeouts().orElse(Timeouts.DEFAULT);
+        return new NodeSettings(
+                cluster,
+                chosen,
+                Objects.requireNonNullElse(heap, HEAP),
+                Objects.requireNonNullElse(controllerHeap, CONTROLLER_HEAP),
+                cluster.links().exist());
+    }
+
+    /** Refuses options that ask for another cluster than the one that is there. */
+    void requireSame(ClusterShape there) {
+        ClusterShape asked = make();
+        boolean isOther = (nodes != null || brokers != null || controllers != null)
+                && !roles(asked).equals(roles(there));
+        isOther |= !racks.isEmpty() && !racks(asked).equals(racks(there));
+        isOther |= staticQuorum && there.isDynamic();
+        isOther |= portBase != null && portBase != there.portBase();
+        isOther |= !kafka.equals(BrokerJars.OWN)
+                && there.nodes().stream().noneMatch(n -> n.kafka().equals(kafka));
+        isOther |= expired || security != null && security != there.security();
+        if (isOther) {
+            throw new Cli.Exit(
+                    Cli.REFUSED,
+                    "There is another cluster already (" + there.describe()
+                            + "): './jbang cluster up' alone starts it, and --fresh deletes it first.");
+        }
+    }
+
+    private static Map<Integer, NodeSpec.Role> roles(ClusterShape shape) {
+        return shape.nodes().stream().collect(Collectors.toMap(NodeSpec::id, NodeSpec::role));
+    }
+
+    private static List<String> racks(ClusterShape shape) {
+        return shape.brokers().stream().map(NodeSpec::rack).toList();
+    }
+}

@@ -1,0 +1,97 @@
+package scripts.lib.cluster.embedded;
+
+import java.io.IOException;
+import java.time.temporal.ChronoUnit;
+import java.util.*;
+import scripts.lib.cluster.network.LinkRules;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Endpoint;
+import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.os.LocalProcess;
+
+/** The table of 'cluster status': each node and its process. */
+public final class ClusterStatus {
+    private final LocalCluster cluster;
+    private final Cli.Common common;
+
+    public ClusterStatus(LocalCluster cluster, Cli.Common common) {
+        this.cluster = cluster;
+        this.common = common;
+    }
+
+    /** Prints the table. Returns whether all nodes are up. */
+    public boolean print() throws Exception {
+        if (HiddenFaults.of(cluster.dataDir)) {
+            printHidden();
+            return true;
+        }
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("NODE", "ID", "PID", "STATE", "PORT", "SINCE")));
+        int up = 0;
+        for (LocalNode node : cluster.nodes()) {
+            Optional<ProcessHandle> process = node.process();
+            String state = process.isEmpty() ? "down" : stateOf(node);
+            if (state.equals("running")) up++;
+            rows.add(report(node, process, state));
+        }
+        if (!common.json) common.out.print(TextTable.of(rows));
+        Optional<LinkRules> links = LinkRules.ofCluster(cluster.dataDir);
+        if (links.isPresent()) report(links.get());
+        if (up == 0) nameOtherCluster();
+        return up == cluster.nodes().size();
+    }
+
+    /** Prints what does not change with a fault. */
+    private void printHidden() {
+        common.say(HiddenFaults.NOTE);
+        List<List<String>> rows = new ArrayList<>(List.of(List.of("NODE", "ID", "STATE", "PORT")));
+        for (LocalNode node : cluster.nodes()) {
+            common.emit("node", "node", node.id, "name", node.name, "state", "unknown", "port", node.port);
+            rows.add(List.of(node.name, "" + node.id, "unknown", "" + node.port));
+        }
+        if (!common.json) common.out.print(TextTable.of(rows));
+    }
+
+    /** Reports the links between nodes that are cut or slow. */
+    private void report(LinkRules links) {
+        links.broken().forEach(link -> common.emit("link", links.event(link)));
+        if (!common.json) common.out.print(TextTable.of(links.table(), 2));
+    }
+
+    private static String stateOf(LocalNode running) {
+        String mode = running.fault().map(fault -> "" + fault.get("mode")).orElse("");
+        if (mode.equals("disconnect")) return "disconnected";
+        if (mode.equals("isolate")) return "isolated";
+        if (!LocalNode.isOpen(running.port)) return "starting";
+        return Endpoint.answers("127.0.0.1", running.port, 1500) ? "running" : "paused";
+    }
+
+    /** Emits the state of a node. Returns its row of the table. */
+    private List<String> report(LocalNode node, Optional<ProcessHandle> process, String state) throws IOException {
+        Long pid = process.map(ProcessHandle::pid).orElse(null);
+        String fault = node.fault().map(f -> String.valueOf(f.get("mode"))).orElse(null);
+        common.emit(
+                "node", "node", node.id, "name", node.name, "state", state, "pid", pid, "port", node.port, "fault",
+                fault);
+        String since = process.flatMap(p -> p.info().startInstant())
+                .map(start -> start.truncatedTo(ChronoUnit.SECONDS).toString())
+                .orElse("-");
+        String remark = node.spec.isBroker() ? "" : "  (controller)";
+        if (fault != null) remark += "  (fault: " + Cli.printable(fault) + ")";
+        remark += NodeEnd.ofItself(node)
+                .map(why -> "  (ended by itself: " + why + ")")
+                .orElse("");
+        return List.of(node.name, "" + node.id, Objects.toString(pid, "-"), state, "" + node.port, since + remark);
+    }
+
+    /** Clients would be answered by another cluster while the status says that all nodes are down. */
+    private void nameOtherCluster() {
+        for (LocalNode node : cluster.nodes()) {
+            if (node.process().isEmpty() && LocalNode.isOpen(node.port)) {
+                common.say(
+                        "The nodes in %s are not up, but port %d is in use by %s.",
+                        cluster.dataDir, node.port, LocalProcess.portOwner(node.port));
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,290 @@
+package scripts.lib.cluster.embedded;
+
+import java.io.*;
+import java.net.ServerSocket;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.*;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.ParseResult;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalProcess;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.RunLock;
+
+/** The embedded cluster of a data directory: starts it, ends it, and changes it while it runs. */
+public final class EmbeddedCluster {
+    /** Says what was found: nothing had to be started, some node ran before, all storage was created by this call. */
+    public record Up(boolean alreadyUp, boolean ranBefore, boolean newData, Duration took) {}
+
+    private final ClusterOptions options;
+    private final Cli.Common common;
+    private LocalCluster cluster;
+    /** Whether ending the nodes has begun to archive their classes. */
+    private boolean isArchiving;
+
+    public EmbeddedCluster(Path dataDir, ClusterOptions options, Cli.Common common) {
+        this.options = options;
+        this.common = common;
+        cluster = new LocalCluster(dataDir);
+    }
+
+    /** Returns its folder, nodes and shape, as of the last call. */
+    public LocalCluster local() {
+        return cluster;
+    }
+
+    // ---- up ----
+
+    /**
+     * Starts the nodes that do not run, and returns when all brokers are registered and unfenced. If that fails, the
+     * nodes that it started end again.
+     */
+    public Up up() throws Exception {
+        long began = System.nanoTime();
+        if (options.links) ClusterLinks.requirePossible();
+        refresh();
+        cluster.makeFolder();
+        cluster.requireOurs();
+        if (options.fresh) RunLock.settle(cluster.dataDir, options.force, common);
+        try (DataLock held = lock()) {
+            ClusterShape asked = options.make(); // what is wrong with it is said before anything is deleted
+            if (options.fresh) {
+                RunLock.requireNone(cluster.dataDir);
+                fetch();
+                end().clear(asked);
+            }
+            end().clearUnfinished();
+            cluster.requireWhole();
+            boolean newData = !cluster.hasData();
+            int ranBefore = newData ? startNew(asked) : startOld();
+            common.emit("node", "node", cluster.nodes().stream().map(n -> n.id).toList(), "state", "up");
+            Duration took = Duration.ofNanos(System.nanoTime() - began);
+            return new Up(ranBefore == cluster.nodes().size(), ranBefore > 0, newData, took);
+        } catch (ClosedByInterruptException e) { // Ctrl-C while a file was being written
+            throw new InterruptedException();
+        } catch (IOException e) {
+            throw OwnFiles.unwritable(cluster.dataDir, e);
+        } catch (UncheckedIOException e) { // Kafka's
+            throw OwnFiles.unwritable(cluster.dataDir, e.getCause());
+        }
+    }
+
+    /** Starts a cluster without data. If that fails, the data goes that it has by then, so that another may be made. */
+    private int startNew(ClusterShape asked) throws Exception {
+        fetch();
+        boolean mayChoose = options.portBase == null;
+        while (true) {
+            if (mayChoose)
+                options.portBase = NodePorts.chooseOthers(asked.nodes(), common).orElse(null);
+            ClusterShape shape = options.portBase == null ? asked : options.make();
+            Optional<ServerSocket> claim = NodePorts.claim(shape.portBase());
+            if (claim.isEmpty() && mayChoose) {
+                Thread.sleep(50); // another start has claimed these ports: choose again
+                continue;
+            }
+            try (ServerSocket held = claim.orElseThrow(() -> claimed(shape))) {
+                cluster.make(shape, options.expired);
+                return startMissing(NodePorts.OTHERS);
+            } catch (Exception e) {
+                cluster.deleteData();
+                throw e;
+            }
+        }
+    }
+
+    private static Cli.Exit claimed(ClusterShape shape) {
+        String ports = "Another cluster is being started on the ports from " + shape.portBase() + " on";
+        return new Cli.Exit(Cli.FAILED, ports + ": try again, or choose others with --port-base.");
+    }
+
+    private int startOld() throws Exception {
+        options.requireSame(cluster.shape());
+        Optional<ServerSocket> claim = NodePorts.claim(cluster.shape().portBase());
+        try (ServerSocket held = claim.orElseThrow(() -> claimed(cluster.shape()))) {
+            return startMissing(NodePorts.SAME_WITH_DATA);
+        }
+    }
+
+    /** Returns how many nodes ran before. @param remedy what to do where ports are taken */
+    private int startMissing(String remedy) throws Exception {
+        Map<LocalNode, ProcessHandle> running = resume();
+        if (running.isEmpty()) cluster.links().end(); // of nodes that were all killed
+        else if (cluster.links().exist()) cluster.links().start(cluster.shape(), common);
+        List<LocalNode> missing =
+                cluster.nodes().stream().filter(n -> !running.containsKey(n)).toList();
+        try {
+            cluster.writeClients();
+            NodePorts.requireFree(missing.stream().map(node -> node.spec).toList(), remedy);
+            for (LocalNode node : missing) node.requireUnusedData();
+            if (running.isEmpty() && options.links) cluster.links().start(cluster.shape(), common);
+            new NodeStart(options.settings(cluster), common, cluster.nodes()).run(missing, limit());
+            cluster.finish();
+        } catch (Exception e) {
+            if (running.isEmpty()) {
+                cluster.forgetClients();
+                cluster.links().end();
+            }
+            throw e;
+        }
+        return running.size();
+    }
+
+    private void fetch() {
+        if (!options.kafka.equals(BrokerJars.OWN)) {
+            common.say("Kafka %s is fetched from Maven Central, if it is not here yet ...", options.kafka);
+            BrokerJars.classPath(options.kafka);
+        }
+    }
+
+    /** Reads the cluster anew: a command that held the lock may have changed it. */
+    private DataLock lock() throws Exception {
+        DataLock lock = new DataLock(cluster.dataDir, common);
+        refresh();
+        return lock;
+    }
+
+    private void refresh() {
+        cluster = new LocalCluster(cluster.dataDir);
+    }
+
+    /** Returns the nodes that run, each looked at once, since one may be dying just now; a paused one goes on. */
+    private Map<LocalNode, ProcessHandle> resume() throws Exception {
+        Map<LocalNode, ProcessHandle> running = new LinkedHashMap<>();
+        for (LocalNode each : cluster.nodes()) each.process().ifPresent(process -> running.put(each, process));
+        if (!running.isEmpty() && options.links && !cluster.links().exist()) {
+            throw new Cli.Exit(
+                    Cli.REFUSED, "The cluster is up without links; to have some, run './jbang cluster down' first.");
+        }
+        for (var each : running.entrySet()) {
+            requireSameOptions(each.getKey(), each.getValue());
+            LocalProcess.signal(each.getValue(), "CONT");
+        }
+        return running;
+    }
+
+    private void requireSameOptions(LocalNode node, ProcessHandle process) {
+        requireSame("--timeouts", node.read().get("timeouts"), options.timeouts);
+        String heap = LocalProcess.argument(process, "-Xmx")
+                .map(new ClusterOptions.HeapSize()::convert) // earlier versions had it as it was typed
+                .orElse(null);
+        if (node.spec.isBroker()) {
+            requireSame("--heap", heap, options.heap);
+        } else {
+            requireSame("--controller-heap", heap, options.controllerHeap);
+        }
+    }
+
+    private static void requireSame(String option, Object running, Object asked) {
+        if (running != null && asked != null && !running.equals(asked.toString())) {
+            String now = option + " " + Cli.printable(running);
+            throw new Cli.Exit(
+                    Cli.REFUSED, "The cluster is up with " + now + "; to change it, run './jbang cluster down' first.");
+        }
+    }
+
+    private Duration limit() {
+        ParseResult parsed = common.spec.commandLine().getParseResult();
+        return parsed.hasMatchedOption("--timeout") ? common.timeout : Duration.ofMinutes(2);
+    }
+
+    // ---- down ----
+
+    /** Ends every node of this folder, by SIGKILL at once or after a grace. Returns how many were running. */
+    public int down(boolean atOnce) throws Exception {
+        refresh();
+        cluster.requireOurs();
+        int ended = end().endNodes(atOnce);
+        if (ended > 0 && !Thread.currentThread().isInterrupted()) createArchive();
+        return ended;
+    }
+
+    private ClusterEnd end() {
+        return new ClusterEnd(cluster, common);
+    }
+
+    /** If it fails, that costs later starts their speed, and nothing else. */
+    private void createArchive() {
+        LocalNode first = cluster.nodes().get(0);
+        try {
+            isArchiving = new ClassArchive(cluster.dataDir, first.spec.kafka()).createInBackground(first);
+        } catch (IOException e) {
+            common.say(
+                    "No CDS archive could be created (%s): nodes start without it, only slower.", OwnFiles.reason(e));
+        }
+    }
+
+    /** Ends the nodes, unless a run uses them, and keeps their data. Returns a sentence on it. */
+    public String endUnused() throws Exception {
+        return alone(() -> {
+            int ended = down(false);
+            end().clearUnfinished();
+            if (isArchiving) {
+                common.say("The next start will be faster: the broker's classes are being archived in the background.");
+            }
+            if (ended == 0) return "Nothing was running.";
+            String nodes = "Down: " + ended + (ended == 1 ? " node ended" : " nodes ended");
+            String kept = ", data kept in " + cluster.dataDir + " (" + cluster.size()
+                    + "; './jbang cluster delete' removes it)";
+            return cluster.hasData() ? nodes + kept : nodes;
+        });
+    }
+
+    /** Ends the nodes, unless a run uses them, and deletes everything. Returns a sentence on it. */
+    public String deleteUnused() throws Exception {
+        return alone(() -> end().delete());
+    }
+
+    /** Ends nodes while no other command starts one, which would be left running, and no run uses them. */
+    private String alone(Callable<String> end) throws Exception {
+        if (!Files.isDirectory(cluster.dataDir)) return end.call();
+        cluster.requireOurs();
+        RunLock.settle(cluster.dataDir, options.force, common);
+        DataLock held;
+        try {
+            held = lock();
+        } catch (FileSystemException e) {
+            return end.call(); // where it cannot be made, nobody else holds it
+        }
+        try (held) {
+            RunLock.requireNone(cluster.dataDir);
+            return end.call();
+        }
+    }
+
+    /** Deletes the nodes' folders, data included, unless another command has started nodes meanwhile. */
+    public void deleteData() throws Exception {
+        refresh();
+        cluster.requireOurs();
+        boolean interrupted = Thread.interrupted(); // it would close the lock
+        try (DataLock held = lock()) {
+            end().deleteIfDown();
+        } finally {
+            if (interrupted) Thread.currentThread().interrupt();
+        }
+    }
+
+    // ---- Changes of a running cluster ----
+
+    /** Changes who votes, or the version. @param node its id or name, where the action takes one */
+    public void change(ClusterAction action, String node) throws Exception {
+        if (!Files.isDirectory(cluster.dataDir)) {
+            throw new Cli.Exit(
+                    Cli.UNREACHABLE, "There is no cluster in " + cluster.dataDir + ": run './jbang cluster up'.");
+        }
+        cluster.requireOurs();
+        try (DataLock held = lock()) {
+            cluster.requireWhole();
+            NodeSettings settings = options.settings(cluster);
+            switch (action) {
+                case ADD_CONTROLLER -> new VoterChange(settings, common).add();
+                case REMOVE_CONTROLLER -> new VoterChange(settings, common).remove(cluster.named(node, action));
+                case REPLACE_CONTROLLER -> new VoterChange(settings, common).replace(cluster.named(node, action));
+                case UPGRADE -> new VersionUpgrade(settings, common).upgrade(cluster.named(node, action));
+                case UPGRADE_FEATURES -> new VersionUpgrade(settings, common).upgradeFeatures();
+                default -> throw new IllegalArgumentException(action + " changes nothing in a running cluster");
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package scripts.lib.cluster.embedded;
+
+import java.time.*;
+import java.util.*;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.server.common.*;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalProcess;
+
+/** Upgrades a running cluster: one node after another, and in the end what they agree to use. */
+final class VersionUpgrade {
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private final NodeSettings settings;
+    private final LocalCluster cluster;
+    private final Cli.Common common;
+
+    VersionUpgrade(NodeSettings settings, Cli.Common common) {
+        this.settings = settings;
+        this.common = common;
+        cluster = settings.cluster();
+    }
+
+    /** Shuts a node down cleanly and starts it with the current version, while all others run. */
+    void upgrade(LocalNode node) throws Exception {
+        String before = node.spec.kafka();
+        if (before.equals(BrokerJars.OWN)) {
+            throw new Cli.Exit(
+                    1,
+                    node.name + " runs Kafka " + before
+                            + " already; './jbang cluster up --fresh --kafka 4.1.1' deletes this cluster and makes one"
+                            + " to upgrade.");
+        }
+        requireAllRunning();
+        Instant at = stop(node);
+        common.emit("fault", "node", node.id, "name", node.name, "mode", "stop", "at", at.toString());
+        cluster.reshape(cluster.shape().with(node.spec.withKafka(BrokerJars.OWN)));
+        Instant started = Instant.now();
+        LocalNode upgraded = cluster.node(node.id);
+        new NodeStart(settings, common, List.of(upgraded)).run(List.of(upgraded), LIMIT);
+        common.emit("restored", "node", node.id, "name", node.name, "at", started.toString());
+        print(node.name + " upgraded from Kafka " + before + " to " + BrokerJars.OWN);
+    }
+
+    private void requireAllRunning() {
+        for (LocalNode each : cluster.nodes()) {
+            if (!each.isRunning()) {
+                throw new Cli.Exit(
+                        Cli.REFUSED, "Refused: " + each.name + " does not run; './jbang cluster up' starts it.");
+            }
+        }
+    }
+
+    private static Instant stop(LocalNode node) throws Exception {
+        ProcessHandle process = node.process().orElseThrow();
+        node.noteFault("stop");
+        Instant at = Instant.now();
+        process.destroy();
+        while (LocalProcess.isAlive(process)) { // onExit() waits for a zombie, which nobody may reap
+            if (Instant.now().isAfter(at.plus(LIMIT))) {
+                throw new Cli.Exit(Cli.MISSED, "Process " + process.pid() + " has not shut down yet.");
+            }
+            Thread.sleep(20);
+        }
+        return at;
+    }
+
+    /** Raises the feature levels to those of the current version. There is no way back. */
+    void upgradeFeatures() throws Exception {
+        requireAllRunning();
+        try (Admin admin = cluster.admin(common, common.timeout)) {
+            FeatureMetadata features =
+                    admin.describeFeatures().featureMetadata().get();
+            Map<String, FeatureUpdate> updates = new TreeMap<>();
+            List<String> changes = new ArrayList<>();
+            for (var wanted : levels().entrySet()) {
+                String name = wanted.getKey();
+                FinalizedVersionRange now = features.finalizedFeatures().get(name);
+                int before = now == null ? 0 : now.maxVersionLevel();
+                if (before < wanted.getValue()) {
+                    updates.put(name, new FeatureUpdate(wanted.getValue(), FeatureUpdate.UpgradeType.UPGRADE));
+                    changes.add(name + " raised from " + before + " to " + wanted.getValue());
+                }
+            }
+            if (updates.isEmpty()) {
+                print("All features have the level of Kafka " + BrokerJars.OWN + ".");
+                return;
+            }
+            admin.updateFeatures(updates, new UpdateFeaturesOptions()).all().get();
+            changes.forEach(this::print);
+        }
+    }
+
+    private static Map<String, Short> levels() {
+        MetadataVersion latest = MetadataVersion.latestProduction();
+        Map<String, Short> levels = new TreeMap<>(Map.of(MetadataVersion.FEATURE_NAME, latest.featureLevel()));
+        for (Feature feature : Feature.PRODUCTION_FEATURES) {
+            levels.put(feature.featureName(), feature.defaultLevel(latest));
+        }
+        levels.remove(KRaftVersion.FEATURE_NAME); // it is chosen with the quorum
+        return levels;
+    }
+
+    private void print(String line) {
+        if (!common.json) common.out.println(line);
+    }
+}

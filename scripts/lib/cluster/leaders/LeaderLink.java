@@ -1,0 +1,201 @@
+package scripts.lib.cluster.leaders;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.*;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.clients.*;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthenticationException;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.common.utils.internals.LogContext;
+
+/**
+ * A connection to a node, with one request at a time: for the leader of the quorum, or for a broker's metadata. Not an
+ * Admin, which retries, waits for dead nodes and does not show which node answered what, but the network layer below
+ * it: that connects, with TLS and SASL where the cluster wants them, and does nothing unasked.
+ */
+final class LeaderLink {
+    static final long MS = 1_000_000;
+    static final long CALM = 250 * MS;
+    static final long DOUBT = 100 * MS;
+    /** A node that has not answered for this long counts as dead. */
+    static final long SILENT = 500 * MS;
+
+    private static final Map<String, String> RECONNECTING = Map.of(
+            "reconnect.backoff.ms", "100",
+            "reconnect.backoff.max.ms", "100",
+            "socket.connection.setup.timeout.ms", "2000", // a host that is gone, as in Docker, refuses nothing
+            "socket.connection.setup.timeout.max.ms", "2000");
+    private static final TopicPartition METADATA_LOG = new TopicPartition("__cluster_metadata", 0);
+    private static final AtomicInteger CONNECTIONS = new AtomicInteger();
+
+    /** What is asked: a controller, or a broker that forwards, for the quorum's leader; a broker for metadata. */
+    enum Kind {
+        CONTROLLER(10_000),
+        BROKER(10_000),
+        /** It takes long while it looks for the controller itself. */
+        BY_BROKER(60_000);
+
+        /** After this long without an answer, another connection is tried. */
+        private final int timeoutMs;
+
+        Kind(int timeoutMs) {
+            this.timeoutMs = timeoutMs;
+        }
+    }
+
+    /** What owns the links and takes their answers. */
+    interface Owner {
+        /** Returns the topics to ask for; empty: all. */
+        Collection<String> topics();
+
+        void answered(LeaderLink link, AbstractResponse response);
+
+        void lost(LeaderLink link);
+
+        /** It answers again, after it was lost. */
+        void found(LeaderLink link);
+    }
+
+    final Kind kind;
+    final Node node;
+    /** Whether the last request has no answer yet. */
+    boolean pending;
+
+    long askedAt = System.nanoTime() - CALM;
+    /** Whether it has answered on this connection, the last request in time. */
+    boolean live;
+    /** Whether it has refused a connection, or the credentials, and has never answered. */
+    boolean unreachable;
+    /** The active controller by its last answer, or -1. */
+    int named = -1;
+
+    int requests;
+
+    private final Owner owner;
+    private final KafkaClient client;
+    /** The client tells connections apart by the node's id, but a node has up to three. */
+    private final Node connection;
+
+    private ClientResponse answer;
+    private boolean answered;
+
+    LeaderLink(Kind kind, Node node, KafkaClient client, Owner owner) {
+        this.kind = kind;
+        this.node = node;
+        this.client = client;
+        this.owner = owner;
+        connection = new Node(CONNECTIONS.incrementAndGet(), node.host(), node.port());
+    }
+
+    /** Returns the client that holds the connections of all links; without metadata it opens none by itself. */
+    static NetworkClient client(Properties properties) {
+        properties.putAll(RECONNECTING);
+        return ClientUtils.createNetworkClient(
+                new AdminClientConfig(properties),
+                List.of(),
+                "watch-leaders",
+                new Metrics(),
+                "watch-leaders",
+                new LogContext(),
+                new ApiVersions(),
+                Time.SYSTEM,
+                1, // request at a time on a connection
+                Kind.BROKER.timeoutMs,
+                null,
+                new ManualMetadataUpdater(),
+                new DefaultHostResolver(),
+                null,
+                null);
+    }
+
+    /** Connects or asks, as due; the client's next poll sends it. Returns the latest time for the next call. */
+    long tick(long now, long every) {
+        boolean ready = client.ready(connection, System.currentTimeMillis());
+        if (ready && now - askedAt >= every) ask(now);
+        return ready && !pending ? askedAt + every : now + DOUBT;
+    }
+
+    private void ask(long now) {
+        requests++;
+        pending = true;
+        askedAt = now;
+        long nowMs = System.currentTimeMillis();
+        // The client would swallow what the owner throws, so the answer is only kept here.
+        RequestCompletionHandler keep = response -> answer = response;
+        client.send(
+                client.newClientRequest(connection.idString(), request(), nowMs, true, kind.timeoutMs, keep), nowMs);
+    }
+
+    private AbstractRequest.Builder<?> request() {
+        if (kind == Kind.BROKER) {
+            List<String> topics = owner.topics().isEmpty() ? null : List.copyOf(owner.topics());
+            return new MetadataRequest.Builder(topics, false);
+        }
+        return new DescribeQuorumRequest.Builder(DescribeQuorumRequest.singletonRequest(METADATA_LOG));
+    }
+
+    /** Takes what the client's last poll has brought: an answer, the end of the connection, or nothing for too long. */
+    void polled() {
+        if (client.connectionFailed(connection)) {
+            disconnected();
+        } else if (answer != null) {
+            take(answer);
+        } else if (kind != Kind.BY_BROKER && isSilent(System.nanoTime())) {
+            lost();
+        }
+    }
+
+    private void take(ClientResponse response) {
+        answer = null;
+        pending = false;
+        if (response.hasResponse()) {
+            if (answered && !live) owner.found(this);
+            live = true;
+            answered = true;
+            unreachable = false;
+            owner.answered(this, response.responseBody());
+        }
+    }
+
+    /** Controllers may want other credentials than brokers, which can be asked instead of them. */
+    private void disconnected() {
+        AuthenticationException refusal = client.authenticationException(connection);
+        if (refusal != null && kind != Kind.CONTROLLER) throw refusal;
+        answer = null;
+        pending = false;
+        unreachable = !answered;
+        lost();
+    }
+
+    private void lost() {
+        if (live) {
+            live = false;
+            owner.lost(this);
+        }
+    }
+
+    boolean isSilent(long now) {
+        return pending && now - askedAt > SILENT;
+    }
+
+    /**
+     * Returns when the last request was sent; null if that says nothing: a broker, or a paused node, may hold a request
+     * for long.
+     */
+    Instant asked() {
+        long nanos = System.nanoTime() - askedAt;
+        if (kind != Kind.CONTROLLER || nanos >= SILENT) return null;
+        return Instant.now().minusNanos(nanos).truncatedTo(ChronoUnit.MICROS);
+    }
+
+    /** Closes the connection for good. */
+    void end() {
+        client.close(connection.idString());
+    }
+}

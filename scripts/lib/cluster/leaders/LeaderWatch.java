@@ -1,0 +1,262 @@
+package scripts.lib.cluster.leaders;
+
+import java.time.Instant;
+import java.util.*;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.NetworkClient;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.*;
+import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
+import org.apache.kafka.common.requests.*;
+import scripts.lib.core.cli.BrokenPipeDetector;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.EventFields;
+
+/**
+ * Sees each change of controller, leader and ISR within about 10 ms. It holds a connection to each controller and
+ * broker: a killed process closes it, which starts the next poll. While the quorum has no leader, each controller is
+ * asked every 10 ms (only the leader answers, and at once); when there is one, each broker is asked for its metadata,
+ * every 10 ms while a partition is degraded. A connection has at most one request at a time; when nothing is degraded,
+ * or nothing has changed for a minute, each is asked four times a second.
+ */
+public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
+    private static final long MS = LeaderLink.MS;
+    private static final long FAST = 10 * MS;
+    /** A partition that stays degraded for this long without any change will not recover soon. */
+    private static final long PATIENCE = 60_000 * MS;
+
+    private final Cli.Common common;
+    private final Set<String> topics;
+    private final boolean internal;
+    final List<LeaderLink> links = new ArrayList<>();
+    private final LeaderView view = new LeaderView(this);
+    private NetworkClient client;
+    /** Whether controllers are asked for the quorum's leader, not brokers. */
+    private boolean direct = true;
+
+    private final BooleanSupplier isUnread;
+
+    /** @param topics to watch; empty for all, with Kafka's own if internal is set */
+    public LeaderWatch(Cli.Common common, Set<String> topics, boolean internal) {
+        this.common = common;
+        this.topics = topics;
+        this.internal = internal;
+        isUnread = BrokenPipeDetector.isGone(common.out);
+    }
+
+    /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */
+    public boolean watch() throws Exception {
+        try (Admin admin = common.admin();
+                NetworkClient opened = LeaderLink.client(common.client())) {
+            client = opened;
+            admin.describeCluster().nodes().get().forEach(broker -> add(LeaderLink.Kind.BROKER, broker));
+            addControllers(admin);
+            admin.close();
+            while (!isUnread.getAsBoolean()) {
+                if (direct && areControllersUnreachable()) askBrokersInstead();
+                look();
+                if (Thread.interrupted()) {
+                    return false; // an interrupt closes connections: no node is lost
+                }
+                links.forEach(LeaderLink::polled);
+            }
+            return true;
+        } catch (InterruptedException | InterruptException e) {
+            Thread.interrupted(); // the second of them sets it again
+            return false;
+        }
+    }
+
+    /** Returns about how many requests it has sent so far: the loop goes on meanwhile. */
+    public int requests() {
+        return List.copyOf(links).stream().mapToInt(link -> link.requests).sum();
+    }
+
+    private void add(LeaderLink.Kind kind, Node node) {
+        links.add(new LeaderLink(kind, node, client, this));
+    }
+
+    private void addControllers(Admin admin) throws InterruptedException {
+        DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(3000);
+        try {
+            QuorumInfo quorum =
+                    admin.describeMetadataQuorum(options).quorumInfo().get();
+            quorum.nodes().values().forEach(this::addController);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                direct = false; // and no broker is asked for it instead
+                common.say("There is no KRaft quorum: this cluster uses ZooKeeper. Elections of controllers are not"
+                        + " shown.");
+                return;
+            }
+            if (e.getCause() instanceof ClusterAuthorizationException) {
+                throw new Cli.Exit(
+                        1, "Not permitted to see the metadata quorum: the principal needs DESCRIBE on the cluster.");
+            }
+            common.say("No active controller reports the addresses of the controllers: brokers are asked instead,"
+                    + " which takes longer.");
+        }
+    }
+
+    private void addController(QuorumInfo.Node controller) {
+        controller.endpoints().stream()
+                .findFirst()
+                .map(endpoint -> new Node(controller.nodeId(), endpoint.host(), endpoint.port()))
+                .ifPresent(node -> add(LeaderLink.Kind.CONTROLLER, node));
+    }
+
+    /** They may be in a separate network, or want another protocol or other credentials. */
+    private boolean areControllersUnreachable() {
+        return links.stream()
+                .filter(link -> link.kind == LeaderLink.Kind.CONTROLLER)
+                .allMatch(link -> link.unreachable);
+    }
+
+    /** A broker forwards the request, but answers later. */
+    private void askBrokersInstead() {
+        direct = false;
+        for (LeaderLink link : List.copyOf(links)) {
+            if (link.kind == LeaderLink.Kind.BROKER) {
+                add(LeaderLink.Kind.BY_BROKER, link.node);
+            } else {
+                link.end();
+                links.remove(link);
+            }
+        }
+    }
+
+    /** Sends the requests that are due, then waits for an answer, a closed connection, or the next due request. */
+    private void look() {
+        long now = System.nanoTime();
+        long wake = now + LeaderLink.CALM;
+        boolean patient = now - view.changedAt() < PATIENCE;
+        boolean askForController = isLeaderless(now);
+        // Without a controller, metadata does not change.
+        boolean askForPartitions = view.isDegraded(liveBrokers()) && (view.controller() >= 0 || !direct);
+        for (LeaderLink link : links) {
+            boolean fast = link.kind == LeaderLink.Kind.BROKER ? askForPartitions : askForController;
+            wake = Math.min(wake, link.tick(now, patient && fast ? FAST : LeaderLink.CALM));
+        }
+        client.poll(Math.max(1, (wake - now) / MS), System.currentTimeMillis());
+    }
+
+    /** Returns whether the quorum has no leader, or its leader is late; and enough voters are left to elect one. */
+    private boolean isLeaderless(long now) {
+        List<LeaderLink> voters = links.stream()
+                .filter(link -> link.kind == LeaderLink.Kind.CONTROLLER)
+                .toList();
+        boolean lateAnswer = voters.stream()
+                .filter(voter -> voter.node.id() == view.controller())
+                .anyMatch(voter -> voter.pending && now - voter.askedAt > LeaderLink.DOUBT);
+        long live = voters.stream().filter(voter -> voter.live).count();
+        boolean electable = voters.isEmpty() || live * 2 > voters.size();
+        return electable && (view.controller() < 0 || lateAnswer);
+    }
+
+    private Set<Integer> liveBrokers() {
+        return links.stream()
+                .filter(link -> link.kind == LeaderLink.Kind.BROKER && link.live)
+                .map(link -> link.node.id())
+                .collect(Collectors.toSet());
+    }
+
+    // ---- Answers ----
+
+    @Override
+    public Collection<String> topics() {
+        return topics;
+    }
+
+    @Override
+    public void answered(LeaderLink link, AbstractResponse response) {
+        if (response instanceof MetadataResponse metadata) {
+            see(link.node.id(), metadata);
+        } else {
+            see(link, ((DescribeQuorumResponse) response).data());
+        }
+    }
+
+    @Override
+    public void lost(LeaderLink link) {
+        if (link.kind == LeaderLink.Kind.CONTROLLER && link.node.id() == view.controller()) view.seeNoController();
+    }
+
+    @Override
+    public void found(LeaderLink link) {
+        if (link.kind == LeaderLink.Kind.CONTROLLER) common.emit("voter-back", "node", link.node.id());
+    }
+
+    void see(LeaderLink link, DescribeQuorumResponseData answer) {
+        boolean byBroker = link.kind == LeaderLink.Kind.BY_BROKER;
+        Optional<DescribeQuorumResponseData.PartitionData> leading = answer.topics().stream()
+                .flatMap(topic -> topic.partitions().stream())
+                .limit(answer.errorCode() == 0 ? 1 : 0)
+                .filter(quorum -> quorum.errorCode() == 0 && quorum.leaderId() >= 0)
+                .filter(quorum -> byBroker || quorum.leaderId() == link.node.id())
+                .findFirst();
+        link.named = leading.map(quorum -> quorum.leaderId()).orElse(-1);
+        if (leading.isPresent()) {
+            view.seeController(leading.get().leaderId(), leading.get().leaderEpoch(), link.asked());
+            return;
+        }
+        boolean resigned = byBroker ? nobodyNames(view.controller()) : link.node.id() == view.controller();
+        if (resigned) view.seeNoController();
+    }
+
+    /**
+     * Returns whether no broker names the controller any more: a late or isolated broker does not overrule another one
+     * that still reports it.
+     */
+    private boolean nobodyNames(int controller) {
+        long now = System.nanoTime();
+        return links.stream()
+                .filter(link -> link.kind == LeaderLink.Kind.BY_BROKER && link.live)
+                .noneMatch(link -> link.named == controller && !link.isSilent(now));
+    }
+
+    private void see(int broker, MetadataResponse metadata) {
+        for (MetadataResponse.TopicMetadata topic : metadata.topicMetadata()) {
+            if (topics.isEmpty() && topic.isInternal() && !internal) continue;
+            for (MetadataResponse.PartitionMetadata partition : topic.partitionMetadata()) {
+                int leader = partition.leaderId.orElse(-1);
+                int epoch = partition.leaderEpoch.orElse(-1);
+                List<Integer> isr = sorted(partition.inSyncReplicaIds);
+                List<Integer> replicas = sorted(partition.replicaIds);
+                view.seePartition(
+                        broker, partition.topicPartition, new LeaderView.Leader(leader, epoch, isr, replicas));
+            }
+        }
+    }
+
+    private static List<Integer> sorted(Collection<Integer> ids) {
+        return ids.stream().sorted().toList();
+    }
+
+    @Override
+    public void controller(int node, int epoch, Instant at) {
+        common.emit("controller", "controller", node, "epoch", epoch, "at", at == null ? null : at.toString());
+        print(node < 0 ? "no active controller after epoch " + epoch : "controller " + node + " epoch " + epoch);
+    }
+
+    @Override
+    public void leader(TopicPartition partition, LeaderView.Leader leader) {
+        EventFields fields = new EventFields()
+                .with("topic", partition.topic())
+                .with("partition", partition.partition())
+                .with("leader", leader.node())
+                .with("leaderEpoch", leader.epoch())
+                .with("isr", leader.isr())
+                .with("replicas", leader.replicas());
+        common.emit("leader", fields.toArray());
+        String node = leader.node() < 0 ? "none" : "" + leader.node();
+        String isr = leader.isr().stream().map(String::valueOf).collect(Collectors.joining(","));
+        print(Cli.printable(partition) + " leader " + node + " epoch " + leader.epoch() + " ISR " + isr);
+    }
+
+    private void print(String change) {
+        if (!common.json) common.out.println(Cli.timestamp() + " " + change);
+    }
+}

@@ -1,0 +1,2 @@
+/** Explains broker logs. */
+package scripts.lib.cluster.logs;

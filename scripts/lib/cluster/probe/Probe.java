@@ -1,0 +1,351 @@
+package scripts.lib.cluster.probe;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
+import scripts.lib.core.cli.Cli;
+
+/**
+ * Checks everything that clients ask of a cluster, in parallel and each with a timeout.
+ *
+ * <p>It leaves nothing behind. A request that times out without a quorum still waits in the broker, which carries it
+ * out once the quorum is back. Therefore:
+ * <ul>
+ * <li>With an active controller it creates a topic of its own, with a leader on each broker, and deletes it. Without a
+ * controller it creates none, and produces only to a topic that {@code --topic} names. The records stay there: written
+ * now, they are committed later. Consumers recognize them by the header {@code kraft-lab-probe}.
+ * <li>Create topic (without a controller) and alter config are sent with validateOnly: they take the same path to the
+ * controller, and change nothing when they arrive late.
+ * <li>It joins a group and deletes it. Without a controller the group would stay: its first record is in the
+ * coordinator's log, is committed when the quorum returns, and cannot be deleted before. Then it only checks that the
+ * coordinators answer.
+ * <li>A transaction leaves its transactional id for seven days, and the first group or transaction of a cluster creates
+ * an internal topic. {@code --all} accepts these side effects; without it, only the transaction coordinators are
+ * checked.
+ * </ul>
+ * Topics and groups of a probe that was killed, or that were created late, are deleted by a later one. Only names that
+ * a probe made up are ever created or deleted, never a topic that {@code --topic} names: whether there is one may have
+ * been asked while a broker hung.
+ */
+public class Probe {
+    /** The header of the probe's records, and its transactional id. */
+    public static final String MARK = "kraft-lab-probe";
+    /** The prefix of the probe's topics and groups; see {@link #name}. */
+    public static final String OWN = MARK + "-";
+    /** What follows it. The names of releases from before 2027 had no random part. */
+    private static final Pattern OWN_ENDS = Pattern.compile("[0-9a-z]{6}-[\\w-]{22}|t[pq][0-9a-z]{4}");
+
+    /** Others may be under min ISR, or have no leader. */
+    private static final String OF_ITS_OWN =
+            "Produces to a temporary topic: whether one of yours can be written, --topic TOPIC shows.";
+
+    /** No probe takes so long, and no two clocks differ by as much. */
+    private static final Duration OLD = Duration.ofHours(1);
+
+    private static final Duration DELETE_WITHIN = Duration.ofSeconds(12);
+
+    private final Cli.Common common;
+    private final String topic;
+    private final Duration checkTimeout;
+    private final boolean all;
+    public String own = name(Instant.now());
+    private final long began = System.nanoTime();
+    private ProbeClients clients;
+    private ProbeMetadata metadata;
+    private volatile boolean created;
+    private volatile boolean joining;
+
+    /**
+     * @param topic to produce to; null for a temporary one
+     * @param all whether checks with side effects are included
+     */
+    public Probe(Cli.Common common, String topic, Duration checkTimeout, boolean all) {
+        this.common = common;
+        this.topic = topic;
+        this.checkTimeout = checkTimeout;
+        this.all = all;
+    }
+
+    /**
+     * Runs all checks.
+     *
+     * @return the answers in the order of the table
+     * @throws Cli.Exit of code 10 when the cluster does not even describe itself
+     */
+    public List<ProbeAnswer> run() throws Exception {
+        clients = new ProbeClients(common, common.usable(common.client()), checkTimeout, this::admin);
+        metadata = new ProbeMetadata(checkTimeout);
+        Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
+        Future<List<ProbeAnswer>> topics =
+                clients.ask("describe topics", admin -> metadata.describeTopics(admin, topic));
+        Future<List<ProbeAnswer>> quorum = clients.ask("metadata quorum", metadata::describeQuorum);
+        List<ProbeAnswer> answers = new ArrayList<>(cluster.get());
+        requireDescribed(answers.get(0));
+        ProbeAnswer ofQuorum = quorum.get().get(0);
+        // This principal may not describe the quorum, or the cluster uses ZooKeeper.
+        if (ofQuorum.failedWith("AuthorizationException") || ofQuorum.failedWith("UnsupportedVersionException")) {
+            metadata.hasController = true;
+        }
+        answers.add(metadata.withReplicas(topics.get().get(0)));
+        answers.add(ofQuorum);
+        try {
+            answers.addAll(checkInParallel());
+        } finally {
+            cleanUp();
+        }
+        answers.forEach(answer -> common.emit("probe", answer.fields()));
+        return answers;
+    }
+
+    /** Returns the client for one question. */
+    protected Admin admin(Properties properties) {
+        return Cli.Common.create(Admin::create, properties);
+    }
+
+    /** Throws an Exit if no controller was active. */
+    public void requireController() {
+        if (metadata.hasController) return;
+        String silent =
+                metadata.silent.isEmpty() ? "" : ", and no answer from broker " + ProbeTable.commas(metadata.silent);
+        throw new Cli.Exit(
+                Cli.NO_CONTROLLER, "No active controller" + silent + ": find-controller says who is missing.");
+    }
+
+    /** Throws an Exit if partitions of the topic that was named have no leader. */
+    public void requireLeaders() {
+        if (topic == null || !metadata.has(topic)) return;
+        List<Integer> leaderless = metadata.leaderless(topic);
+        if (leaderless.isEmpty()) return;
+        throw new Cli.Exit(
+                Cli.MISSED,
+                "Topic " + topic + " has partitions that cannot be written, since they have no leader: "
+                        + ProbeTable.commas(leaderless) + "; run 'health' to see what helps.");
+    }
+
+    private void requireDescribed(ProbeAnswer answer) throws IOException {
+        if (answer.isOk()) return;
+        common.usable(common.client());
+        throw common.unreachable(
+                answer.failedWith("AuthenticationException")
+                        ? answer.detail()
+                        : "it does not describe itself, " + answer.error() + ", " + answer.detail());
+    }
+
+    // ---- Checks that need the leaders ----
+
+    /** Runs the checks at the same time, since one that hangs would delay the others. */
+    private List<ProbeAnswer> checkInParallel() throws Exception {
+        boolean exists = topic != null && metadata.has(topic);
+        String target = exists ? topic : own;
+        boolean create = metadata.hasController && !exists;
+        if (create && topic != null) common.say("A temporary topic is used: %s.", absence());
+        Future<List<ProbeAnswer>> creation =
+                clients.ask("create topic", admin -> create ? create(admin) : validateCreation(admin));
+        boolean isCreated = create && creation.get().get(0).isOk();
+        if (isCreated && topic == null) common.say("%s", OF_ITS_OWN);
+        boolean writable = exists || isCreated;
+        String subject = writable ? target : metadata.anyTopic();
+        ProbeRecords records = new ProbeRecords(clients, MARK, writable ? metadata.led(target) : List.of());
+
+        List<Future<List<ProbeAnswer>>> later = new ArrayList<>(List.of(creation, askToAlter(subject)));
+        later.add(askForGroup(subject));
+        later.add(askForTransaction(records, target));
+        Future<?> cleaning = clients.submit(this::deleteOld);
+        List<Future<List<ProbeAnswer>>> asked = new ArrayList<>(writable ? records.ask() : notWritable());
+        if (exists && !metadata.leaderless(topic).isEmpty()) {
+            long deadline = clients.deadline();
+            asked.add(clients.ask("find leaders", admin -> metadata.awaitLeaders(admin, topic, deadline)));
+        }
+        asked.addAll(later);
+        List<ProbeAnswer> answers = new ArrayList<>();
+        ProbeClients.all(asked).forEach(answers::addAll);
+        cleaning.get();
+        return answers;
+    }
+
+    private List<Future<List<ProbeAnswer>>> notWritable() {
+        String why = topic == null
+                ? "no topic of its own could be created; --topic names one"
+                : absence() + ", and none can be created";
+        return Stream.of("produce acks=0", "produce acks=1", "produce acks=all", "read committed")
+                .map(question -> ProbeClients.notAsked(question, why))
+                .toList();
+    }
+
+    /** Returns why the topic that was named cannot be used. */
+    private String absence() {
+        return metadata.absence("there is no topic " + topic);
+    }
+
+    private String create(Admin admin) throws Exception {
+        created = true; // also if there is no answer: it may still happen
+        try {
+            admin.createTopics(List.of(new NewTopic(own, metadata.assignment())))
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            created = !(e.getCause() instanceof AuthorizationException);
+            throw e;
+        }
+        long deadline = clients.deadline();
+        while (!metadata.isLedByAll(admin, own)) {
+            if (System.nanoTime() > deadline) throw new TimeoutException("created, but without leaders");
+            Thread.sleep(20);
+        }
+        return "and deleted at the end";
+    }
+
+    private String validateCreation(Admin admin) throws Exception {
+        NewTopic wanted = new NewTopic(own, 1, (short) 1);
+        CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(true);
+        return validated(admin.createTopics(List.of(wanted), options).all());
+    }
+
+    private Future<List<ProbeAnswer>> askToAlter(String subject) {
+        if (subject == null) return ProbeClients.notAsked("alter config", metadata.absence("there is no topic"));
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, subject);
+        ConfigEntry retention = new ConfigEntry("retention.ms", "604800000");
+        List<AlterConfigOp> operations = List.of(new AlterConfigOp(retention, AlterConfigOp.OpType.SET));
+        AlterConfigsOptions options = new AlterConfigsOptions().validateOnly(true);
+        return clients.ask(
+                "alter config",
+                admin -> validated(admin.incrementalAlterConfigs(Map.of(resource, operations), options)
+                        .all()));
+    }
+
+    private static String validated(KafkaFuture<Void> answer) throws Exception {
+        answer.get();
+        return "validated only";
+    }
+
+    private Future<List<ProbeAnswer>> askForGroup(String subject) {
+        ProbeCoordinators coordinators = new ProbeCoordinators(clients, metadata, own);
+        if (!all && !metadata.hasController) return coordinators.askForGroups();
+        if (subject == null) return ProbeClients.notAsked("group join", metadata.absence("there is no topic"));
+        return askIfHarmless("group join", ProbeMetadata.GROUPS, admin -> {
+            joining = true;
+            return coordinators.join(subject);
+        });
+    }
+
+    private Future<List<ProbeAnswer>> askForTransaction(ProbeRecords records, String target) {
+        if (!all) return new ProbeCoordinators(clients, metadata, own).askForTransactions();
+        TopicPartition to = metadata.has(target) ? lastAnsweringPartition(target) : null;
+        return askIfHarmless("transaction", ProbeMetadata.TRANSACTIONS, admin -> records.transact(to));
+    }
+
+    private TopicPartition lastAnsweringPartition(String name) {
+        return metadata.topic(name).partitions().stream()
+                .filter(partition -> partition.leader() != null)
+                .filter(partition ->
+                        !metadata.silent.contains(partition.leader().id()))
+                .map(TopicPartitionInfo::partition)
+                .reduce((earlier, later) -> later)
+                .map(partition -> new TopicPartition(name, partition))
+                .orElse(null);
+    }
+
+    /**
+     * Runs a check, unless it would create an internal topic: only with --all, and never without a controller, since
+     * the topic would be created later.
+     */
+    private Future<List<ProbeAnswer>> askIfHarmless(String question, String internal, ProbeClients.Question body) {
+        if (metadata.has(internal) || all && metadata.hasController) return clients.ask(question, body);
+        String why = metadata.hasController
+                ? ProbeCoordinators.noTopicYet(internal)
+                : internal + " does not exist, and would be made later";
+        return ProbeClients.notAsked(question, metadata.absence(why));
+    }
+
+    // ---- Cleaning up ----
+
+    /** Deletes what a probe left that was killed, or was created late. What fails is left to the next probe. */
+    private Void deleteOld() {
+        if (metadata.hasController) clients.timed("delete", 0, this::deleteOld);
+        return null;
+    }
+
+    private String deleteOld(Admin admin) throws Exception {
+        List<String> topics = metadata.names().stream().filter(Probe::isOld).toList();
+        List<String> groups = admin.listGroups().valid().get().stream()
+                .map(GroupListing::groupId)
+                .filter(Probe::isOld)
+                .toList();
+        if (!topics.isEmpty()) admin.deleteTopics(topics).all().get();
+        if (!groups.isEmpty()) admin.deleteConsumerGroups(groups).all().get();
+        List<String> deleted =
+                Stream.concat(topics.stream(), groups.stream()).distinct().toList();
+        if (!deleted.isEmpty()) {
+            common.say("Deleted what a probe before this one had left: %s.", String.join(", ", deleted));
+        }
+        return "";
+    }
+
+    /** Returns a name that nobody else uses: when it was made up, in seconds in base 36, and a random part. */
+    public static String name(Instant now) {
+        return OWN + Long.toString(now.getEpochSecond(), 36) + "-" + Uuid.randomUuid();
+    }
+
+    public static boolean isOld(String name) {
+        if (!name.startsWith(OWN)
+                || !OWN_ENDS.matcher(name.substring(OWN.length())).matches()) {
+            return false;
+        }
+        long made = Long.parseLong(name.substring(OWN.length(), OWN.length() + 6), 36);
+        return Instant.ofEpochSecond(made).plus(OLD).isBefore(Instant.now());
+    }
+
+    /** Closes the clients before deleting their topic: a later metadata request would create it again. */
+    private void cleanUp() throws InterruptedException {
+        boolean interrupted = Thread.interrupted();
+        if (!clients.end()) common.say("A client of the probe did not end in time.");
+        if (joining) deleteGroup();
+        if (created) deleteTopic();
+        if (interrupted) throw new InterruptedException();
+    }
+
+    private void deleteTopic() {
+        ProbeAnswer deleted = clients.timed(
+                "delete", 0, admin -> validated(admin.deleteTopics(List.of(own)).all()));
+        if (!deleted.isOk() && !deleted.failedWith("UnknownTopic")) {
+            common.say("The topic %s could not be deleted (%s); a later probe does it.", own, deleted.error());
+        }
+    }
+
+    /** Deletes the group. Where a dead node in the ISR made the join hang, that works once the node is fenced. */
+    private void deleteGroup() {
+        if (!metadata.hasController) {
+            common.say("The group %s may come to be when the quorum is back; a later probe deletes it.", own);
+            return;
+        }
+        boolean gone = false;
+        while (!gone) {
+            ProbeAnswer deleted = clients.timed(
+                    "delete",
+                    0,
+                    admin -> validated(admin.deleteConsumerGroups(List.of(own)).all()));
+            if (deleted.failedWith("GroupNotEmptyException")) { // interrupted, it could not leave
+                RemoveMembersFromConsumerGroupOptions everybody = new RemoveMembersFromConsumerGroupOptions();
+                clients.timed(
+                        "remove",
+                        0,
+                        admin -> validated(admin.removeMembersFromConsumerGroup(own, everybody)
+                                .all()));
+            }
+            boolean late = System.nanoTime() - began >= DELETE_WITHIN.toNanos();
+            gone = deleted.isOk() || deleted.failedWith("GroupIdNotFound") || late;
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests which client requests a cluster can serve. */
+package scripts.lib.cluster.probe;

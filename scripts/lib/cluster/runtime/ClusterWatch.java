@@ -1,0 +1,123 @@
+package scripts.lib.cluster.runtime;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.*;
+import scripts.WatchIsr;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.leaders.LeaderWatch;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
+
+/** Watches the cluster beside the whole experiment, and waits for conditions. */
+public class ClusterWatch {
+    private static final long LOOK_MS = 700;
+
+    private final ExperimentCluster cluster;
+    private final List<String> topics;
+    private final Consumer<WatchIsr.Snapshot> listener;
+    private final List<Future<?>> watches = new ArrayList<>();
+    /** When the controller of each epoch was elected, as outages has it. */
+    private final Map<Long, Instant> elections = new ConcurrentHashMap<>();
+
+    private volatile WatchIsr.Snapshot snapshot;
+
+    public ClusterWatch(ExperimentCluster cluster, List<String> topics, Consumer<WatchIsr.Snapshot> listener) {
+        this.cluster = cluster;
+        this.topics = topics;
+        this.listener = listener;
+    }
+
+    /**
+     * Watches ISRs every 100 ms, who leads what every 10 ms, which the table of the outages needs, and the nodes.
+     *
+     * @param broken returns the nodes that the experiment has broken
+     * @param ended gets a sentence when another node has ended
+     */
+    public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
+        List<String> args = new ArrayList<>();
+        topics.forEach(topic -> args.addAll(List.of("--topic", topic)));
+        Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
+        LeaderWatch leaders = new LeaderWatch(common, Set.copyOf(topics), false);
+        args.addAll(List.of("--interval", "100ms"));
+        WatchIsr isrs = new WatchIsr();
+        isrs.common.configure(isrs, ExperimentCluster.quiet(), cluster.common.listener, cluster.reaching(args));
+        watches.add(background.submit(() -> isrs.watch(this::seen, null)));
+        watches.add(background.submit(leaders::watch));
+        watches.add(background.submit(() -> watchNodes(broken, ended)));
+    }
+
+    private void ofLeaders(Map<String, Object> fields) {
+        Event event = new Event(fields);
+        if (event.type().equals("controller") && event.id("controller") >= 0)
+            elections.putIfAbsent(event.whole("epoch"), Event.instant(event.at()));
+        cluster.common.listener.accept(fields);
+    }
+
+    /** Returns how long ago the controller of an epoch was elected; zero if only a snapshot has shown it so far. */
+    public Duration sinceElection(long epoch) {
+        Instant now = Instant.now();
+        return Duration.between(elections.getOrDefault(epoch, now), now);
+    }
+
+    /** Takes a node for dead that is down at two looks: one that is being upgraded is back by then. */
+    Void watchNodes(Supplier<List<Integer>> broken, Consumer<String> ended) throws Exception {
+        Set<String> before = Set.of();
+        while (true) {
+            Thread.sleep(LOOK_MS);
+            Map<String, String> failures = new LinkedHashMap<>(failures());
+            // Asked after the look: a fault is noted before it comes.
+            broken.get().forEach(id -> failures.remove(NodeSpec.name(id)));
+            for (String node : failures.keySet()) {
+                if (before.contains(node)) {
+                    ended.accept(failures.get(node));
+                    return null;
+                }
+            }
+            before = failures.keySet();
+        }
+    }
+
+    private Map<String, String> failures() throws InterruptedException {
+        try {
+            return cluster.failures();
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Exception e) { // as when a folder or a container is just being deleted: the next look shows it
+            return Map.of();
+        }
+    }
+
+    public void stop() {
+        watches.forEach(watch -> watch.cancel(true));
+    }
+
+    private boolean seen(WatchIsr.Snapshot now) {
+        snapshot = now;
+        listener.accept(now);
+        return false;
+    }
+
+    /** Returns what was seen last; null before anything was. */
+    public WatchIsr.Snapshot latest() {
+        return snapshot;
+    }
+
+    /** Waits for a snapshot, taken from now on, that meets a condition. @param condition its text is await.CONDITION */
+    public WatchIsr.Snapshot await(String condition, Predicate<WatchIsr.Snapshot> test) throws Exception {
+        snapshot = null;
+        AtomicReference<WatchIsr.Snapshot> met = new AtomicReference<>();
+        cluster.await(condition, watches.get(0), () -> {
+            met.set(snapshot);
+            return met.get() != null && test.test(met.get());
+        });
+        return met.get();
+    }
+
+    public WatchIsr.Snapshot awaitInSync() throws Exception {
+        return await("in-sync", s -> s.topics().keySet().containsAll(topics) && WatchIsr.Until.IN_SYNC.test(s));
+    }
+}

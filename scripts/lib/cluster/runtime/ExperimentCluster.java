@@ -1,0 +1,281 @@
+//RESOURCES experiment-messages*.properties
+
+package scripts.lib.cluster.runtime;
+
+import java.io.*;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.function.Consumer;
+import java.util.stream.*;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import scripts.KillNode;
+import scripts.lib.cluster.embedded.ClusterAction;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.core.os.RunLock;
+
+/** The cluster that an experiment runs on: brings it up, reaches its nodes, and ends only what it started. */
+public abstract class ExperimentCluster {
+    /** The texts of this package. */
+    public static final String MESSAGES = "experiment-messages";
+
+    /** How long the loss and the return of the quorum may take, with Kafka's own timeouts on a slow machine. */
+    public static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** The options that choose the cluster, and the folder of the run. */
+    public record Settings(
+            KillNode.RuntimeKind runtime,
+            Optional<Timeouts> timeouts,
+            Path dataDir,
+            String killCommand,
+            String startCommand,
+            Path run) {
+        public String timeoutsName() {
+            return timeouts.orElse(Timeouts.DEFAULT).toString();
+        }
+    }
+
+    /** Its listener gets all events of the experiment. */
+    public final Cli.Common common;
+
+    public final Settings settings;
+    public final Messages words;
+    /** It ran before (wholly or in part), and is left running. */
+    protected boolean found;
+
+    protected boolean newData;
+    protected boolean up;
+    private ClusterRoles roles = ClusterRoles.CLASSIC;
+    private boolean isSilent;
+
+    protected ExperimentCluster(Settings settings, Cli.Common common, Messages words) {
+        this.settings = settings;
+        this.common = common;
+        this.words = words;
+    }
+
+    /** Has the steps that break and use the cluster say nothing of it. */
+    public void silence() {
+        isSilent = true;
+    }
+
+    /** Returns where the steps that break and use the cluster say what they do. */
+    public PrintWriter err() {
+        return isSilent ? quiet() : common.err;
+    }
+
+    /** Keeps other experiments off the nodes. Returns null for a cluster of the user's own, which may have several. */
+    public RunLock reserve() throws IOException, InterruptedException {
+        String user = "a " + common.spec.name() + " that writes to " + settings.run;
+        return switch (settings.runtime) {
+            case EMBEDDED -> LocalCluster.reserve(settings.dataDir, user);
+            case DOCKER -> RunLock.ofContainers(user);
+            default -> null;
+        };
+    }
+
+    /** Returns what one would type for it. */
+    public abstract String command();
+
+    /** Has its nodes reach each other by links that can be cut, or refuses it if it runs without. */
+    public void needLinks() {
+        throw new UnsupportedOperationException(); // whoever asks knows the runtime
+    }
+
+    /** Returns when its nodes serve. @param report gets sentences on what was found and done */
+    public abstract void up(Consumer<String> report) throws Exception;
+
+    /** Returns the command that ends what this started. */
+    public String endCommand() {
+        return "";
+    }
+
+    /** Ends what this started, or says how to, and deletes the data that this made if no failure may be in it. */
+    public void end(boolean isFailed) throws Exception {
+        try {
+            if (isFailed) {
+                endAndKeep();
+            } else {
+                endAndDelete();
+            }
+        } catch (Exception e) {
+            nameEnd();
+            throw e;
+        }
+    }
+
+    /** Says that what this started still runs, and the command that ends it. */
+    public void nameEnd() {
+        common.say("%s", words.text("ended.running", endCommand()));
+    }
+
+    /** Ends what this started, and deletes the data that this made. */
+    protected abstract void endAndDelete() throws Exception;
+
+    /** Ends what this started, and keeps all data. */
+    protected abstract void endAndKeep() throws Exception;
+
+    public boolean isFound() {
+        return found;
+    }
+
+    /** Returns whether it stays as it is when the experiment is over. */
+    public boolean isLeft() {
+        return found;
+    }
+
+    public boolean isUp() {
+        return up;
+    }
+
+    /** Returns what is said of a node that is down although nobody ended it. */
+    final String ended(String node, String why) {
+        return words.text("node.ended", node, Instant.now().truncatedTo(ChronoUnit.SECONDS), why);
+    }
+
+    /** Returns who will be broker and who will vote, where that is known before the cluster is up. */
+    public Optional<ClusterRoles> expectedRoles() throws IOException {
+        return Optional.empty();
+    }
+
+    /** Returns which nodes are brokers and which vote, after askRoles(). */
+    public ClusterRoles roles() {
+        return roles;
+    }
+
+    /** Asks the running cluster who is a broker and who votes. */
+    public void askRoles() throws Exception {
+        try (Admin admin = common.admin()) {
+            Set<Integer> brokers = admin.describeCluster().nodes().get().stream()
+                    .map(Node::id)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            Set<Integer> voters = admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
+                    .map(QuorumInfo.ReplicaState::replicaId)
+                    .collect(Collectors.toCollection(TreeSet::new));
+            roles = new ClusterRoles(brokers, voters);
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof UnsupportedVersionException) {
+                throw new Cli.Exit(2, words.text("external.zookeeper"));
+            }
+            throw e;
+        }
+    }
+
+    /** Returns where the nodes' disks are, if this process can read them. */
+    public Optional<Path> dataDir() {
+        return Optional.empty();
+    }
+
+    /** Returns whether it has no records and no groups from before this experiment. */
+    public boolean isNew() {
+        return newData;
+    }
+
+    public boolean isExternal() {
+        return settings.runtime == KillNode.RuntimeKind.EXTERNAL;
+    }
+
+    /**
+     * Changes the quorum or the version of a node, as 'cluster' does. Returns what that prints.
+     *
+     * @param node null where the action takes none
+     */
+    public List<String> change(ClusterAction change, String node) throws Exception {
+        throw new UnsupportedOperationException("" + change); // whoever asks knows the runtime
+    }
+
+    /** Returns a sentence on each node that is down although nobody ended it, by its name, as far as that is seen. */
+    public Map<String, String> failures() throws Exception {
+        return Map.of();
+    }
+
+    /** Returns a node's log; nothing where it is not at hand. */
+    public List<String> log(int node) throws Exception {
+        return List.of();
+    }
+
+    /** Returns what one would type for what a node's log says of the others. */
+    public String explainCommand(String node) {
+        return "cluster logs " + node + " --explain";
+    }
+
+    /** Leaves it to the user, with what a change has stopped that was interrupted. */
+    public void leave() throws Exception {}
+
+    /** Returns the options by which clients of the cluster connect and log in. */
+    public List<String> clientOptions() {
+        return options("-b", common.bootstrapServer, "--command-config", common.commandConfig);
+    }
+
+    /** Returns the options by which kill-node reaches the nodes. */
+    protected abstract List<String> nodeOptions();
+
+    /** Returns the options that have a value. */
+    public static List<String> options(Object... namesAndValues) {
+        List<String> options = new ArrayList<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            if (namesAndValues[i + 1] != null) {
+                options.addAll(List.of(namesAndValues[i].toString(), namesAndValues[i + 1].toString()));
+            }
+        }
+        return options;
+    }
+
+    public static PrintWriter quiet() {
+        return new PrintWriter(Writer.nullWriter());
+    }
+
+    /** Returns what other packages need to reach the cluster. @param command the source that their events name */
+    public Cli.Common connection(String command, PrintWriter err, Consumer<Map<String, Object>> listener) {
+        return Connection.of(command, err, listener, clientOptions());
+    }
+
+    /** Returns the arguments of a step, with what it needs to reach the cluster. */
+    public List<String> reaching(List<String> args) {
+        return Stream.concat(clientOptions().stream(), args.stream()).toList();
+    }
+
+    /** Returns what knows its nodes' processes or containers. */
+    public KillNode.NodeRuntime nodeRuntime() throws Exception {
+        return killNode(List.of("all")).runtime();
+    }
+
+    /** Returns a kill-node that is configured to reach the nodes. */
+    public KillNode killNode(List<String> args) {
+        KillNode script = new KillNode();
+        List<String> all = new ArrayList<>(nodeOptions());
+        all.addAll(args);
+        return script.common.configure(script, err(), common.listener, reaching(all));
+    }
+
+    public void emit(String type, EventFields fields) {
+        common.listener.accept(event(type, fields));
+    }
+
+    /** Returns an event of the experiment itself. */
+    public Map<String, Object> event(String type, EventFields fields) {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("ts", Cli.timestamp());
+        event.put("source", common.spec.name());
+        event.put("type", type);
+        event.putAll(fields.asMap());
+        return event;
+    }
+
+    /** Waits for a condition that a text names, as long as a task works on which it depends. */
+    public void await(String condition, Future<?> task, Callable<Boolean> test) throws Exception {
+        String what = words.text("await." + condition);
+        Await.until(test, PATIENCE, task, () -> words.text("seen.not", what, PATIENCE.toSeconds()));
+    }
+}

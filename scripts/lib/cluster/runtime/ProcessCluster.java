@@ -1,0 +1,222 @@
+package scripts.lib.cluster.runtime;
+
+import java.io.*;
+import java.nio.file.*;
+import java.util.*;
+import java.util.function.*;
+import java.util.stream.Collectors;
+import scripts.lib.cluster.embedded.ClusterAction;
+import scripts.lib.cluster.embedded.ClusterLinks;
+import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.EmbeddedCluster;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.cluster.embedded.NodeEnd;
+import scripts.lib.cluster.embedded.NodePorts;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.embedded.RunData;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Messages;
+
+/** JVMs on this machine: three, or what 'cluster up' made. */
+public class ProcessCluster extends ExperimentCluster {
+    private EmbeddedCluster cluster;
+    private Cli.Common ofCluster;
+    private final Set<String> topics;
+    private volatile boolean changing;
+    private boolean hasLinks;
+
+    /**
+     * @param topics that experiments of this kind create, by which what they have left is known; none if the folder is
+     *     theirs alone, and is emptied first
+     */
+    public ProcessCluster(Settings settings, Set<String> topics, Cli.Common common, Messages words) {
+        super(settings, common, words);
+        this.topics = topics;
+    }
+
+    @Override
+    public String command() {
+        return "cluster up " + (hasLinks ? "--links " : "") + "--timeouts " + settings.timeoutsName();
+    }
+
+    @Override
+    public void needLinks() {
+        ClusterLinks.requirePossible();
+        boolean isUp = local().nodes().stream().anyMatch(node -> node.process().isPresent());
+        if (isUp && !local().links().exist()) throw new Cli.Exit(Cli.REFUSED, words.text("links.missing"));
+        hasLinks = true;
+    }
+
+    /** A new cluster has the usual nodes. What an earlier lab has left may be deleted for one, or be kept. */
+    @Override
+    public Optional<ClusterRoles> expectedRoles() throws IOException {
+        if (!local().hasData()) return Optional.of(ClusterRoles.CLASSIC);
+        if (data().run().isPresent()) return Optional.empty();
+        return Optional.of(new ClusterRoles(ids(NodeSpec::isBroker), ids(NodeSpec::isController)));
+    }
+
+    private Set<Integer> ids(Predicate<NodeSpec> role) {
+        return local().shape().nodes().stream().filter(role).map(NodeSpec::id).collect(Collectors.toSet());
+    }
+
+    @Override
+    public void up(Consumer<String> report) throws Exception {
+        ClusterOptions options = prepare(report);
+        if (options.fresh || !local().hasData()) choosePorts(options, report);
+        EmbeddedCluster.Up done;
+        try {
+            done = cluster.up();
+        } catch (Exception e) {
+            data().keep(); // what this would have made is gone, and what is there was there before
+            throw e;
+        }
+        up = true;
+        found = done.ranBefore();
+        newData = done.newData();
+        common.commandConfig = cluster.local().clientProperties();
+        common.bootstrapServer = cluster.local().shape().bootstrap();
+        report.accept(describe(done));
+    }
+
+    private String describe(EmbeddedCluster.Up done) {
+        if (done.alreadyUp()) return words.text("cluster.found");
+        int brokers = cluster.local().shape().brokers().size();
+        return words.text(
+                found ? "cluster.completed" : "cluster.up", done.took().toMillis() / 1e3, brokers);
+    }
+
+    /** Deletes what an earlier lab has left, and notes whose the data is that is made now. */
+    ClusterOptions prepare(Consumer<String> report) throws Exception {
+        ClusterOptions options = new ClusterOptions();
+        options.timeouts = settings.timeouts().orElse(null); // a cluster that is up may have either
+        options.fresh = topics.isEmpty();
+        options.links = hasLinks;
+        ofCluster = Connection.of("cluster", common.err, common.listener, List.of());
+        cluster = new EmbeddedCluster(settings.dataDir(), options, ofCluster);
+        if (options.fresh) return options;
+        deleteLeftData(report);
+        if (!local().hasData()) data().begin(settings.run());
+        return options;
+    }
+
+    /** Chooses other ports for a new cluster where the usual ones are taken, as by the cluster of another user. */
+    void choosePorts(ClusterOptions options, Consumer<String> report) {
+        int base = NodePorts.freeBase();
+        if (base == NodeSpec.clientPort(1)) return;
+        options.portBase = base;
+        report.accept(words.text("cluster.ports", base));
+    }
+
+    /**
+     * Deletes what a lab began and did not delete, since it failed or was killed: its topics and groups would be taken
+     * for this one's. Data with topics of others is theirs by now.
+     */
+    private void deleteLeftData(Consumer<String> report) throws Exception {
+        Optional<String> run = data().run();
+        if (run.isPresent() && local().exists() && topics.containsAll(local().topics())) {
+            String size = local().size();
+            cluster.down(true);
+            cluster.deleteData();
+            report.accept(words.text("cluster.deleted", size, run.get()));
+        }
+        data().keep();
+    }
+
+    /** Also when 'cluster up' has taken it over meanwhile. */
+    @Override
+    public boolean isLeft() {
+        try {
+            return found || newData && local().hasData() && data().run().isEmpty();
+        } catch (IOException unknown) {
+            return true;
+        }
+    }
+
+    @Override
+    public Optional<Path> dataDir() {
+        return Optional.of(settings.dataDir());
+    }
+
+    @Override
+    public Map<String, String> failures() throws IOException {
+        Map<String, String> failures = new LinkedHashMap<>();
+        for (LocalNode node : changing ? List.<LocalNode>of() : local().nodes()) {
+            if (!Files.exists(node.folder)) {
+                failures.put(node.name, words.text("node.deleted", node.name, node.folder));
+            } else {
+                NodeEnd.ofItself(node).ifPresent(why -> failures.put(node.name, ended(node.name, why)));
+            }
+        }
+        return failures;
+    }
+
+    private RunData data() {
+        return new RunData(local());
+    }
+
+    private LocalCluster local() {
+        return new LocalCluster(settings.dataDir());
+    }
+
+    @Override
+    public List<String> log(int node) throws Exception {
+        return Files.readAllLines(local().node(node).log);
+    }
+
+    @Override
+    public List<String> change(ClusterAction change, String node) throws Exception {
+        StringWriter printed = new StringWriter();
+        ofCluster.out = new PrintWriter(printed, true);
+        changing = true;
+        cluster.change(change, node);
+        changing = false;
+        return printed.toString().lines().toList();
+    }
+
+    @Override
+    public void leave() throws Exception {
+        data().keep();
+        ClusterLinks links = local().links();
+        if (links.exist()) links.change(rules -> rules.heal(rules.broken()), ofCluster);
+        if (changing) {
+            cluster.up();
+            common.say("%s", words.text("change.interrupted"));
+        }
+    }
+
+    @Override
+    protected List<String> nodeOptions() {
+        return options("--runtime", "embedded", "--data-dir", settings.dataDir());
+    }
+
+    @Override
+    public String endCommand() {
+        return "./jbang cluster down --data-dir " + settings.dataDir();
+    }
+
+    @Override
+    protected void endAndDelete() throws Exception {
+        cluster.down(newData);
+        up = false;
+        if (newData) {
+            cluster.deleteData();
+            data().keep();
+        } else {
+            sayKept();
+        }
+    }
+
+    @Override
+    protected void endAndKeep() throws Exception {
+        cluster.down(false);
+        up = false;
+        sayKept();
+    }
+
+    private void sayKept() throws IOException {
+        String what = newData ? "cluster.kept" : "cluster.stays";
+        common.say("%s", words.text(what, local().size(), local().dataDir));
+    }
+}

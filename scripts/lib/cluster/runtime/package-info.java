@@ -1,0 +1,2 @@
+/** One interface to embedded, Docker and external clusters. */
+package scripts.lib.cluster.runtime;

@@ -1,0 +1,33 @@
+package scripts.lib.core.cli;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+
+/** Waits for conditions, and notices when a task has died on which they depend. */
+public final class Await {
+    private static final long LOOK_MS = 20;
+
+    private Await() {}
+
+    /**
+     * Waits until a condition holds. Throws what ended the task, if that ends first.
+     *
+     * @param late what to say when the condition does not hold in time
+     */
+    public static void until(Callable<Boolean> condition, Duration limit, Future<?> task, Supplier<String> late)
+            throws Exception {
+        long deadline = System.nanoTime() + limit.toNanos();
+        while (!condition.call()) {
+            requireAlive(task);
+            if (System.nanoTime() - deadline > 0) throw new Cli.Exit(Cli.MISSED, late.get());
+            Thread.sleep(LOOK_MS);
+        }
+    }
+
+    /** Throws what ended a task, if it has died. */
+    public static void requireAlive(Future<?> task) throws Exception {
+        if (task.isDone()) task.get();
+    }
+}

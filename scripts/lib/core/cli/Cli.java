@@ -1,0 +1,352 @@
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+//DEPS info.picocli:picocli:4.7.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS org.slf4j:slf4j-simple:1.7.36
+
+package scripts.lib.core.cli;
+
+import static java.nio.file.StandardOpenOption.*;
+import static java.util.stream.Collectors.*;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.*;
+import java.nio.file.*;
+import java.time.*;
+import java.time.format.DateTimeFormatterBuilder;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.function.*;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.utils.Utils;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * What every script understands alike: exit codes, output, connection. The master of the block that the steps carry,
+ * from which ./jbang format copies it.
+ */
+public class Cli {
+    /** The exit code of a check that found an anomaly, which no step does. */
+    public static final int ANOMALY = 13;
+
+    /** Returns in words what went wrong. */
+    public static String reason(Throwable e) {
+        return Common.reason(e);
+    }
+
+    /** Returns the cluster that $KAFKA_BOOTSTRAP names, or "" without one or if it is the lab. */
+    public static String clusterOfEnvironment(CommandLine.Model.CommandSpec spec) {
+        String chosen = spec.findOption("-b").defaultValue();
+        return Common.isLab(chosen) ? "" : chosen;
+    }
+
+    // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
+    public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
+    public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
+
+    /** Ends a script with an exit code and one sentence: what was wrong, and what to do. */
+    public static class Exit extends RuntimeException implements CommandLine.IExitCodeGenerator {
+        public final int code;
+
+        public Exit(int code, String sentence) {
+            super(sentence);
+            this.code = code;
+        }
+
+        @Override
+        public int getExitCode() {
+            return code;
+        }
+    }
+
+    /** The options of every script, what it prints, and how it reaches the cluster. */
+    @Command(mixinStandardHelpOptions = true, sortOptions = false, version = "kraft-lab 0.1.0")
+    public static class Common {
+        public static final String LAB_NODES = "localhost:29192,localhost:29292,localhost:29392";
+        /** What cluster up writes for clients. */
+        static final Path LAB_CLIENT = Path.of(
+                System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
+                "cluster/client.properties");
+
+        @Option(names = "--json", description = "Print one JSON object per line.")
+        public boolean json;
+
+        @Option(names = "--events", paramLabel = "FILE", description = "Append events to this JSON Lines file.")
+        public File events;
+
+        @Option(
+                names = {"-v", "--verbose"},
+                description = "Show stack traces and the client's own log.")
+        public boolean verbose;
+
+        @Option(
+                names = {"-b", "--bootstrap-server"},
+                paramLabel = "HOST:PORT,...",
+                description = "The cluster (default: $$KAFKA_BOOTSTRAP, else the lab's three nodes).",
+                defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
+        public String bootstrapServer;
+
+        @Option(
+                names = "--command-config",
+                paramLabel = "FILE",
+                description = "Client properties for TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
+                defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
+        public Path commandConfig;
+
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "Give up after this long (default: 30s).")
+        public Duration timeout = Duration.ofSeconds(30);
+
+        @Spec(Spec.Target.MIXEE)
+        public CommandLine.Model.CommandSpec spec;
+
+        public PrintWriter out, err;
+        public Consumer<Map<String, Object>> listener = event -> {};
+        public Executor writer = Runnable::run; // of events: a thread of its own where a disk may be slow
+        public Duration patience = Duration.ofSeconds(10); // of Ctrl-C with a script that cleans up
+        private final Set<String> said = ConcurrentHashMap.newKeySet();
+
+        /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
+        public int run(Callable<Integer> script, PrintWriter out, PrintWriter err, String... args) {
+            Thread worker = Thread.currentThread();
+            CompletableFuture<Void> end = new CompletableFuture<>();
+            Thread hook = new Thread(() -> {
+                worker.interrupt();
+                end.completeOnTimeout(null, patience.toMillis(), TimeUnit.MILLISECONDS)
+                        .join();
+            });
+            Runtime.getRuntime().addShutdownHook(hook);
+            try {
+                int code = commandLine(script, out, err).execute(args);
+                // ./jbang replaces the CDS archive of a run that ended before it used most classes.
+                String archive = System.getProperty("kl_archive");
+                if (archive != null && (code == USAGE || code == UNREACHABLE)) new File(archive + ".few").mkdir();
+                out.flush(); // of a Printer, checkError() does not
+                boolean isLost = out.checkError() && new File("/dev/stdout").getTotalSpace() > 0; // a pipe has none
+                return isLost && code == OK ? explain(new Exit(FAILED, "Output not written: is the disk full?")) : code;
+            } catch (OutOfMemoryError e) {
+                return explain(new Exit(FAILED, "Out of memory: set a larger heap, as in JAVA_TOOL_OPTIONS=-Xmx8g."));
+            } finally {
+                err.flush();
+                if (hook.getState() == Thread.State.NEW) Runtime.getRuntime().removeShutdownHook(hook);
+                end.complete(null);
+            }
+        }
+
+        /** Sets up a script that another calls: events go to the listener; no stdout, no $KAFKA_COMMAND_CONFIG. */
+        public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
+            this.listener = listener;
+            commandLine(script, new PrintWriter(Writer.nullWriter()), err)
+                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null)
+                    .parseArgs(args.toArray(String[]::new));
+            return script;
+        }
+
+        protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
+            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
+            this.out = out;
+            this.err = err;
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
+            Numbers.readBy(line);
+            return line.setOut(out)
+                    .setErr(err)
+                    .setCaseInsensitiveEnumValuesAllowed(true)
+                    .setParameterExceptionHandler((e, a) -> explain(new Exit(USAGE, e.getMessage() + " (see --help)")))
+                    .setExecutionExceptionHandler((e, cli, parsed) -> explain(e));
+        }
+
+        private int explain(Exception problem) {
+            if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
+            Exit exit = exit(problem);
+            err.println(printable(exit.getMessage()));
+            return exit.code;
+        }
+
+        /** Returns how a script ends that an exception has ended. */
+        public Exit exit(Throwable e) {
+            if (e instanceof CommandLine.IExitCodeGenerator exit) return new Exit(exit.getExitCode(), e.getMessage());
+            if (e instanceof InterruptedException) return new Exit(INTERRUPTED, "Interrupted.");
+            if (e instanceof AuthenticationException)
+                return unreachable(reason(e).replace("NotAfter:", "certificate expired"));
+            if (e instanceof AuthorizationException) return new Exit(FAILED, "Not permitted: " + e.getMessage());
+            if (e instanceof org.apache.kafka.common.errors.TimeoutException) return unreachable(Endpoint.MUTE);
+            if (e instanceof ConfigException) return refused(e);
+            if (e.getCause() != null) return exit(e.getCause());
+            return new Exit(FAILED, e.getClass().getSimpleName() + ": " + e.getMessage() + " (-v shows where)");
+        }
+
+        /** Returns in words what went wrong. The first cause knows most, but of some only the class says it. */
+        public static String reason(Throwable e) {
+            if (e.getCause() != null) return reason(e.getCause());
+            String why = e instanceof FileSystemException file ? file.getReason() : e.getMessage();
+            if (why != null) return why;
+            String kind = e.getClass().getSimpleName().replaceFirst("(Exception|Error)$", "");
+            return kind.replaceAll("(?<=[a-z])(?=[A-Z])", " ").toLowerCase(Locale.ROOT);
+        }
+
+        public static String notWritten(String file, IOException e) {
+            return "Cannot write " + file + ": " + reason(e) + "; name another file.";
+        }
+
+        /** Prints a line of progress or a warning to stderr. */
+        public void say(String format, Object... args) {
+            err.println(printable(args.length == 0 ? format : String.format(Locale.ROOT, format, args)));
+        }
+
+        void sayOnce(String warning) {
+            if (said.add(warning)) say("%s", warning);
+        }
+
+        public void emit(String type, Object... pairs) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (int i = 0; i < pairs.length; i += 2) fields.put((String) pairs[i], pairs[i + 1]);
+            emit(type, fields);
+        }
+
+        /** Writes an event to --events, to the listener, and with --json to stdout. */
+        public synchronized void emit(String type, Map<String, ?> fields) {
+            Map<String, Object> event = new LinkedHashMap<>(Map.of("ts", timestamp()));
+            event.put("source", spec.name());
+            event.put("type", type);
+            event.putAll(fields);
+            writer.execute(() -> write(event));
+        }
+
+        private void write(Map<String, Object> event) {
+            listener.accept(event);
+            try {
+                String line = json || events != null ? printable(JSON.std.asString(event)) : "";
+                if (json) out.println(line);
+                if (events != null) Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
+            } catch (IOException e) {
+                throw new Exit(FAILED, notWritten("--events " + events, e));
+            }
+        }
+
+        /** Returns an Admin of the addresses that answer, else of those that may: it stays with a paused broker. */
+        public Admin admin(Object... pairs) {
+            Properties properties = client(pairs);
+            properties.put("bootstrap.servers", usable(properties, Endpoint.MUTE));
+            int ms = new AdminClientConfig(properties).getInt("request.timeout.ms"); // may be above --timeout
+            properties.put("request.timeout.ms", "" + Math.min(ms, timeout.toMillis()));
+            properties.putIfAbsent("default.api.timeout.ms", "" + timeout.toMillis());
+            return create(Admin::create, properties);
+        }
+
+        /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
+        public Properties client(Object... pairs) {
+            if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
+            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
+            if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
+            if (("" + commandConfig).isEmpty()) commandConfig = null;
+            boolean isLab = bootstrapServer.equals(LAB_NODES);
+            if (commandConfig == null && isLab && Files.exists(LAB_CLIENT)) commandConfig = LAB_CLIENT;
+            if (isLab && !isTyped && isHomeDown())
+                sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
+            Properties properties = new Properties();
+            try { // AbstractConfig replaces ${env:NAME} and the like
+                properties.putAll(
+                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
+            } catch (IOException | IllegalArgumentException e) {
+                throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
+            }
+            if (!isTyped) bootstrapServer = properties.getProperty("bootstrap.servers", bootstrapServer);
+            bootstrapServer = bootstrapServer.replaceAll("\\h", " "); // a web page has other blanks as well
+            properties.put("bootstrap.servers", bootstrapServer);
+            for (int i = 0; i < pairs.length; i += 2) properties.put("" + pairs[i], "" + pairs[i + 1]);
+            return properties;
+        }
+
+        /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
+        static boolean isHomeDown() {
+            File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
+            boolean isChosen = System.getenv("KRAFT_LAB_HOME") != null;
+            return isChosen && (nodes == null || Arrays.stream(nodes).noneMatch(Common::runs));
+        }
+
+        private static boolean runs(File node) {
+            try {
+                Object pid = JSON.std.mapFrom(new File(node, "node.json")).get("pid");
+                return ProcessHandle.of(((Number) pid).longValue()).isPresent();
+            } catch (IOException | RuntimeException e) {
+                return false; // it is no node, or has never run
+            }
+        }
+
+        /** Returns the bootstrap addresses without an obstacle, else those with a tolerated one, or ends with 10. */
+        public String usable(Properties properties, String... tolerated) {
+            String protocol = properties.getProperty("security.protocol", "PLAINTEXT");
+            Map<String, String> found = Endpoint.obstacles(nodes(bootstrapServer), 1_500, protocol);
+            if (found.containsKey("")) return found.get("");
+            for (String obstacle : tolerated) if (found.containsKey(obstacle)) return found.get(obstacle);
+            throw unreachable(String.join("; ", found.keySet()));
+        }
+
+        public Exit unreachable(String why) {
+            String settings = commandConfig == null ? "" : " with " + commandConfig;
+            return new Exit(UNREACHABLE, "No cluster at " + bootstrapServer + settings + ": " + why + ".");
+        }
+
+        /** Parses HOST:PORT,... into nodes with the ids -1, -2, ... */
+        public static List<Node> nodes(String addresses) {
+            List<Node> nodes = new ArrayList<>();
+            for (String address : addresses.strip().split("\\s*,\\s*")) {
+                Integer port = Utils.getPort(address);
+                String wrong = "'" + address + "' is not a broker's address: write HOST:PORT, as in localhost:9092.";
+                if (port == null || port > 65_535) throw new Exit(USAGE, wrong);
+                nodes.add(new Node(-1 - nodes.size(), Utils.getHost(address), port));
+            }
+            return nodes;
+        }
+
+        /** Makes a client, or ends with 2 and what it has against its properties. */
+        public static <T> T create(Function<Properties, T> constructor, Properties properties) {
+            try {
+                return constructor.apply(properties);
+            } catch (KafkaException e) {
+                boolean isSasl = properties.getProperty("security.protocol", "").startsWith("SASL");
+                if (!isSasl || properties.containsKey("sasl.jaas.config")) throw refused(e);
+                throw new Exit(USAGE, "SASL needs sasl.jaas.config in the --command-config file.");
+            }
+        }
+
+        private static Exit refused(Throwable e) {
+            if (e.getCause() != null) return refused(e.getCause());
+            String why = e.getClass().getSimpleName() + ": " + e.getMessage();
+            return new Exit(USAGE, "Client properties refused: " + why + ".");
+        }
+
+        /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
+        public void nameCluster(Properties client) {
+            String at = client.getProperty("bootstrap.servers");
+            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
+            if (!isTyped && !isLab(at)) sayOnce("Cluster: " + at + ".");
+        }
+
+        /** Whether addresses are those of the lab's own nodes. */
+        static boolean isLab(String addresses) {
+            String node = "(localhost|127\\.0\\.0\\.1|\\[::1]|\\Q" + System.getenv("LAB_HOST") + "\\E):29\\d92";
+            return addresses.matches(node + "(\\s*,\\s*" + node + ")*");
+        }
+    }
+
+    /** Returns a text from a cluster, record or file with everything escaped that could forge a line or a colour. */
+    public static String printable(Object value) {
+        var control = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]").matcher("" + value);
+        IntFunction<String> escape = half -> String.format(Locale.ROOT, "\\\\u%04x", half);
+        return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
+    }
+
+    public static String timestamp() {
+        return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
+    }
+    // ---- End of what is common. ----
+}

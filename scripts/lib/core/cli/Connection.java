@@ -1,0 +1,31 @@
+package scripts.lib.core.cli;
+
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** What a room needs of a script to reach a cluster and to report, for those who call the room without the script. */
+@Command
+public final class Connection {
+    @Mixin
+    final Cli.Common common = new Cli.Common();
+
+    private Connection() {}
+
+    /**
+     * Returns the connection of a script.
+     *
+     * @param script the source that its events name
+     * @param options of the connection: -b, --command-config, --timeout
+     */
+    public static Cli.Common of(
+            String script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> options) {
+        Connection connection = new Connection();
+        connection.common.configure(connection, err, listener, options);
+        connection.common.spec.name(script);
+        return connection.common;
+    }
+}

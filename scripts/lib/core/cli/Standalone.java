@@ -1,0 +1,29 @@
+package scripts.lib.core.cli;
+
+import picocli.CommandLine.IExitCodeGenerator;
+
+/**
+ * Calls into a standalone script. Each of those scripts is self-contained, so it has its own {@code Exit} class, which
+ * {@code catch (Cli.Exit e)} would miss. Wrap every call whose failure you want to catch.
+ */
+public final class Standalone {
+    private Standalone() {}
+
+    /** A call into a script that may throw one kind of checked exception. */
+    @FunctionalInterface
+    public interface Call<T, E extends Exception> {
+        T run() throws E;
+    }
+
+    /** Runs the call, and rethrows a script's {@code Exit} as {@link Cli.Exit} with the same code and message. */
+    public static <T, E extends Exception> T call(Call<T, E> call) throws E {
+        try {
+            return call.run();
+        } catch (RuntimeException e) {
+            if (e instanceof IExitCodeGenerator exit) {
+                throw (Cli.Exit) new Cli.Exit(exit.getExitCode(), e.getMessage()).initCause(e);
+            }
+            throw e;
+        }
+    }
+}

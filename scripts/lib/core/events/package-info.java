@@ -1,0 +1,2 @@
+/** Reads and writes the JSON event stream. */
+package scripts.lib.core.events;

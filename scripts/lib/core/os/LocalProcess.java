@@ -1,0 +1,261 @@
+package scripts.lib.core.os;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.*;
+import java.nio.file.*;
+import java.util.*;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.*;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Cli;
+
+/** Processes of this machine: which of them is a given one, which has a word on its command line, and their end. */
+public final class LocalProcess {
+    /** Marks a node's process, so that one is found whose node.json was never written. */
+    public static final String NODE = "-Dkraft-lab.node=";
+
+    private static final long KILL_AFTER_MS = 4_000;
+    private static final long GIVE_UP_AFTER_MS = 15_000;
+
+    private LocalProcess() {}
+
+    /** Returns when a process started, in clock ticks since the boot, or null where there is no /proc. */
+    public static Long startTicks(long pid) {
+        try {
+            return Long.valueOf(stat(pid)[19]);
+        } catch (IOException noSuch) {
+            return null;
+        }
+    }
+
+    public static String bootId() {
+        try {
+            return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip();
+        } catch (IOException notLinux) {
+            return null;
+        }
+    }
+
+    /** Reads the fields of /proc/PID/stat from the third on: the second may contain any character. */
+    private static String[] stat(long pid) throws IOException {
+        String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+    }
+
+    /** Returns false for a zombie as well: where nobody reaps orphans, as in containers without an init, it stays. */
+    public static boolean isAlive(ProcessHandle process) {
+        try {
+            String[] fields = stat(process.pid());
+            // The first thread may be a zombie while others are still ending, and hold the ports.
+            boolean isZombie = fields[0].equals("Z") && fields[17].equals("1");
+            return !isZombie && process.isAlive();
+        } catch (IOException notLinux) {
+            return process.isAlive();
+        }
+    }
+
+    /** Returns the living JVMs with a mark of ours: a word of this beginning that ends with the path of a file here. */
+    public static Stream<ProcessHandle> jvmsWith(String mark) {
+        return ProcessHandle.allProcesses()
+                .filter(p -> p.info().command().orElse("").endsWith("java"))
+                .filter(p -> markedPath(p, mark).isPresent())
+                .filter(LocalProcess::isAlive);
+    }
+
+    /** Returns the path in a process's mark. A container's process may have the same mark for a file of its own. */
+    public static Optional<Path> markedPath(ProcessHandle process, String mark) {
+        try {
+            return argument(process, mark).map(Path::of).filter(path -> isSameFor(process, path));
+        } catch (InvalidPathException notOurs) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns whether a path leads a process to the same place as this one; of a file that is gone, to its folder. */
+    private static boolean isSameFor(ProcessHandle process, Path path) {
+        if (!Files.exists(Path.of("/proc/self/root"))) {
+            return true; // without /proc, no container shares the process ids of this machine
+        }
+        String root = "/proc/" + process.pid() + "/root";
+        Path here = path;
+        while (!Files.exists(here)) {
+            if (Files.exists(Path.of(root + here))) return false;
+            here = here.getParent();
+        }
+        try { // by the real path as well: an absolute link found below that root leads out of it
+            return Files.isSameFile(Path.of(root + here), here)
+                    && Files.isSameFile(Path.of(root + here.toRealPath()), here);
+        } catch (IOException unreadable) {
+            return false;
+        }
+    }
+
+    /** Returns what follows the beginning in the first word that has it. */
+    public static Optional<String> argument(ProcessHandle process, String beginning) {
+        return Stream.of(process.info().arguments().orElse(new String[0]))
+                .filter(a -> a.startsWith(beginning))
+                .map(a -> a.substring(beginning.length()))
+                .findFirst();
+    }
+
+    public static void signal(ProcessHandle process, String signal) throws Exception {
+        new ProcessBuilder("kill", "-" + signal, "" + process.pid())
+                .redirectErrorStream(true)
+                .start()
+                .waitFor();
+    }
+
+    /** Sends SIGTERM to them, and to a paused one SIGCONT first. */
+    public static void terminate(Collection<ProcessHandle> processes) throws Exception {
+        for (ProcessHandle process : processes) {
+            signal(process, "CONT");
+            process.destroy();
+        }
+    }
+
+    /**
+     * Waits for their end, and sends SIGKILL after four seconds: the last nodes have no quorum left for a controlled
+     * shutdown. An interrupt brings that forward, and leaves none behind. Returns whether there was one.
+     */
+    public static boolean awaitEnd(Collection<ProcessHandle> processes) {
+        long began = System.nanoTime();
+        boolean interrupted = false;
+        for (ProcessHandle process : processes) {
+            while (isAlive(process)) {
+                long ms = (System.nanoTime() - began) / 1_000_000;
+                if (ms > GIVE_UP_AFTER_MS) {
+                    throw new Cli.Exit(1, "Process " + process.pid() + " did not end, even by SIGKILL.");
+                }
+                if (ms > KILL_AFTER_MS || interrupted) process.destroyForcibly();
+                try {
+                    Thread.sleep(10);
+                } catch (InterruptedException e) {
+                    interrupted = true;
+                }
+            }
+        }
+        return interrupted;
+    }
+
+    static boolean isOnPath(String command) {
+        String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
+        return Stream.of(path.split(File.pathSeparator)).anyMatch(d -> new File(d, command).canExecute());
+    }
+
+    /** Returns what begins a command that gets a session of its own: Ctrl-C in this terminal does not reach it. */
+    public static List<String> detached() {
+        return isOnPath("setsid") ? List.of("setsid") : List.of();
+    }
+
+    /**
+     * Starts a process with its output in a file, by way of a shell: it is no child of this JVM, which would exit 0.3 s
+     * later while it has one.
+     */
+    public static ProcessHandle launch(List<String> command, Path output) throws IOException {
+        List<String> shell =
+                new ArrayList<>(List.of("sh", "-c", "trap '' INT; \"$@\" < /dev/null >> \"$0\" 2>&1 & echo $!"));
+        shell.add(output.toString());
+        shell.addAll(command);
+        Process started = new ProcessBuilder(shell)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        String pid = new String(started.getInputStream().readAllBytes(), UTF_8).strip();
+        return ProcessHandle.of(Long.parseLong(pid))
+                .orElseThrow(() -> new Cli.Exit(1, command.get(0) + " ended at once: look into " + output + "."));
+    }
+
+    // ---- Who has a port ----
+
+    private static final Pattern PID = Pattern.compile("pid=(\\d+)|^p(\\d+)", Pattern.MULTILINE);
+    private static final String DOCKER =
+            "a Docker container: if it is one of the compose cluster, run 'docker compose -f"
+                    + " compose/compose.yaml down' (-v also deletes its data)";
+
+    /** Returns who listens on a port, and what to do about it. It ends a sentence, but for the full stop. */
+    public static String portOwner(int port) {
+        Optional<ProcessHandle> listener =
+                listenerPid(port).flatMap(ProcessHandle::of).or(() -> nodeWith(port));
+        if (listener.isPresent()) return describe(listener.get());
+        // Docker's proxy is root's, so that other users are not told its pid.
+        String proxy = ".*docker-proxy .*-host-port " + port + " .*";
+        boolean isDocker = ProcessHandle.allProcesses()
+                .anyMatch(p -> p.info().commandLine().orElse("").matches(proxy));
+        String lookup = "'sudo lsof -i :" + port + "' or 'docker ps' may name it";
+        return isDocker ? DOCKER : "a process that is not visible to this user: " + lookup;
+    }
+
+    private static String describe(ProcessHandle listener) {
+        Optional<Path> node = markedPath(listener, NODE);
+        if (node.isPresent()) {
+            String user = listener.info().user().orElse("another user");
+            return "the cluster in " + Cli.printable(node.get().getParent()) + " (of " + user + ", pid "
+                    + listener.pid() + ")";
+        }
+        String command = listener.info().command().orElse("unknown command");
+        String name = Cli.printable(Path.of(command).getFileName());
+        if (name.matches("dockerd|docker-proxy")) { // dockerd itself listens where its proxy is switched off
+            return DOCKER;
+        }
+        return "pid " + listener.pid() + " (" + name + "): stop it, or use the cluster there with --bootstrap-server";
+    }
+
+    /** Finds a node of the lab without ss and lsof, which a small container may lack. */
+    private static Optional<ProcessHandle> nodeWith(int port) {
+        return jvmsWith(NODE)
+                .filter(p -> markedPath(p, NODE)
+                        .filter(folder -> hasPort(folder, port))
+                        .isPresent())
+                .findFirst();
+    }
+
+    private static boolean hasPort(Path folder, int port) {
+        try {
+            String settings = Files.readString(folder.resolve("server.properties"));
+            return Pattern.compile("(?m)^listeners=.*:" + port + "\\b")
+                    .matcher(settings)
+                    .find();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Asks ss, which Linux has, and lsof, which macOS has. */
+    private static Optional<Long> listenerPid(int port) {
+        List<List<String>> commands = List.of(
+                List.of("ss", "-ltnpH", "sport = :" + port),
+                List.of("lsof", "-nP", "-iTCP:" + port, "-sTCP:LISTEN", "-Fp"));
+        for (List<String> command : commands) {
+            Matcher pid = PID.matcher(output(command));
+            if (pid.find()) return Optional.of(Long.valueOf(pid.group(pid.group(1) == null ? 2 : 1)));
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the little that a command prints within two seconds; nothing if there is no such command. */
+    public static String output(List<String> command) {
+        try {
+            Process process = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try {
+                // Read while it runs: a command blocks once its pipe is full.
+                FutureTask<byte[]> printed = new FutureTask<>(process.getInputStream()::readAllBytes);
+                Thread reader = new Thread(printed, "output");
+                reader.setDaemon(true);
+                reader.start();
+                return new String(printed.get(2, TimeUnit.SECONDS), UTF_8);
+            } finally {
+                process.destroyForcibly();
+            }
+        } catch (IOException | ExecutionException | TimeoutException none) {
+            return "";
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return "";
+        }
+    }
+}

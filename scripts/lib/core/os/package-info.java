@@ -1,0 +1,2 @@
+/** Files, locks, processes and the docker command. */
+package scripts.lib.core.os;

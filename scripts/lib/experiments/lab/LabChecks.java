@@ -1,0 +1,231 @@
+package scripts.lib.experiments.lab;
+
+import java.io.File;
+import java.util.*;
+import java.util.stream.Collectors;
+import scripts.ResilientProducer;
+import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.checks.delivery.ConsumerVerdict;
+import scripts.lib.checks.delivery.DeliveryCheck;
+import scripts.lib.checks.delivery.DeliveryVerdict;
+import scripts.lib.checks.delivery.Diagnosis;
+import scripts.lib.checks.delivery.LoadVerdict;
+import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.processing.ProcessingAnomaly;
+import scripts.lib.checks.processing.ProcessingChecker;
+import scripts.lib.checks.processing.ProcessingVerdict;
+import scripts.lib.checks.replicas.ReplicaCheck;
+import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.workload.UserGroup;
+import scripts.lib.faults.node.Faults;
+
+/** The last steps of the lab: whether each acknowledged record is there, and whether it was processed. */
+public final class LabChecks {
+    private final ExperimentCluster cluster;
+    private final Faults faults;
+    private final LabJournal journal;
+    private final LabFolder folder;
+    private final LabVerdict verdict;
+    private final ReportedStoredStep word;
+    private final ReportedProcessedStep processed;
+
+    /** @param verdict gets what the checks find */
+    public LabChecks(
+            ExperimentCluster cluster,
+            Faults faults,
+            LabJournal journal,
+            LabFolder folder,
+            LabVerdict verdict,
+            ReportedStoredStep word,
+            ReportedProcessedStep processed) {
+        this.cluster = cluster;
+        this.faults = faults;
+        this.journal = journal;
+        this.folder = folder;
+        this.verdict = verdict;
+        this.word = word;
+        this.processed = processed;
+    }
+
+    interface Check {
+        void run() throws Exception;
+    }
+
+    /** Answers each question by itself: what ends one check hides no other's result. */
+    public void run(LabProducer producer, LabConsumers consumers, LabSurvivor survivor, List<String> topics)
+            throws Exception {
+        run(List.of(
+                consumers::end,
+                survivor::explain,
+                () -> checkDelivery(producer),
+                () -> word.check(connection("check-delivery"), folder, verdict),
+                () -> checkConsumers(consumers),
+                this::checkLoad,
+                () -> checkReplicas(topics)));
+    }
+
+    /** Throws what ended the first of them, unless another has proved that something is wrong: that says more. */
+    void run(List<Check> checks) throws Exception {
+        Exception first = null;
+        for (Check check : checks) {
+            try {
+                check.run();
+            } catch (Exception e) {
+                Cli.Exit exit = cluster.common.exit(e);
+                if (Thread.currentThread().isInterrupted() || exit.code == Cli.INTERRUPTED) throw e;
+                journal.line(exit.getMessage());
+                if (first == null) first = e;
+            }
+        }
+        if (first != null && !verdict.hasFailed()) throw first;
+    }
+
+    private void checkDelivery(LabProducer producer) throws Exception {
+        journal.begin(journal.text("check.title"), "check-delivery ledger.jsonl");
+        journal.ask("check.question");
+        LabDelivery delivery =
+                new LabDelivery(producer.client.check(connection("check-delivery"), faults.mayHaveLostAcknowledged()));
+        for (DeliveryVerdict topic : delivery.verdicts()) topic.requireNotInterrupted();
+        verdict.delivery = delivery;
+        verdict.acks = producer.acks;
+        if (verdict.program.isPresent()) verdict.sent = withOutcomes(verdict.sent, delivery.worst());
+        for (DeliveryVerdict topic : delivery.verdicts()) {
+            String name = delivery.verdicts().size() == 1 ? "" : topic.topic() + ": ";
+            journal.line(name + counts(topic));
+        }
+        journal.end(meaning(delivery));
+        List<ConsumerVerdict> readers = producer.client.checkGroups(connection("check-delivery"));
+        if (readers.isEmpty()) return;
+        String groups = readers.stream().map(ConsumerVerdict::group).distinct().collect(Collectors.joining(", "));
+        verdict.readers = new LabGroupResult(groups, readers);
+    }
+
+    private String counts(DeliveryVerdict delivery) {
+        return journal.text(
+                "check.counts",
+                delivery.acknowledged(),
+                delivery.log().read(),
+                delivery.count(Anomaly.LOST),
+                delivery.count(Anomaly.DUPLICATE),
+                delivery.count(Anomaly.REORDERED),
+                delivery.count(Anomaly.INCONSISTENT),
+                delivery.count(Anomaly.PHANTOM));
+    }
+
+    /** Returns what a program did, with what became of its records: it sends some again, which the ledger tells. */
+    private static ResilientProducer.Summary withOutcomes(ResilientProducer.Summary sent, DeliveryVerdict delivery) {
+        var records = delivery.ledger();
+        long indeterminate = records.landed() + records.absent();
+        return new ResilientProducer.Summary(
+                records.acknowledged() + records.failed() + indeterminate,
+                records.acknowledged(),
+                records.failed(),
+                indeterminate,
+                sent.errors(),
+                sent.gaps());
+    }
+
+    /** Returns what the check of the producer comes to, for the notebook. */
+    String meaning(LabDelivery delivery) {
+        String reasons = delivery.reasons(journal.words);
+        if (delivery.hasFailed()) {
+            boolean isOfLab = reasons.isEmpty() && verdict.program.isEmpty();
+            return (reasons + " " + journal.text(isOfLab ? "check.fail" : "check.details")).strip();
+        }
+        if (!delivery.worst().verdict().equals("pass")) {
+            return (journal.text("check.incomplete", String.join("; ", delivery.incomplete())) + " " + reasons).strip();
+        }
+        String warnings = delivery.warnings(journal.words);
+        if (verdict.acks.equals("1")) warnings = journal.text("warning.leader-alone");
+        if (!warnings.isEmpty()) return journal.text("check.lucky", (reasons + " " + warnings).strip());
+        if (!reasons.isEmpty()) return reasons;
+        ClusterRoles roles = cluster.roles();
+        return journal.text(roles.replicas() == 1 ? "check.pass-one" : "check.pass", roles.minInSync());
+    }
+
+    private void checkConsumers(LabConsumers consumers) throws Exception {
+        if (consumers.own().isPresent()) checkGroup(consumers.own().get(), consumers.name());
+        else checkProcessing();
+    }
+
+    private void checkProcessing() throws Exception {
+        journal.begin(journal.text("check-processing.title"), "check-processing consumers.jsonl");
+        journal.ask("check-processing.question");
+        ProcessingVerdict processing =
+                ProcessingChecker.check(connection("check-processing"), List.of(file("consumers.jsonl")));
+        processing.requireNotInterrupted();
+        verdict.group = LabGroupResult.of(processing);
+        journal.say(
+                "check-processing.counts",
+                processing.counts().committed(),
+                processing.count(ProcessingAnomaly.SKIPPED),
+                processing.count(ProcessingAnomaly.TWICE),
+                processing.count(ProcessingAnomaly.OUT_OF_ORDER));
+        journal.end(
+                journal.text("check-processing." + processing.verdict(), String.join("; ", processing.incomplete())));
+    }
+
+    /** Checks a group of the user's own: what it committed, and whether it was delivered that. */
+    private void checkGroup(UserGroup own, String group) throws Exception {
+        journal.begin(journal.text("check-group.title"), "check-delivery consumers.jsonl");
+        journal.ask("check-group.question");
+        List<Verdict<?>> verdicts =
+                new ArrayList<>(own.check(connection("check-delivery"), faults.mayHaveLostAcknowledged()));
+        verdicts.addAll(processed.check(connection("check-delivery"), own));
+        for (Verdict<?> each : verdicts) {
+            each.requireNotInterrupted();
+            journal.line(each.sentence());
+        }
+        verdict.group = new LabGroupResult(group, verdicts);
+        String meaning = journal.text("check-group." + verdict.group.meaning());
+        journal.end((meaning + " " + verdict.group.reasons(journal.words)).strip());
+    }
+
+    private void checkLoad() throws Exception {
+        journal.begin(journal.text("check-load.title"), "check-delivery load-ledger.jsonl");
+        journal.ask("check-load.question");
+        LoadVerdict load = DeliveryCheck.checkLoad(
+                        connection("check-delivery"),
+                        List.of(file("load-ledger.jsonl")),
+                        new TopicFilter(),
+                        faults.mayHaveLostAcknowledged())
+                .get(0);
+        load.requireNotInterrupted();
+        verdict.load = load;
+        journal.say(
+                "check-load.counts",
+                load.counts().found(),
+                load.counts().acknowledged(),
+                load.lost(),
+                load.count(Anomaly.UNSEEN),
+                load.count(Anomaly.EXPIRED));
+        String meaning = journal.text("check-load." + load.verdict(), String.join("; ", load.incomplete()));
+        journal.end((meaning + " " + Diagnosis.sentences(load.reasons(), journal.words)).strip());
+    }
+
+    /** Compares the replicas of these topics. */
+    private void checkReplicas(List<String> topics) throws Exception {
+        String command = "check-replicas --topic " + String.join(" --topic ", topics);
+        journal.begin(journal.text("check-replicas.title"), command);
+        journal.ask("check-replicas.question");
+        ReplicaVerdict replicas =
+                new ReplicaCheck(connection("check-replicas"), topics, cluster.settings.dataDir()).run();
+        verdict.replicas = replicas;
+        replicas.findings().forEach(finding -> journal.line(finding.sentence()));
+        journal.say("check-replicas.counts", replicas.same(), replicas.replicas());
+        journal.end(journal.text("check-replicas." + replicas.verdict()));
+    }
+
+    /** Returns what a check needs. @param command the source that its events name */
+    private Cli.Common connection(String command) {
+        return cluster.connection(command, cluster.common.err, journal::record);
+    }
+
+    private File file(String name) {
+        return folder.file(name).toFile();
+    }
+}

@@ -1,0 +1,148 @@
+package scripts.lib.experiments.lab;
+
+import java.nio.file.Path;
+import java.util.*;
+import java.util.concurrent.ExecutorService;
+import org.apache.kafka.clients.admin.Admin;
+import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.clients.group.GroupOptions;
+import scripts.lib.clients.group.OffsetReset;
+import scripts.lib.clients.group.ProcessingGroup;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.experiments.workload.BuiltInGroup;
+import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.experiments.workload.ProgramExit;
+import scripts.lib.experiments.workload.UserGroup;
+
+/** The steps of the consumer group that works beside the producer. */
+public final class LabConsumers {
+    static final String GROUP = "lab";
+
+    private final LabJournal journal;
+    private final String topic;
+    private final ProgramCommand program;
+    private String name = GROUP;
+    /** Is there as soon as its step begins, unless the group is the user's own. */
+    BuiltInGroup group;
+
+    private UserGroup watched;
+    private String failure;
+
+    /** @param program the user's own, or null */
+    public LabConsumers(LabJournal journal, String topic, ProgramCommand program) {
+        this.journal = journal;
+        this.topic = topic;
+        this.program = program;
+    }
+
+    /** Returns the name of the group: {@link #GROUP}, unless another program uses that. */
+    String name() {
+        return name;
+    }
+
+    /** Has the group begin with what is written from now on: on a cluster with a past, it may have offsets. */
+    public void leaveOutEarlierRecords(ExperimentCluster cluster) throws Exception {
+        if (cluster.isNew()) return;
+        try (Admin admin = cluster.common.admin()) {
+            name = new OffsetReset(admin, topic).begin(GROUP);
+        }
+    }
+
+    /** The step that starts the members, and waits until every partition has an owner. */
+    public void begin(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
+        if (program == null) beginOwn(cluster, ledger, background);
+        else beginProgram(cluster, ledger, background);
+    }
+
+    private void beginOwn(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
+        String session = " --command-property " + BuiltInGroup.SESSION;
+        String command = "resilient-consumer --group " + name + " --members 3 --processes --ledger consumers.jsonl";
+        journal.begin(journal.text("consumers.title"), command + session);
+        journal.ask("consumers.question");
+        sayOtherName();
+        GroupOptions options = new GroupOptions();
+        options.topic = topic;
+        options.group = name;
+        options.members = 3;
+        options.ledgerFile = ledger.toFile();
+        options.commandProperties = List.of(BuiltInGroup.SESSION);
+        group = new BuiltInGroup(cluster, options, journal::record);
+        group.start(background);
+        journal.say("consumers.assigned", group.partitions());
+        journal.end(journal.text("consumers.means"));
+    }
+
+    private void sayOtherName() {
+        if (!name.equals(GROUP)) journal.say("consumers.other-name", GROUP, name);
+    }
+
+    private void beginProgram(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
+        journal.begin(journal.text("program-group.title"), program.line());
+        journal.ask("program-group.question");
+        sayOtherName();
+        watched = new UserGroup(cluster, program, topic, name, ledger, ledger.resolveSibling("consumers.log"));
+        watched.start(background);
+        journal.say("program-group.assigned", name, watched.members(), watched.partitions());
+        journal.end(journal.text("program-group.means"));
+    }
+
+    /** Waits until the group has committed what is there, and says how long that took. */
+    void awaitCaughtUp(LabJournal.Since since) throws Exception {
+        boolean isCaughtUp = program == null ? group.awaitCaughtUp() : watched.awaitCaughtUp();
+        journal.waited(since, isCaughtUp ? "seen.caught-up" : "seen.behind");
+    }
+
+    /** The step that has the members leave when they have committed everything. */
+    public void end() throws Exception {
+        if (program == null) endOwn();
+        else endProgram();
+    }
+
+    private void endOwn() throws Exception {
+        journal.begin(journal.text("consumers-stop.title"), "Ctrl-C");
+        journal.ask("consumers-stop.question");
+        group.awaitCaughtUp();
+        ProcessingGroup.Summary done = group.stop();
+        GroupHistory history = done.history();
+        long rebalances =
+                history.ownerless().stream().filter(time -> !time.isStart()).count();
+        journal.say("consumers-stop.done", done.records(), done.distinct(), rebalances);
+        GroupHistory.Wait stall = history.longestWait();
+        if (stall != null) journal.say("consumers-stop.stall", stall.length() / 1e6);
+        journal.end(journal.text("consumers-stop.means"));
+    }
+
+    private void endProgram() throws Exception {
+        journal.begin(journal.text("program-group.stop"), "kill -TERM");
+        journal.ask("program-group.stop-question");
+        boolean isCaughtUp = watched.awaitCaughtUp();
+        Optional<ProgramExit> end = watched.ended();
+        if (end.isPresent()) {
+            failure = journal.text(
+                    "program-group.ended",
+                    end.get().at(),
+                    end.get().code(),
+                    end.get().output());
+        } else if (!isCaughtUp) {
+            failure = journal.text("program-group.behind", ExperimentCluster.PATIENCE.toSeconds());
+        }
+        journal.line(Objects.requireNonNullElseGet(failure, () -> journal.text("program-group.caught-up")));
+        journal.say("program-group.stall", LabJournal.seconds(watched.stop()));
+        journal.end(journal.text("program-group.stop-means"));
+    }
+
+    /** Returns the group if it is the user's own. */
+    Optional<UserGroup> own() {
+        return Optional.ofNullable(watched);
+    }
+
+    /** Returns why a group of the user's own did not get through, if so. */
+    public Optional<String> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    public void abort() throws Exception {
+        if (group != null) group.abort();
+        if (watched != null) watched.abort();
+    }
+}

@@ -1,0 +1,168 @@
+package scripts.lib.experiments.lab;
+
+import java.io.*;
+import java.nio.file.*;
+import java.time.*;
+import java.time.format.DateTimeFormatter;
+import java.util.*;
+import scripts.lib.analysis.report.ReportPage;
+import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.ChecksumFile;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.RunLock;
+
+/** The folder of a run: it takes one, and what others have written there stays as it is. */
+public final class LabFolder implements Closeable {
+    private static final String LEDGER = "ledger.jsonl";
+    private static final List<String> FILES = List.of(
+            "events.jsonl",
+            LEDGER,
+            "consumers.jsonl",
+            "load-ledger.jsonl",
+            "perf.hlog",
+            "producer.log",
+            "consumers.log",
+            "verdict.json",
+            "notebook.md",
+            "notebook.ipynb",
+            "report.html",
+            ChecksumFile.NAME);
+    /** What the folder's mark says that it is. */
+    private static final String RUN = "a run";
+
+    /** What a run writes at its end. */
+    private static final List<String> RESULTS = List.of("verdict.json", "notebook.md", "notebook.ipynb", "report.html");
+
+    private final Path path;
+    /** Whether the lab has created it for itself. */
+    private boolean isNew;
+
+    private RunLock lock;
+
+    public LabFolder(Path path) {
+        this.path = path;
+    }
+
+    /** Creates a folder of its own for a run that names none. */
+    public static LabFolder create(Clock clock) {
+        try {
+            LabFolder folder = new LabFolder(OwnFiles.create(Path.of("runs"), name(clock)));
+            folder.isNew = true;
+            return folder;
+        } catch (IOException e) {
+            throw cannotWrite(Path.of("runs"), e);
+        }
+    }
+
+    static String name(Clock clock) {
+        return DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").format(LocalDateTime.now(clock));
+    }
+
+    public Cli.Exit refusal(IOException e) {
+        return cannotWrite(path, e);
+    }
+
+    private static Cli.Exit cannotWrite(Path path, IOException e) {
+        String why = OwnFiles.reason(e);
+        return new Cli.Exit(1, "Cannot write to the run's folder " + path + ": " + why + "; name another with --out.");
+    }
+
+    /** Returns what others are told of the lab that writes here. */
+    String user() {
+        return "a lab that writes to " + absolute();
+    }
+
+    public Path absolute() {
+        return path.toAbsolutePath().normalize();
+    }
+
+    public Path file(String name) {
+        return path.resolve(name);
+    }
+
+    @Override
+    public String toString() {
+        return path.toString();
+    }
+
+    /**
+     * Refuses a folder with a run, or with files of these names that no lab has written, or that are links. What a lab
+     * began there that came to no producer is not worth keeping.
+     */
+    public void requireUnused(Messages words) {
+        if (Files.exists(file(LEDGER))) throw new Cli.Exit(Cli.REFUSED, words.text("run.taken", path));
+        List<String> there = filesThere();
+        if (!OwnFiles.areOurs(path, RUN, there.stream().map(this::file).toList())) {
+            throw new Cli.Exit(Cli.REFUSED, words.text("run.others", path, String.join(", ", there)));
+        }
+    }
+
+    /**
+     * Makes and marks it, deletes what such a lab has left, and returns where the events go. Until it is closed, no
+     * other lab can do the same.
+     */
+    public Writer claim(Messages words) throws InterruptedException {
+        try {
+            Files.createDirectories(path);
+            lock = RunLock.take(path, "The folder " + path, user());
+            requireUnused(words); // another lab may have ended there just now
+            OwnFiles.mark(
+                    path, RUN, "lab", "as long as it has no ledger, the next lab with this --out replaces its files");
+            for (String name : filesThere()) Files.delete(file(name));
+            return new OutputStreamWriter(
+                    new FileOutputStream(file("events.jsonl").toFile()), "UTF-8");
+        } catch (IOException e) {
+            throw cannotWrite(path, e);
+        }
+    }
+
+    /** Writes one of the results, as a whole or not at all. */
+    void write(String name, String text) throws IOException {
+        OwnFiles.replace(file(name), text);
+    }
+
+    /** Returns which of the results are not there. */
+    public List<String> missing() {
+        return RESULTS.stream().filter(name -> !Files.exists(file(name))).toList();
+    }
+
+    /** Lets others write there. One of its own in which nothing was written is deleted. */
+    @Override
+    public void close() throws IOException {
+        if (lock != null) {
+            lock.close();
+        } else if (isNew) {
+            Files.delete(path);
+        }
+    }
+
+    private List<String> filesThere() {
+        return FILES.stream().filter(name -> isFileOrLink(file(name))).toList();
+    }
+
+    private static boolean isFileOrLink(Path path) {
+        return Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    /** Serves the run's page while it goes on. Throws an Exit when the port is taken or is not a port. */
+    public LabDashboard serve(int port) throws IOException {
+        return new LabDashboard(path, port);
+    }
+
+    /** Notes the checksums of all files, after which nothing of the run changes any more. */
+    void writeSums() throws IOException {
+        ChecksumFile.write(path, FILES);
+    }
+
+    /** Writes the page of the run that has ended here. */
+    public void writePage(ReportRun run) throws IOException {
+        try {
+            ReportPage.write(file("report.html"), List.of(run));
+        } catch (IOException e) {
+            Files.deleteIfExists(file("report.html")); // half a page says nothing
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,244 @@
+//RESOURCES lab-messages*.properties
+
+package scripts.lib.experiments.lab;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.*;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import scripts.lib.analysis.outage.Outage;
+import scripts.lib.checks.delivery.Diagnosis;
+import scripts.lib.cluster.logs.LogExplainer;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.OwnFiles;
+
+/** Records an experiment as it goes on: its steps for the notebook, its lines on stdout, its events. */
+public class LabJournal implements Closeable {
+    /** A step of the notebook. */
+    public static final class Step {
+        final String title;
+        final String command;
+        /** What it answers; empty where it says that itself. */
+        String question = "";
+
+        final List<String> lines = new ArrayList<>();
+        String meaning = "";
+        Duration took = Duration.ZERO;
+        /** The part of it spent waiting for Kafka: elections, session timeouts, restarts, catching up. */
+        Duration waited = Duration.ZERO;
+
+        boolean complete;
+        private final long began = System.nanoTime();
+
+        Step(String title, String command) {
+            this.title = title;
+            this.command = command;
+        }
+    }
+
+    public final Messages words;
+    public final List<Step> steps = new ArrayList<>();
+    public final CpuSaturationMonitor machine = new CpuSaturationMonitor();
+    public LabIdentity identity = LabIdentity.of("");
+    private final Cli.Common common;
+    private final Writer events;
+    private final Consumer<IOException> failed;
+    private boolean isClosed, isIncomplete;
+    private final List<Consumer<Map<String, Object>>> listeners = new CopyOnWriteArrayList<>();
+    /** What is kept back, in its order: lines for stdout, and events. */
+    private final List<String> hiddenLines = new ArrayList<>();
+
+    private final List<String> hiddenEvents = new ArrayList<>();
+    private boolean isHidden;
+
+    /** @param failed gets why an event could not be written: what is computed from the events would lack it */
+    public LabJournal(Cli.Common common, Messages words, Writer events, Consumer<IOException> failed) {
+        this.common = common;
+        this.words = words;
+        this.events = events;
+        this.failed = failed;
+    }
+
+    /** Returns the texts of the lab, and of outages. Throws an Exit when the language is not supported. */
+    public static Messages messages(String language) {
+        return Messages.of(
+                language,
+                "lab-messages",
+                "mystery-messages",
+                ExperimentCluster.MESSAGES,
+                Outage.MESSAGES,
+                LogExplainer.BUNDLE,
+                Diagnosis.MESSAGES);
+    }
+
+    /** Adds who gets every event from now on. */
+    public void listen(Consumer<Map<String, Object>> listener) {
+        listeners.add(listener);
+    }
+
+    // ---- What is kept back ----
+
+    /** Keeps back what is printed and written from now on; listeners and the notebook's steps get it all the same. */
+    synchronized void hide() {
+        isHidden = true;
+    }
+
+    /** Prints and writes what was kept back. */
+    public synchronized void reveal() {
+        isHidden = false;
+        hiddenLines.forEach(this::print);
+        hiddenEvents.forEach(this::write);
+        hiddenLines.clear();
+        hiddenEvents.clear();
+    }
+
+    private synchronized void print(String lines) {
+        if (common.json) return;
+        if (isHidden) hiddenLines.add(lines);
+        else common.out.println(lines);
+    }
+
+    // ---- Steps ----
+
+    public void begin(String title, String command) {
+        steps.add(new Step(title, command));
+        emit("phase", "phase", title, "state", "start", "language", words.language);
+        print("\n" + steps.size() + ". " + Cli.printable(title) + "\n   $ " + Cli.printable(command));
+    }
+
+    /** Says which question the step answers. */
+    public void ask(String key) {
+        step().question = text(key);
+    }
+
+    public void end(String meaning) {
+        Step step = step();
+        step.meaning = meaning;
+        step.complete = true;
+        step.took = Duration.ofNanos(System.nanoTime() - step.began);
+        emit("phase", "phase", step.title, "state", "end", "ms", step.took.toMillis());
+    }
+
+    private Step step() {
+        return steps.get(steps.size() - 1);
+    }
+
+    /** Returns the number of the first step that did not end; of the last one if all did. */
+    public int unfinishedStep() {
+        for (int i = 0; i < steps.size(); i++) if (!steps.get(i).complete) return i + 1;
+        return steps.size();
+    }
+
+    public String titleOf(int step) {
+        return step == 0 ? "" : steps.get(step - 1).title;
+    }
+
+    Duration waited() {
+        return steps.stream().map(s -> s.waited).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    // ---- Lines ----
+
+    public String text(String key, Object... args) {
+        return words.text(key, args);
+    }
+
+    public void say(String key, Object... args) {
+        line(text(key, args));
+    }
+
+    public void line(String line) {
+        step().lines.add(line);
+        print("   " + Cli.printable(line));
+    }
+
+    /** Says something whose last argument is the time since a System.nanoTime(), all of it spent waiting for Kafka. */
+    void waited(Since since, String key, Object... args) {
+        Duration waited = Duration.ofNanos(System.nanoTime() - since.nanoTime);
+        Object[] all = Arrays.copyOf(args, args.length + 1);
+        all[args.length] = text(since.key, seconds(waited));
+        if (waited.compareTo(step().waited) > 0) step().waited = waited;
+        say(key, all);
+    }
+
+    /** A System.nanoTime(), and the key of the text that says after what. */
+    record Since(long nanoTime, String key) {
+        /** Returns what counts until something that is that long ago, and not until now, if it came after this. */
+        Since until(Duration ago) {
+            long later = nanoTime + ago.toNanos();
+            return later < System.nanoTime() ? new Since(later, key) : this;
+        }
+    }
+
+    static double seconds(Duration duration) {
+        return duration.toMillis() / 1e3;
+    }
+
+    /** Returns a number without decimals where it has none. */
+    static String plain(double number) {
+        return number == Math.rint(number) ? "" + (long) number : "" + number;
+    }
+
+    /** Returns where a step prints to whose output is not the experiment's. */
+    static PrintWriter quiet() {
+        return new PrintWriter(Writer.nullWriter());
+    }
+
+    // ---- Events ----
+
+    void emit(String type, Object... fields) {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("ts", Cli.timestamp());
+        event.put("source", "lab");
+        event.put("type", type);
+        for (int i = 0; i < fields.length; i += 2) event.put((String) fields[i], fields[i + 1]);
+        record(event);
+    }
+
+    /** Takes every event of every step: to the run's folder, to --events, and with --json to stdout. */
+    public synchronized void record(Map<String, Object> event) {
+        listeners.forEach(listener -> listener.accept(event));
+        try {
+            String line = Cli.printable(JSON.std.asString(event));
+            if (isHidden) hiddenEvents.add(line);
+            else write(line);
+        } catch (IOException e) {
+            failed.accept(e);
+        }
+    }
+
+    private void write(String line) {
+        try {
+            events.write(line + "\n");
+            events.flush();
+            if (common.json) common.out.println(line);
+            if (common.events != null) copy(line);
+        } catch (IOException e) {
+            if (!isClosed) { // one may come after the end of the run
+                failed.accept(e);
+            }
+        }
+    }
+
+    /** Appends to --events, of which the run needs nothing itself. */
+    private void copy(String line) {
+        try (Writer more = new OutputStreamWriter(new FileOutputStream(common.events, true), "UTF-8")) {
+            more.write(line + "\n");
+        } catch (IOException e) {
+            if (!isIncomplete) {
+                common.say("Events are missing in %s from now on: %s.", common.events, OwnFiles.reason(e));
+            }
+            isIncomplete = true;
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        isClosed = true;
+        events.close();
+    }
+}

@@ -1,0 +1,323 @@
+package scripts.lib.experiments.lab;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.*;
+import java.util.stream.Stream;
+import scripts.ResilientProducer;
+import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.checks.delivery.ConsumerAnomaly;
+import scripts.lib.checks.delivery.DeliveryTestCases;
+import scripts.lib.checks.delivery.DeliveryVerdict;
+import scripts.lib.checks.delivery.Diagnosis;
+import scripts.lib.checks.delivery.LoadVerdict;
+import scripts.lib.checks.processing.ProcessingAnomaly;
+import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.checks.reported.ReportedAnomaly;
+import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.workload.ProgramReport;
+import scripts.lib.teaching.mystery.MysteryAnswers;
+
+/** What the checks of an experiment come to: the exit code, the last line, and verdict.json. */
+public final class LabVerdict {
+    private final String topic;
+    private final String loadTopic;
+    /** What has not been checked, or sent, is null. */
+    public ResilientProducer.Summary sent;
+    /** The user's own producer, if it was one. */
+    public Optional<ProgramReport> program = Optional.empty();
+    /** Why programs of the user's own did not get through. */
+    public final List<String> failures = new ArrayList<>();
+
+    /** Whether the run did not come to its end. */
+    public boolean hasBrokenOff;
+
+    /** Whether the group is a program of the user's own. */
+    public boolean isGroupOwn;
+
+    /** Of the lab's own producer; those of a program are in its verdicts. */
+    String acks = "all";
+
+    LabDelivery delivery;
+    /** Whether what a program of the user's own says to be stored is there; null: it was not asked. */
+    ReportedVerdict word;
+
+    LabGroupResult group;
+    /** The groups of a program of the user's own that reads as well; null: there are none. */
+    LabGroupResult readers;
+
+    LoadVerdict load;
+    /** Null also where the nodes' disks cannot be read. */
+    ReplicaVerdict replicas;
+
+    /** What was answered about a mystery; empty if there was none. */
+    List<MysteryAnswers.GradedAnswer> answers = List.of();
+
+    /** @param topic that the producer writes to; a program of the user's own may have lost records of another */
+    public LabVerdict(String topic, String loadTopic) {
+        this.topic = topic;
+        this.loadTopic = loadTopic;
+    }
+
+    /** What is proved wrong fails, whichever it is; what was not checked to the end proves nothing of all. */
+    public int exitCode() {
+        if (hasFailed()) return Cli.ANOMALY;
+        if (hasBrokenOff || !isAnswered() || Verdict.exitCode(verdicts()) != Cli.OK) return Cli.INCOMPLETE;
+        if (!failures.isEmpty()) return Cli.MISSED;
+        if (replicas != null && replicas.exitCode() != Cli.OK) return replicas.exitCode();
+        return rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED;
+    }
+
+    /** Returns whether the run is as it should be, and only answers about it are wrong or missing. */
+    public boolean isOnlyMisread() {
+        return exitCode() == Cli.MISSED && failures.isEmpty() && rightAnswers() < answers.size();
+    }
+
+    private long rightAnswers() {
+        return answers.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
+    }
+
+    /** Returns whether a check has come to its end. */
+    public boolean hasAnswer() {
+        return !verdicts().isEmpty();
+    }
+
+    /** Returns whether something is proved wrong, also where other questions have no answer. */
+    boolean hasFailed() {
+        boolean areDifferent = replicas != null && replicas.exitCode() == Cli.ANOMALY;
+        return areDifferent
+                || verdicts().stream().anyMatch(verdict -> verdict.verdict().equals("fail"));
+    }
+
+    private List<Verdict<?>> verdicts() {
+        List<Verdict<?>> all = new ArrayList<>();
+        if (delivery != null) all.addAll(delivery.verdicts());
+        if (word != null) all.add(word);
+        if (load != null) all.add(load);
+        if (group != null) all.addAll(group.verdicts());
+        if (readers != null) all.addAll(readers.verdicts());
+        return all;
+    }
+
+    private boolean isAnswered() {
+        return delivery != null && group != null && load != null;
+    }
+
+    private String name() {
+        return Map.of(0, "pass", Cli.ANOMALY, "fail", Cli.MISSED, "fail").getOrDefault(exitCode(), "incomplete");
+    }
+
+    /** Returns the last line of the lab. */
+    public String sentence(Messages words, LabFolder folder) {
+        String counts = counts(words);
+        if (isOnlyMisread()) return words.text("mystery.unsolved", rightAnswers(), answers.size(), counts);
+        if (exitCode() == 0 && !answers.isEmpty()) return words.text("mystery.solved", answers.size(), counts);
+        if (exitCode() == 0) return words.text("verdict.pass", counts);
+        if (isMostlyOfLoad() || delivery != null && delivery.hasFailed()) {
+            Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
+            String solved = answers.isEmpty() ? "" : " " + words.text("mystery.means", rightAnswers(), answers.size());
+            return (words.text("verdict.fail", found(words), counts, ledger) + " " + reasons(words)).strip() + solved;
+        }
+        if (word != null && word.exitCode() == Cli.ANOMALY)
+            return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED), counts);
+        if (readers != null && readers.hasFailed()) return readers.failure(words, counts, folder.file("ledger.jsonl"));
+        if (group != null && group.hasFailed()) return group.failure(words, counts, folder.file("consumers.jsonl"));
+        if (hasFailed()) return words.text("verdict.replicas", replicas.same(), replicas.replicas(), counts);
+        if (exitCode() == Cli.MISSED) return words.text("verdict.gave-up", String.join(" ", failures), counts);
+        return delivery.acknowledged() == 0
+                ? words.text("verdict.nothing", counts)
+                : words.text("verdict.incomplete", counts, unproved());
+    }
+
+    /** Returns why records are lost, of the producer and of the load: each reason once, where both have one topic. */
+    private String reasons(Messages words) {
+        List<Diagnosis> ofLoad = load == null ? List.of() : load.reasons();
+        if (delivery == null) return Diagnosis.sentences(ofLoad, words);
+        if (delivery.verdicts().size() > 1) {
+            String reasons = ofLoad.isEmpty() ? "" : " " + loadTopic + ": " + Diagnosis.sentences(ofLoad, words);
+            return delivery.reasonsOfFailure(words) + reasons;
+        }
+        Stream<Diagnosis> ofProducer = delivery.worst().reasonsOfFailure().stream();
+        return Diagnosis.sentences(Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream())), words);
+    }
+
+    /** Returns whether the load lost more than the producer; what a program of the user's own lost comes first. */
+    private boolean isMostlyOfLoad() {
+        if (load == null) return false;
+        long lost = delivery == null ? 0 : delivery.count(Anomaly.LOST);
+        boolean isOfProgram = program.isPresent() && lost > 0;
+        return !isOfProgram && load.lost() > lost;
+    }
+
+    /** Returns the main thing that is proved wrong with what was written. */
+    private String found(Messages words) {
+        long lost = totalLost();
+        if (lost > 0) return lost == 1 ? words.text("verdict.lost-one") : words.text("verdict.lost", lost);
+        boolean areCopies = delivery.failed().equals(Set.of(Anomaly.DUPLICATE));
+        return areCopies
+                ? words.text("verdict.duplicated", delivery.count(Anomaly.DUPLICATE))
+                : words.text("verdict.different");
+    }
+
+    long totalLost() {
+        return (delivery == null ? 0 : delivery.count(Anomaly.LOST)) + (load == null ? 0 : load.lost());
+    }
+
+    private String counts(Messages words) {
+        return String.join("; ", ofClients(words));
+    }
+
+    /** Returns the last line without what the checks found, which stands in lines of its own. */
+    String withoutCounts(String sentence, Messages words) {
+        return sentence.replace(" (" + counts(words) + ")", "");
+    }
+
+    /** Returns what each check found. */
+    List<String> checks(Messages words) {
+        List<String> checks = ofClients(words);
+        if (replicas != null) checks.add(words.text("verdict.same", replicas.same(), replicas.replicas()));
+        return checks;
+    }
+
+    private List<String> ofClients(Messages words) {
+        List<String> counts = new ArrayList<>();
+        if (delivery != null) counts.add(delivery.counts(words, topic, sent));
+        if (readers != null) counts.add(readers.counts(words));
+        if (group != null) counts.add(group.counts(words));
+        if (load != null) {
+            counts.add(words.text(
+                    "verdict.load", load.counts().found(), load.counts().acknowledged()));
+        }
+        return counts;
+    }
+
+    /** Returns why not all of it is proved, as the checks say, and of what. */
+    private String unproved() {
+        StringBuilder reasons = new StringBuilder();
+        delivery.incomplete().forEach(why -> reasons.append(" " + why + "."));
+        if (word != null) word.incomplete().forEach(why -> reasons.append(" " + why + "."));
+        if (readers != null)
+            readers.incomplete().forEach(why -> reasons.append(" " + readers.group() + ": " + why + "."));
+        group.incomplete().forEach(why -> reasons.append(" " + group.group() + ": " + why + "."));
+        load.incomplete().forEach(why -> reasons.append(" " + loadTopic + ": " + why + "."));
+        if (replicas != null && replicas.exitCode() == Cli.INCOMPLETE) {
+            reasons.append(" Replicas known to be the same: " + replicas.same() + " of " + replicas.replicas() + ".");
+        }
+        return reasons.toString();
+    }
+
+    // ---- For a build server ----
+
+    /** Adds a question for each thing that is checked, also if the run broke off, and whether it came to its end. */
+    public void addTo(JUnitReport junit, String ended) {
+        junit.expect(this::questions);
+        if (delivery != null) delivery.verdicts().forEach(verdict -> junit.add("producer", verdict));
+        if (word != null) junit.add("producer", word);
+        if (readers != null) readers.verdicts().forEach(verdict -> junit.add("group", verdict));
+        if (group != null) group.verdicts().forEach(verdict -> addOfGroup(junit, verdict));
+        if (load != null) junit.add("load", load);
+        if (replicas != null) replicas.addTo(junit);
+        JUnitReport.TestCase question = new JUnitReport.TestCase("lab", "the run came to its end");
+        if (name().equals("incomplete")) junit.unknown(question, ended);
+        else junit.answer(question, failures.isEmpty() ? null : String.join(" ", failures));
+        junit.answerRest(ended);
+    }
+
+    private List<JUnitReport.TestCase> questions() {
+        List<JUnitReport.TestCase> questions = new ArrayList<>(DeliveryTestCases.ofProducer("producer", topic));
+        questions.addAll(JUnitReport.questions(
+                subjectOfGroup(),
+                isGroupOwn ? EnumSet.allOf(ConsumerAnomaly.class) : EnumSet.allOf(ProcessingAnomaly.class)));
+        questions.addAll(DeliveryTestCases.ofLoad("load", loadTopic));
+        questions.add(ReplicaVerdict.QUESTION);
+        return questions;
+    }
+
+    /** Returns what the group's questions are asked of: it has another name on a cluster where a lab has run before. */
+    private String subjectOfGroup() {
+        return JUnitReport.subject("group", topic) + "." + LabConsumers.GROUP;
+    }
+
+    private void addOfGroup(JUnitReport junit, Verdict<?> verdict) {
+        if (verdict instanceof DeliveryVerdict written) junit.add("group", written);
+        else if (verdict instanceof ReportedVerdict said) junit.add("group", said);
+        else junit.addAs(subjectOfGroup(), verdict);
+    }
+
+    // ---- verdict.json ----
+
+    /** How a run ended, and how long it took. @param text which begins with the outcome in capitals */
+    public record End(String scenario, String text, Duration took) {
+        /** Returns the text for who shows the outcome in another way. */
+        String sentence() {
+            String[] parts = text.split(" ", 2);
+            if (parts.length == 1) return text;
+            String outcome = parts[0].endsWith(":") ? "" : parts[0].toLowerCase(Locale.ROOT) + " ";
+            String sentence = outcome + parts[1];
+            return sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1);
+        }
+    }
+
+    String json(End end, LabJournal journal) throws IOException {
+        EventFields json = new EventFields()
+                .with("verdict", name())
+                .with("scenario", end.scenario)
+                .with("text", end.text)
+                .with("sentence", end.sentence())
+                .with("tookMs", end.took.toMillis())
+                .with("waitedForKafkaMs", journal.waited().toMillis());
+        journal.identity.addTo(json);
+        Duration busy = journal.machine.late();
+        if (!busy.isZero()) json.with("busyMachineMs", busy.toMillis());
+        if (sent != null) {
+            json.with("sent", sent.sent()).with("indeterminate", sent.indeterminate());
+            json.with("longestGapMs", sent.longestGap().length().toMillis());
+        }
+        if (delivery != null) delivery.addTo(json, acks, journal.words);
+        program.ifPresent(own -> json.with("program", own.fields()));
+        if (word != null) json.with("word", word.fields());
+        if (readers != null)
+            json.with(
+                    "readers", readers.verdicts().stream().map(Verdict::fields).toList());
+        if (group != null) group.addTo(json);
+        if (load != null) json.with("load", loadFields(journal.words));
+        if (delivery != null && load != null) json.with("totalLost", totalLost());
+        if (!answers.isEmpty())
+            json.with(
+                    "answers",
+                    answers.stream().map(MysteryAnswers.GradedAnswer::fields).toList());
+        if (replicas != null) json.with("replicas", replicas.replicas()).with("sameReplicas", replicas.same());
+        json.with("steps", journal.steps.stream().map(LabVerdict::fields).toList());
+        return JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(json.asMap()) + "\n";
+    }
+
+    private Map<String, Object> loadFields(Messages words) {
+        EventFields fields = new EventFields()
+                .with("topic", loadTopic)
+                .with("acks", "1")
+                .with("verdict", load.verdict())
+                .with("acknowledged", load.counts().acknowledged())
+                .with("found", load.counts().found());
+        load.outcome().findings().counts().forEach((anomaly, n) -> {
+            if (n > 0 || anomaly == Anomaly.LOST) fields.with(anomaly.field(), n);
+        });
+        return fields.with("reasons", Diagnosis.fields(load.reasons(), words)).asMap();
+    }
+
+    private static Map<String, Object> fields(LabJournal.Step step) {
+        return new EventFields()
+                .with("title", step.title)
+                .with("complete", step.complete)
+                .with("tookMs", step.took.toMillis())
+                .with("waitedForKafkaMs", step.waited.toMillis())
+                .with("lines", step.lines)
+                .asMap();
+    }
+}

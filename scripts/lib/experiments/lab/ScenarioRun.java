@@ -1,0 +1,438 @@
+package scripts.lib.experiments.lab;
+
+import java.time.Duration;
+import java.util.*;
+import java.util.stream.*;
+import org.apache.kafka.common.TopicPartition;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.cluster.embedded.ClusterAction;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.probe.Probe;
+import scripts.lib.cluster.probe.ProbeAnswer;
+import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.node.Faults;
+
+/** Carries out a scenario. */
+public final class ScenarioRun {
+    /** What a scenario acts on. The pause is that of a wait without a time of its own. */
+    public record Parts(
+            ExperimentCluster cluster,
+            LabJournal journal,
+            ClusterWatch watch,
+            LabClients clients,
+            Faults faults,
+            Duration pause) {}
+
+    /** The applications that use the cluster meanwhile. */
+    public record LabClients(LabProducer producer, LabConsumers consumers) {}
+
+    /** How long a check of the probe may take where something is broken, so that it may hang. */
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    /** And where nothing is: then it is the machine that is slow. */
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private interface Handler {
+        void accept(ScenarioAction action) throws Exception;
+    }
+
+    private final LabScenario scenario;
+    private final ExperimentCluster cluster;
+    private final LabJournal journal;
+    private final ClusterWatch watch;
+    private final LabProducer producer;
+    private final LabConsumers consumers;
+    private final Faults faults;
+    private final ScenarioLinks links;
+    private final Duration wait;
+    private final String probedTopic;
+    /** What each word of the language does; {@link LabScenario} has how it is read. */
+    private final Map<String, Handler> words = new HashMap<>();
+
+    private final Map<String, Handler> conditions = Map.of(
+            "controller", this::awaitController,
+            "no-quorum", this::awaitNoQuorum,
+            "writes", this::awaitWrites,
+            "out-of-isr", this::awaitOutOfIsr,
+            "under-replicated", this::awaitUnderReplicated,
+            "in-sync", this::awaitInSync,
+            "caught-up", this::awaitCaughtUp);
+
+    /** The ids of nodes by the names that the scenario gave them. */
+    private final Map<String, List<Integer>> named = new HashMap<>();
+
+    final ScenarioTexts texts;
+
+    private final Map<String, Integer> stepOfMeaning = new HashMap<>();
+    private final List<String> meaning = new ArrayList<>();
+    /** The action that began the step. */
+    private ScenarioAction action;
+    /** When the step's fault was applied, or its nodes began to start, by System.nanoTime(). */
+    private long at = System.nanoTime();
+    /** When that was done. */
+    private long done = at;
+
+    public ScenarioRun(LabScenario scenario, Parts parts, String probedTopic) {
+        this.scenario = scenario;
+        cluster = parts.cluster;
+        journal = parts.journal;
+        watch = parts.watch;
+        producer = parts.clients.producer;
+        consumers = parts.clients.consumers;
+        faults = parts.faults;
+        wait = parts.pause;
+        this.probedTopic = probedTopic;
+        texts = new ScenarioTexts(cluster, journal, consumers, faults, named, this::probeOptions);
+        links = new ScenarioLinks(
+                faults, journal, producer, target -> ids(target).get(0));
+        faults.forecast = this::foresee;
+        for (Faults.Kind kind : Faults.Kind.values()) words.put(kind.toString(), this::fault);
+        ScenarioAction.OF_CLUSTER.forEach(change -> words.put(change, this::change));
+        words.put("slow", this::slow);
+        words.put("cut", this::cut);
+        words.put("slow-link", this::slowLink);
+        words.put("heal", this::heal);
+        ScenarioAction.OF_WIRE.forEach(word -> words.put(word, this::wire));
+        words.put("start", a -> start(ids(a.target())));
+        words.put("await", a -> conditions.get(a.target()).accept(a));
+        words.put("wait", a -> watchFor(Objects.requireNonNullElse(a.time(), wait)));
+        words.put("probe", a -> probe());
+        words.put("means", a -> meaning.add(a.text()));
+        words.put("add-member", a -> member(a, consumers.group.add()));
+        words.put("stop-member", a -> member(a, consumers.group.leave(a.target())));
+        words.put("kill-member", a -> member(a, consumers.group.kill(a.target())));
+        words.put("pause-member", this::pauseMember);
+    }
+
+    /** Does it all, and starts what it leaves broken. */
+    public void run() throws Exception {
+        carryOut();
+        restore();
+    }
+
+    /** Does it all, and leaves broken what it does not start itself. */
+    void carryOut() throws Exception {
+        String heading = null;
+        for (int i = 0; i < scenario.actions.size(); i++) {
+            ScenarioAction next = scenario.actions.get(i);
+            if (next.isHeading()) {
+                heading = texts.inTurn(next, next.text());
+                continue;
+            }
+            if (next.beginsStep() || heading != null || action == null) {
+                endStep();
+                List<ScenarioAction> following = scenario.actions.subList(i + 1, scenario.actions.size());
+                action = next;
+                journal.begin(
+                        Objects.requireNonNullElseGet(heading, () -> texts.title(next)),
+                        texts.command(next, following));
+                ScenarioTexts.question(next).ifPresent(journal::ask);
+                heading = null;
+            }
+            perform(next);
+        }
+        endStep();
+    }
+
+    /** Restores what is broken, if anything is. */
+    void restore() throws Exception {
+        if (!faults.broken().isEmpty() || !faults.links.broken().isEmpty()) repair();
+    }
+
+    private void repair() throws Exception {
+        boolean isLink = faults.broken().isEmpty();
+        action = isLink
+                ? ScenarioAction.of(0, "heal")
+                : ScenarioAction.of(0, "start").on("all");
+        ScenarioAction inSync = ScenarioAction.of(0, "await").on("in-sync");
+        journal.begin(journal.text("scenario.mend"), texts.command(action, List.of(inSync)));
+        if (!isLink && !faults.links.broken().isEmpty()) perform(ScenarioAction.of(0, "heal"));
+        perform(action);
+        perform(inSync);
+        endStep();
+    }
+
+    void perform(ScenarioAction next) throws Exception {
+        words.get(next.word()).accept(next);
+    }
+
+    private void endStep() {
+        if (action == null) return;
+        if (meaning.isEmpty()) meaning.add(usualMeaning());
+        String text = String.join(" ", meaning);
+        Integer before = stepOfMeaning.putIfAbsent(text, journal.steps.size());
+        journal.end(before == null || text.isEmpty() ? text : journal.text("scenario.as-in", before));
+        meaning.clear();
+        action = null;
+    }
+
+    /** Returns what a step means for which the scenario says nothing itself. */
+    private String usualMeaning() {
+        if (ScenarioAction.OF_WIRE.contains(action.word())) return journal.text("usual.wire");
+        boolean known = action.isFault()
+                || ScenarioAction.OF_MEMBERS.contains(action.word())
+                || ScenarioAction.OF_CLUSTER.contains(action.word())
+                || ScenarioAction.OF_LINKS.contains(action.word())
+                || action.word().equals("start");
+        return known ? journal.text("usual." + action.word()) : "";
+    }
+
+    // ---- Faults ----
+
+    private void fault(ScenarioAction a) throws Exception {
+        List<Integer> ids = new ArrayList<>();
+        if (a.target().equals("majority")) {
+            while (faults.hasMajority()) ids.addAll(apply(a, "controller"));
+        } else {
+            ids.addAll(apply(a, node(a.target())));
+        }
+        if (a.name() != null) named.put(a.name(), ids);
+        if (a.time() != null) {
+            watchFor(a.time());
+            start(ids);
+        }
+    }
+
+    private void foresee(List<KillNode.Effect> effects) {
+        Stream<String> parts = effects.stream()
+                .map(effect -> journal.text(
+                        "foreseen." + effect.key(), effect.arguments().toArray()));
+        journal.say("foreseen.all", parts.collect(Collectors.joining("; ")));
+    }
+
+    private void cut(ScenarioAction a) throws Exception {
+        at = System.nanoTime();
+        ScenarioLinks.Cut cut = links.cut(a, cluster.roles());
+        done = System.nanoTime();
+        if (a.name() != null) named.put(a.name(), List.of(cut.node()));
+        if (a.time() != null) {
+            watchFor(a.time());
+            links.heal(cut.links());
+            done = System.nanoTime();
+        }
+    }
+
+    private void slowLink(ScenarioAction a) throws Exception {
+        at = System.nanoTime();
+        links.slow(a, cluster.roles());
+        done = System.nanoTime();
+    }
+
+    private void heal(ScenarioAction a) throws Exception {
+        at = System.nanoTime();
+        links.heal(a, cluster.roles());
+        done = System.nanoTime();
+    }
+
+    private void wire(ScenarioAction a) {
+        at = System.nanoTime();
+        producer.hurt(a.text());
+        done = System.nanoTime();
+    }
+
+    private List<Integer> apply(ScenarioAction a, String target) throws Exception {
+        List<Faults.Applied> applied = faults.apply(a.fault().orElseThrow(), target, a.isTorn());
+        done = System.nanoTime();
+        at = applied.get(0).nanoTime();
+        for (Faults.Applied fault : applied) {
+            List<Object> said = new ArrayList<>(List.of(fault.name(), fault.at()));
+            said.addAll(fault.details());
+            journal.say("done." + a.word(), said.toArray());
+        }
+        return applied.stream().map(Faults.Applied::node).toList();
+    }
+
+    private void start(List<Integer> ids) throws Exception {
+        long began = System.nanoTime();
+        startNodes(faults, journal, ids);
+        at = began;
+        done = began;
+    }
+
+    /** Starts nodes, and says which were down. */
+    public static void startNodes(Faults faults, LabJournal journal, List<Integer> ids) throws Exception {
+        faults.restore(
+                ids,
+                restored -> ids.stream()
+                        .filter(id -> !faults.broken().contains(id))
+                        .forEach(id -> journal.say(
+                                restored.contains(id) ? "done.start" : "done.start-none", NodeSpec.name(id))));
+    }
+
+    private void change(ScenarioAction a) throws Exception {
+        at = System.nanoTime();
+        String node = null;
+        if (a.target() != null) {
+            int id = ids(a.target()).get(0);
+            faults.touch(id);
+            node = "" + id;
+        }
+        cluster.change(ClusterAction.of(a.word()), node).forEach(journal::line);
+        done = System.nanoTime();
+        cluster.askRoles();
+    }
+
+    /** Says what was done to a member of the group. */
+    private void member(ScenarioAction a, String member) {
+        at = System.nanoTime();
+        done = at;
+        journal.say("done." + a.word(), member);
+    }
+
+    private void pauseMember(ScenarioAction a) throws Exception {
+        String member = consumers.group.freeze(a.target());
+        try {
+            journal.say("done.pause-member", member, LabJournal.seconds(a.time()));
+            Thread.sleep(a.time().toMillis());
+        } finally {
+            consumers.group.thaw();
+        }
+        at = System.nanoTime();
+        done = at;
+    }
+
+    private void slow(ScenarioAction a) throws Exception {
+        int id = ids(a.target()).get(0);
+        if (a.name() != null) named.put(a.name(), List.of(id));
+        LabLatencies before = new LabLatencies(producer.takeLatencies()).latest();
+        at = System.nanoTime();
+        List<Integer> inSync = new ArrayList<>();
+        Faults.Slow slow = faults.slow(id, a.time(), () -> {
+            WatchIsr.Snapshot now = watch.latest();
+            if (now != null && now.alive()) inSync.add(now.total().inSync());
+        });
+        done = System.nanoTime();
+        journal.say("slow.bursts", slow.name(), slow.pauseSeconds(), slow.periodSeconds(), slow.bursts(), slow.from());
+        LabLatencies during = new LabLatencies(producer.takeLatencies());
+        journal.say("slow.latency", before.spread(journal), during.spread(journal));
+        WatchIsr.Snapshot now = watch.latest();
+        meaning.add(meaningOfSlow(inSync, now == null ? 0 : now.total().replicas()));
+        producer.sayGap();
+    }
+
+    private String meaningOfSlow(List<Integer> inSync, int replicas) {
+        if (inSync.isEmpty()) return journal.text("slow.unseen");
+        int fewest = Collections.min(inSync);
+        journal.say("slow.isr", fewest, replicas);
+        return fewest >= replicas ? journal.text("slow.stayed") : journal.text("slow.left", replicas - fewest);
+    }
+
+    // ---- Conditions ----
+
+    private LabJournal.Since since() {
+        String after = "step";
+        if (action != null && (action.isFault() || action.word().equals("start"))) {
+            after = action.time() == null ? action.word() : "start";
+        }
+        return new LabJournal.Since(at, "after." + after);
+    }
+
+    private void awaitController(ScenarioAction a) throws Exception {
+        WatchIsr.Snapshot s = watch.await(
+                a.target(), x -> x.controller() >= 0 && !faults.missing().contains(x.controller()));
+        LabJournal.Since since = since().until(watch.sinceElection(s.quorum().epoch()));
+        journal.waited(since, "seen.controller", s.controller(), s.quorum().epoch());
+    }
+
+    private void awaitNoQuorum(ScenarioAction a) throws Exception {
+        watch.await(a.target(), WatchIsr.Until.NO_QUORUM);
+        ClusterRoles roles = cluster.roles();
+        int left = roles.votersWithout(faults.missing());
+        journal.waited(since(), "seen.no-quorum", left, roles.voters().size());
+    }
+
+    private void awaitWrites(ScenarioAction a) throws Exception {
+        producer.awaitWrites(done, since());
+    }
+
+    private void awaitOutOfIsr(ScenarioAction a) throws Exception {
+        var total = watch.await(
+                        a.target(), s -> s.alive() && faults.missing().stream().allMatch(id -> isOut(id, s)))
+                .total();
+        journal.waited(
+                since(),
+                "seen.out-of-isr",
+                total.inSync(),
+                total.replicas(),
+                total.underReplicated(),
+                total.online(),
+                total.partitions());
+    }
+
+    private void awaitUnderReplicated(ScenarioAction a) throws Exception {
+        var total = watch.await(a.target(), s -> s.alive() && s.total().underReplicated() > 0)
+                .total();
+        journal.waited(since(), "seen.under-replicated", total.underReplicated(), total.partitions());
+    }
+
+    private static boolean isOut(int id, WatchIsr.Snapshot s) {
+        return !s.brokers().contains(id) && !s.isrs().containsKey(id);
+    }
+
+    private void awaitInSync(ScenarioAction a) throws Exception {
+        var total = watch.awaitInSync().total();
+        journal.waited(since(), "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
+    }
+
+    private void awaitCaughtUp(ScenarioAction a) throws Exception {
+        consumers.awaitCaughtUp(since());
+    }
+
+    // ---- Observations ----
+
+    /** That something is acknowledged, or nothing, has to be watched for a while. */
+    private void watchFor(Duration time) throws Exception {
+        long before = producer.client.acknowledged();
+        long from = System.nanoTime();
+        Thread.sleep(time.toMillis());
+        journal.say("producer.meanwhile", (System.nanoTime() - from) / 1e9, producer.client.acknowledged() - before);
+    }
+
+    private Duration probeTimeout() {
+        boolean isWhole = faults.broken().isEmpty() && faults.links.broken().isEmpty();
+        return isWhole ? PATIENCE : PROBE_TIMEOUT;
+    }
+
+    private String probeOptions() {
+        String all = cluster.isExternal() ? "" : " --all";
+        return "--topic " + probedTopic + all + " --check-timeout "
+                + probeTimeout().toSeconds() + "s";
+    }
+
+    /** Probes with a topic for it, since without a quorum none can be created; all may be asked of a lab's cluster. */
+    private void probe() throws Exception {
+        Cli.Common common = cluster.connection("probe", LabJournal.quiet(), journal::record);
+        List<ProbeAnswer> answers = new Probe(common, probedTopic, probeTimeout(), !cluster.isExternal()).run();
+        ProbeTable.lines(answers).forEach(journal::line);
+        meaning.add(new ProbeMeaning(answers, cluster.roles().brokers().size(), journal.words).text());
+    }
+
+    // ---- Words ----
+
+    /** Returns what kill-node takes: a node that a name stands for, the follower of a partition, or the word itself. */
+    private String node(String target) throws Exception {
+        if (named.containsKey(target)) return "" + named.get(target).get(0);
+        if (!target.startsWith("follower:")) return texts.named(target);
+        String partition = ScenarioTexts.partition(target);
+        int dash = partition.lastIndexOf('-');
+        int number = Integer.parseInt(partition.substring(dash + 1));
+        return "" + faults.followerOf(new TopicPartition(partition.substring(0, dash), number));
+    }
+
+    /** Returns the ids of what a target stands for that kill-node does not resolve. */
+    private List<Integer> ids(String target) throws Exception {
+        if (target.equals("controller")) {
+            return List.of(watch.await("controller", s -> s.controller() >= 0).controller());
+        }
+        if (target.equals("all")) return faults.broken();
+        if (named.containsKey(target)) return named.get(target);
+        String node = node(target).replace("kafka", "");
+        return List.of(node.matches("\\d+") ? Integer.parseInt(node) : faults.idOf(node));
+    }
+}

@@ -1,0 +1,2 @@
+/** The steps of the lab command. */
+package scripts.lib.experiments.lab;

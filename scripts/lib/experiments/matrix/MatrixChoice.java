@@ -1,0 +1,290 @@
+package scripts.lib.experiments.matrix;
+
+import static scripts.lib.experiments.matrix.MatrixCell.Fault.*;
+import static scripts.lib.experiments.matrix.Setting.*;
+
+import java.time.Duration;
+import java.util.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import scripts.lib.checks.reported.StoredOptions;
+import scripts.lib.clients.group.ProcessingMode;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.matrix.MatrixCell.Fault;
+import scripts.lib.experiments.workload.ProgramCommand;
+
+/** The options that choose the combinations and the runs. */
+public final class MatrixChoice {
+    private static final String FAST = "fast";
+    private static final List<String> PROTOCOLS = List.of("classic", "consumer");
+    private static final MatrixCell PRODUCER = new MatrixCell("all", 2, true, KILL_LEADER, FAST);
+    private static final MatrixCell GROUP = new MatrixCell(ProcessingMode.AT_LEAST_ONCE, "classic", KILL_MEMBER, FAST);
+
+    private static final List<MatrixCell> PRODUCERS = List.of(
+            new MatrixCell("0", 1, false, KILL_LEADER, FAST),
+            new MatrixCell("1", 1, false, KILL_LEADER, FAST),
+            new MatrixCell("1", 1, false, PAUSE_LEADER, FAST),
+            new MatrixCell("all", 1, true, KILL_LEADER, FAST),
+            PRODUCER,
+            PRODUCER.with(FAULT, KILL_CONTROLLER),
+            PRODUCER.with(FAULT, STOP_LEADER),
+            PRODUCER.with(FAULT, PAUSE_LEADER),
+            new MatrixCell("all", 2, false, PAUSE_LEADER, FAST),
+            PRODUCER.with(FAULT, TWO_OF_THREE));
+
+    /** Faults that are undone whether writes flow or not. */
+    private static final Set<Fault> WITHOUT_WRITES =
+            EnumSet.of(PAUSE_LEADER, TWO_OF_THREE, POWER_OFF_ALL, POWER_OFF_LAST);
+
+    /** Faults that are the same for all programs of a list. */
+    private static final Set<Fault> OF_PROGRAMS =
+            EnumSet.of(ISOLATE_LEADER, KILL_LEADER, STOP_LEADER, PAUSE_LEADER, DISCONNECT_LEADER, LOSE_ANSWERS);
+
+    @Option(
+            names = "--acks",
+            split = ",",
+            paramLabel = "0|1|all",
+            description = "Required acknowledgements: a list with commas, as in the next six (default: all).")
+    List<String> acks;
+
+    @Option(
+            names = "--min-isr",
+            split = ",",
+            paramLabel = "N",
+            description = "The topic's min.insync.replicas (default: 2).")
+    List<Integer> minIsrs;
+
+    @Option(
+            names = "--idempotence",
+            arity = "1",
+            split = ",",
+            paramLabel = "true|false",
+            description = "The producer's enable.idempotence, with acks=all only (default: true).")
+    List<Boolean> idempotence;
+
+    @Option(
+            names = "--flush",
+            arity = "1",
+            split = ",",
+            paramLabel = "true|false",
+            description = "Whether replicas flush each append to disk, flush.messages=1 (default: false).")
+    List<Boolean> flushes;
+
+    @Option(
+            names = "--elr",
+            arity = "1",
+            split = ",",
+            paramLabel = "true|false",
+            description = "Whether the cluster keeps eligible leader replicas, KIP-966 (default: true).")
+    public List<Boolean> elrs;
+
+    @Option(
+            names = "--fault",
+            split = ",",
+            paramLabel = "FAULT",
+            description =
+                    "${COMPLETION-CANDIDATES}; disconnect needs Linux or Docker, isolate Linux, power-off the lab's"
+                            + " own nodes; before power-off-last the other nodes are shut down (default: kill-leader)."
+                            + " With --consumers: kill-leader, or one of the last three (default: kill-member)."
+                            + " With --programs: one of a leader, or lose-answers (default: isolate-leader,"
+                            + " kill-leader, lose-answers).")
+    List<Fault> faults;
+
+    @Option(
+            names = "--repeat",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Runs of each combination (default: ${DEFAULT-VALUE}).")
+    public int repeat;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            defaultValue = "2000",
+            description = "Records per second (default: ${DEFAULT-VALUE}).")
+    public double rate;
+
+    @Mixin
+    ProgramOptions own = new ProgramOptions();
+
+    @Option(
+            names = "--fault-duration",
+            paramLabel = "DURATION",
+            description = "How long a fault lasts after it has taken effect (default: 2s; with --programs, 60s).")
+    Duration faultDuration; // a default of picocli's would override --hold
+
+    /** The name of an earlier version. */
+    @Option(names = "--hold", hidden = true, description = "Deprecated: use --fault-duration.")
+    void hold(Duration duration) {
+        faultDuration = duration;
+    }
+
+    @Option(
+            names = "--consumers",
+            arity = "0..1",
+            split = ",",
+            paramLabel = "MODE",
+            fallbackValue = "at-least-once,at-most-once,auto-commit,exactly-once",
+            description = "Measure consumer groups instead of producers, in these modes of resilient-consumer"
+                    + " (default: ${FALLBACK-VALUE}).")
+    List<ProcessingMode> modes;
+
+    @Option(
+            names = "--protocol",
+            split = ",",
+            paramLabel = "classic|consumer",
+            description = "With --consumers, the rebalance protocol (default: classic).")
+    List<String> protocols;
+
+    /** Returns the records per second of the lab's producer; 0 for one of the user's own. */
+    public double rateOfRuns() {
+        return own.producer == null && !hasPrograms() ? rate : 0;
+    }
+
+    /** Returns how long a fault lasts. Some clients wait half a minute for an answer: a minute tells them apart. */
+    public long holdMs() {
+        Duration usual = hasPrograms() ? Duration.ofMinutes(1) : Duration.ofSeconds(2);
+        return Objects.requireNonNullElse(faultDuration, usual).toMillis();
+    }
+
+    /** Returns whether a list of programs is compared. */
+    public boolean hasPrograms() {
+        return own.programs != null;
+    }
+
+    /** Returns the command of the user's own program; nothing where all clients are the lab's. */
+    public Optional<ProgramCommand> program() {
+        return own.command();
+    }
+
+    /** Returns how the user's own producer says that a record is stored. */
+    public StoredOptions word() {
+        return own.word;
+    }
+
+    public MatrixKind kind() {
+        require(modes != null || protocols == null, "--protocol is for consumer groups: add --consumers.");
+        own.requirePossible(modes != null);
+        return modes == null && own.consumers == null ? MatrixKind.PRODUCERS : MatrixKind.CONSUMERS;
+    }
+
+    /** Refuses wrong usage. */
+    public static void require(boolean isPossible, String sentence) {
+        if (!isPossible) throw new Cli.Exit(Cli.USAGE, sentence);
+    }
+
+    /** Returns the combinations that are possible; without options for them, the most instructive ones. */
+    public List<MatrixCell> cells(String timeouts) {
+        return (kind() == MatrixKind.PRODUCERS ? ofProducers() : ofConsumers())
+                .map(cell -> cell.with(TIMEOUTS, timeouts))
+                .distinct()
+                .toList();
+    }
+
+    public Set<Fault> faults() {
+        return cells(FAST).stream().map(MatrixCell::fault).collect(Collectors.toSet());
+    }
+
+    private Stream<MatrixCell> ofProducers() {
+        if (own.producer != null) return ofOwnProducer();
+        if (faults == null && !areSettingsChosen()) return PRODUCERS.stream();
+        for (String chosen : Objects.requireNonNullElse(acks, List.<String>of())) {
+            require(List.of("0", "1", "all").contains(chosen), "--acks is 0, 1 or all, not '" + chosen + "'.");
+        }
+        return PRODUCER.withEach(ACKS, acks)
+                .flatMap(cell -> cell.withEach(MIN_ISR, minIsrs))
+                .flatMap(cell -> cell.withEach(FAULT, faults))
+                .peek(MatrixChoice::requirePossible)
+                .flatMap(cell -> cell.withEach(IDEMPOTENT, cell.acksAll() ? idempotence : List.of(false)))
+                .flatMap(cell -> cell.withEach(FLUSHED, flushes))
+                .flatMap(cell -> cell.withEach(ELR, elrs));
+    }
+
+    /** Returns what can be chosen beside the settings that the program has. Without a choice: four faults. */
+    private Stream<MatrixCell> ofOwnProducer() {
+        require(
+                acks == null && idempotence == null,
+                "--acks and --idempotence are up to your producer: drop them, or --producer-command.");
+        MatrixCell any = PRODUCER.with(ACKS, MatrixCell.OWN).with(IDEMPOTENT, false);
+        List<Fault> chosen = faults == null ? List.of(KILL_LEADER, STOP_LEADER, PAUSE_LEADER, TWO_OF_THREE) : faults;
+        return any.withEach(MIN_ISR, minIsrs)
+                .flatMap(cell -> cell.withEach(FAULT, chosen))
+                .flatMap(cell -> cell.withEach(FLUSHED, flushes))
+                .flatMap(cell -> cell.withEach(ELR, elrs))
+                .peek(MatrixChoice::requirePossible);
+    }
+
+    private boolean areSettingsChosen() {
+        return !Stream.of(acks, minIsrs, idempotence, flushes, elrs).allMatch(Objects::isNull);
+    }
+
+    private static void requirePossible(MatrixCell cell) {
+        Fault fault = cell.fault();
+        require(
+                !OF_CONSUMERS.contains(fault) || fault == KILL_LEADER,
+                "--fault " + fault + " is for consumer groups: add --consumers.");
+        require(fault != LOSE_ANSWERS, "--fault " + fault + " is for a list of programs: add --programs.");
+        require(cell.minIsr() >= 1 && cell.minIsr() <= 3, "--min-isr is 1, 2 or 3: the topics have three replicas.");
+        require(
+                !cell.acksAll() && !cell.isOfOwnProducer() || cell.minIsr() < 3 || WITHOUT_WRITES.contains(fault),
+                "With acks=all and --min-isr 3 nothing is written while a node is gone, and " + fault
+                        + " waits for writes to flow again: choose pause-leader or two-of-three, or a lower min ISR.");
+    }
+
+    /** Refuses what is up to the programs of a list, or would make their faults others. */
+    void requirePossibleForPrograms() {
+        own.requirePossibleForPrograms();
+        require(
+                !areSettingsChosen() && modes == null && protocols == null,
+                "--programs goes with --fault, --fault-duration and --repeat only: drop the other choices.");
+        require(
+                OF_PROGRAMS.containsAll(faultsForPrograms()),
+                "With --programs, --fault is one of "
+                        + OF_PROGRAMS.stream().map(Fault::toString).collect(Collectors.joining(", ")) + ".");
+    }
+
+    List<Fault> faultsForPrograms() {
+        return Objects.requireNonNullElse(faults, List.of(ISOLATE_LEADER, KILL_LEADER, LOSE_ANSWERS));
+    }
+
+    private Stream<MatrixCell> ofConsumers() {
+        require(
+                !areSettingsChosen(),
+                "--acks, --min-isr, --idempotence, --flush and --elr are for producers: drop them, or --consumers.");
+        if (own.consumers != null) return ofOwnGroup();
+        if (protocols == null && faults == null) return presetOfConsumers().filter(cell -> modes.contains(cell.mode()));
+        return GROUP.withEach(MODE, modes)
+                .flatMap(cell -> cell.withEach(PROTOCOL, protocols))
+                .flatMap(cell -> cell.withEach(FAULT, faults))
+                .peek(MatrixChoice::requirePossibleForConsumers);
+    }
+
+    /** Returns the faults of nodes: the members are not the matrix's to break. */
+    private Stream<MatrixCell> ofOwnGroup() {
+        List<Fault> possible = List.of(KILL_LEADER, KILL_COORDINATOR);
+        List<Fault> chosen = Objects.requireNonNullElse(faults, possible);
+        require(possible.containsAll(chosen), "With --consumer-command, --fault is kill-leader or kill-coordinator.");
+        return GROUP.with(PROTOCOL, MatrixCell.OWN).withEach(FAULT, chosen);
+    }
+
+    /** Returns every fault under both protocols, at least once; the other modes where members die or are paused. */
+    private static Stream<MatrixCell> presetOfConsumers() {
+        List<ProcessingMode> others =
+                List.of(ProcessingMode.AT_MOST_ONCE, ProcessingMode.AUTO_COMMIT, ProcessingMode.EXACTLY_ONCE);
+        return Stream.concat(
+                GROUP.withEach(FAULT, OF_CONSUMERS).flatMap(cell -> cell.withEach(PROTOCOL, PROTOCOLS)),
+                GROUP.withEach(MODE, others).flatMap(cell -> cell.withEach(FAULT, List.of(KILL_MEMBER, PAUSE_MEMBER))));
+    }
+
+    private static void requirePossibleForConsumers(MatrixCell cell) {
+        require(
+                PROTOCOLS.contains(cell.protocol()),
+                "--protocol is classic or consumer, not '" + cell.protocol() + "'.");
+        String faults = OF_CONSUMERS.stream().map(Fault::toString).collect(Collectors.joining(", "));
+        require(
+                OF_CONSUMERS.contains(cell.fault()),
+                "With --consumers, --fault is one of " + faults + ", not " + cell.fault() + ".");
+    }
+}

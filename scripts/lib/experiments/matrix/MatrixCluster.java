@@ -1,0 +1,290 @@
+package scripts.lib.experiments.matrix;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.*;
+import java.util.function.*;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
+import scripts.CreateTopic;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.checks.processing.ProcessingChecker;
+import scripts.lib.checks.processing.ProcessingVerdict;
+import scripts.lib.checks.reported.StoredOptions;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.FoundCluster;
+import scripts.lib.cluster.runtime.ProcessCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Interrupts;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.Standalone;
+import scripts.lib.core.os.RunLock;
+import scripts.lib.experiments.matrix.MatrixCell.Fault;
+import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.experiments.workload.RunningProgram;
+import scripts.lib.faults.node.Faults;
+import scripts.lib.faults.node.LinkFaultInjector;
+import scripts.lib.faults.power.PowerCut;
+
+/** The cluster of a matrix: one that was running, or one that the matrix starts beside the user's, and deletes. */
+public final class MatrixCluster {
+    private static final Set<KillNode.RuntimeKind> MAY_BE_STARTED =
+            Set.of(KillNode.RuntimeKind.AUTO, KillNode.RuntimeKind.EMBEDDED);
+
+    /** What a matrix creates, by the beginnings of the names. */
+    private static final List<String> TOPICS = List.of(MatrixFolder.TOPIC);
+
+    private final Messages words = Messages.of("en", ExperimentCluster.MESSAGES);
+    private final KillNode.Common common;
+    private final KillNode.Runtimes runtimes;
+    private final Path run;
+    private final Interrupts interrupts = new Interrupts(this::nameCleanup, this::nameUndone);
+    private boolean keepsEligibleLeaders;
+    /** Keeps others off the nodes until the matrix has ended. */
+    private RunLock lock;
+
+    /** The user's own producer, if it takes the place of the lab's. */
+    Optional<ProgramCommand> program = Optional.empty();
+
+    /** How it says that a record is stored, if that is asked for. */
+    StoredOptions word = new StoredOptions();
+
+    /** Whether the nodes of a cluster of its own are started with links that can be cut. */
+    public boolean hasLinks;
+
+    ExperimentCluster cluster;
+    Faults faults;
+
+    /** @param run the folder of the matrix */
+    public MatrixCluster(KillNode.Common common, KillNode.Runtimes runtimes, Path run) {
+        this.common = common;
+        this.runtimes = runtimes;
+        this.run = run.toAbsolutePath().normalize();
+        common.patience = KillNode.undoPatience(common.timeout);
+    }
+
+    /** @param said how the program says that a record is stored */
+    public void testOwn(Optional<ProgramCommand> command, StoredOptions said) {
+        program = command;
+        word = said;
+    }
+
+    Admin admin() throws Exception {
+        return cluster.common.admin();
+    }
+
+    void say(String format, Object... args) {
+        common.say(format, args);
+    }
+
+    void emit(ProgramResult run) {
+        common.emit("program-run", run.fields().toArray());
+    }
+
+    void emit(MatrixRun run) {
+        Object[] fields = run.fields().toArray();
+        if (run.cell().kind() == MatrixKind.PRODUCERS) {
+            common.emit("matrix-run", fields);
+        } else {
+            common.emit("consumer-matrix-run", fields);
+        }
+    }
+
+    // ---- A cluster that is running, or one of its own ----
+
+    /** Returns whether the matrix has started the cluster, and deletes it at the end. */
+    boolean isOwn() {
+        return !cluster.isFound();
+    }
+
+    /** Returns the runtime that has a living node, or is named. */
+    public Optional<KillNode.NodeRuntime> find() throws Exception {
+        try {
+            KillNode.NodeRuntime runtime = Standalone.call(runtimes::choose);
+            boolean lives = Standalone.call(runtime::nodes).stream()
+                    .anyMatch(node -> !node.state().equals("down"));
+            if (runtime.kind() == KillNode.RuntimeKind.EXTERNAL || lives) return Optional.of(runtime);
+        } catch (Cli.Exit e) {
+            if (e.code != Cli.UNREACHABLE || !MAY_BE_STARTED.contains(runtimes.where)) throw e;
+        }
+        if (MAY_BE_STARTED.contains(runtimes.where)) return Optional.empty();
+        throw new Cli.Exit(
+                Cli.UNREACHABLE,
+                "All of the lab's containers are down: start them first"
+                        + " (docker compose -f compose/compose.yaml up -d --wait).");
+    }
+
+    /** Refuses options that name a cluster: the programs of a list meet their faults on new ones. */
+    public static void requireNoneNamed(KillNode.Common common, KillNode.Runtimes runtimes) {
+        boolean isNamed = common.spec.commandLine().getParseResult().hasMatchedOption("-b");
+        MatrixChoice.require(
+                !isNamed && MAY_BE_STARTED.contains(runtimes.where),
+                "--programs starts clusters of its own: drop the options that name one.");
+    }
+
+    /** Uses a cluster that was found, unless another command left a fault there: it would count as a run's own. */
+    public void use(KillNode.NodeRuntime runtime) throws Exception {
+        for (KillNode.Target node : runtime.nodes()) {
+            boolean unknown = node.state().equals("unknown");
+            boolean isBroken = unknown ? KillNode.isGone(node) : !node.isRunning();
+            if (isBroken) {
+                String state = unknown ? " does not answer" : " is " + node.state();
+                throw new Cli.Exit(
+                        Cli.REFUSED,
+                        node.name() + state + ", and each run begins with a whole cluster: run start-node all first.");
+            }
+        }
+        begin(new FoundCluster(settings(runtime.kind(), Optional.empty(), runtimes.dataDir), connection(), words));
+    }
+
+    /** Names the cluster whose nodes will be broken, and on a terminal leaves time to think better of it. */
+    public void announce(boolean isTerminal) throws Exception {
+        FoundCluster.announce(cluster.common, words, isTerminal);
+    }
+
+    /** Refuses to cut the power of a cluster with other topics than those of a matrix. */
+    public void requireOwnTopics() throws Exception {
+        try (Admin admin = common.admin()) {
+            PowerCut.requireOnly(TOPICS, admin.listTopics().names().get());
+        }
+    }
+
+    void restart(String timeouts) throws Exception {
+        end();
+        start(Timeouts.valueOf(timeouts.toUpperCase(Locale.ROOT)));
+    }
+
+    /** Starts a cluster beside the user's, whose data stays as it is. */
+    public void start(Timeouts timeouts) throws Exception {
+        common.say("Starting three nodes (timeouts: %s) ...", timeouts);
+        Path folder = runtimes.dataDir.toAbsolutePath().resolveSibling("matrix");
+        ExperimentCluster.Settings settings = settings(KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), folder);
+        ExperimentCluster own = new ProcessCluster(settings, Set.of(), connection(), words);
+        if (hasLinks) own.needLinks();
+        begin(own);
+        keepsEligibleLeaders = true; // as a new cluster of this version does
+    }
+
+    private ExperimentCluster.Settings settings(KillNode.RuntimeKind kind, Optional<Timeouts> timeouts, Path dataDir) {
+        return new ExperimentCluster.Settings(
+                kind, timeouts, dataDir, runtimes.killCommand, runtimes.startCommand, run);
+    }
+
+    private Cli.Common connection() {
+        List<String> options =
+                ExperimentCluster.options("-b", common.bootstrapServer, "--command-config", common.commandConfig);
+        return Connection.of(common.spec.name(), common.err, common.listener, options);
+    }
+
+    private void begin(ExperimentCluster next) throws Exception {
+        if (lock == null) lock = next.reserve();
+        cluster = next;
+        cluster.silence(); // a run reports only what its fault has cost
+        faults = new Faults(cluster, TOPICS);
+        cluster.up(sentence -> {});
+    }
+
+    /** Turns the eligible leader replicas of a cluster of its own on or off. */
+    void keepEligibleLeaders(boolean elr) throws Exception {
+        if (!isOwn() || elr == keepsEligibleLeaders) return;
+        FeatureUpdate update = elr
+                ? new FeatureUpdate((short) 1, FeatureUpdate.UpgradeType.UPGRADE)
+                : new FeatureUpdate((short) 0, FeatureUpdate.UpgradeType.SAFE_DOWNGRADE);
+        try (Admin admin = admin()) {
+            admin.updateFeatures(
+                            Map.of(EligibleLeaderReplicasVersion.FEATURE_NAME, update), new UpdateFeaturesOptions())
+                    .all()
+                    .get();
+        }
+        keepsEligibleLeaders = elr;
+    }
+
+    /** Stops a cluster of its own, and deletes its data. */
+    public void end() throws Exception {
+        if (cluster != null && isOwn() && cluster.isUp()) {
+            Thread.interrupted(); // no process stays behind because of it
+            cluster.end(false);
+        }
+    }
+
+    /** Lets others use the nodes. */
+    public void release() throws IOException {
+        interrupts.close();
+        if (lock != null) lock.close();
+    }
+
+    private void nameCleanup() {
+        common.say("Interrupted: ending this run and undoing its fault; Ctrl-C again stops at once.");
+    }
+
+    /** Says what a second Ctrl-C leaves undone. */
+    private void nameUndone() {
+        RunningProgram.killAll();
+        if (cluster != null && cluster.isUp()) {
+            if (isOwn()) {
+                cluster.nameEnd();
+            } else {
+                faults.nameBroken();
+            }
+        }
+    }
+
+    // ---- Faults ----
+
+    /** Applies a fault to a node, or to who has a role. Returns what was done first. */
+    Faults.Applied fail(Fault fault, String target) throws Exception {
+        if (fault.kind != null) return faults.apply(fault.kind, target, false).get(0);
+        int node = Integer.parseInt(target);
+        faults.links.cut(LinkFaultInjector.between(node, cluster.roles().nodes()));
+        return new Faults.Applied(node, NodeSpec.name(node), Instant.now(), System.nanoTime(), List.of());
+    }
+
+    /** Restores every node and every link. */
+    void restoreAll() throws Exception {
+        faults.links.heal(faults.links.broken());
+        faults.restoreAll();
+    }
+
+    // ---- What a run needs ----
+
+    /** Waits until a topic is in a state. */
+    void await(String topic, Predicate<WatchIsr.Snapshot> state) throws Exception {
+        WatchIsr watch = new WatchIsr();
+        List<String> args = cluster.reaching(List.of("--topic", topic, "--interval", "100ms"));
+        watch.common.configure(watch, ExperimentCluster.quiet(), event -> {}, args);
+        watch.await(state, ExperimentCluster.PATIENCE);
+    }
+
+    /** Waits until every partition has a leader other than a node. */
+    void awaitOtherLeaders(String topic, int node) throws Exception {
+        await(topic, state -> state.alive() && state.partitions().noneMatch(isLedBy(node)));
+    }
+
+    private static Predicate<TopicPartitionInfo> isLedBy(int node) {
+        return partition -> partition.leader() == null
+                || partition.leader().isEmpty()
+                || partition.leader().id() == node;
+    }
+
+    /** Creates a topic of three replicas, and waits until it is usable. */
+    void createTopic(Admin admin, String topic, int partitions, Map<String, String> configs) throws Exception {
+        CreateTopic.Wanted wanted = new CreateTopic.Wanted(topic, partitions, (short) 3, configs);
+        CreateTopic.create(admin, wanted, false, ExperimentCluster.PATIENCE);
+    }
+
+    /** Compares a group's ledger with the topic and the group's offsets. */
+    ProcessingVerdict checkProcessing(Path ledger) throws Exception {
+        return ProcessingChecker.check(connection("check-processing", event -> {}), List.of(ledger.toFile()));
+    }
+
+    /** Returns what a check needs. @param listener gets its findings */
+    Cli.Common connection(String check, Consumer<Map<String, Object>> listener) {
+        return cluster.connection(check, ExperimentCluster.quiet(), listener);
+    }
+}

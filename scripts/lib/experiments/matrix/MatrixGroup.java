@@ -1,0 +1,215 @@
+package scripts.lib.experiments.matrix;
+
+import java.nio.file.Path;
+import java.util.*;
+import java.util.concurrent.*;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.utils.Utils;
+import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.clients.group.GroupOffsets;
+import scripts.lib.clients.group.GroupOptions;
+import scripts.lib.clients.group.GroupProtocol;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.workload.BuiltInGroup;
+
+/** The consumer group of one run: a process for each partition, one of which a fault may kill or pause. */
+final class MatrixGroup implements AutoCloseable {
+    private static final long SESSION_MS = 10_000;
+    private static final int MOST_NAMES = 100;
+
+    final BuiltInGroup members;
+    private final MatrixCluster cluster;
+    private final MatrixCell cell;
+    private final MatrixLoad load;
+    private final String name;
+    private long sessionMs = SESSION_MS;
+    private int rebalancesBefore;
+
+    /** @param outputTopic where a mode with an output writes to */
+    MatrixGroup(MatrixCluster cluster, MatrixCell cell, MatrixLoad load, String outputTopic, Path ledger)
+            throws Exception {
+        this.cluster = cluster;
+        this.cell = cell;
+        this.load = load;
+        name = chooseName(load);
+        GroupOptions options = new GroupOptions();
+        options.topic = load.topic;
+        options.group = name;
+        options.members = MatrixLoad.PARTITIONS;
+        options.ledgerFile = ledger.toFile();
+        options.mode = cell.mode();
+        options.protocol = GroupProtocol.valueOf(cell.protocol().toUpperCase(Locale.ROOT));
+        options.outputTopic = cell.mode().hasOutput() ? outputTopic : null;
+        if (options.protocol == GroupProtocol.CLASSIC) {
+            options.commandProperties = List.of(BuiltInGroup.SESSION);
+        } else {
+            sessionMs = limitSession();
+        }
+        members = new BuiltInGroup(cluster.cluster, options, event -> {});
+    }
+
+    /**
+     * Returns a name whose coordinator is not the active controller, if there is one: killing both would be another
+     * fault. A group's coordinator leads the partition of its offsets.
+     */
+    static String chooseName(MatrixLoad load) throws Exception {
+        new GroupOffsets(load.admin, load.topic, load.topic, false).committed(); // creates the topic of the offsets
+        String offsets = "__consumer_offsets";
+        List<TopicPartitionInfo> partitions = load.admin
+                .describeTopics(List.of(offsets))
+                .allTopicNames()
+                .get()
+                .get(offsets)
+                .partitions();
+        int controller = load.controller();
+        return IntStream.range(0, MOST_NAMES)
+                .mapToObj(number -> load.topic + "-" + number)
+                .filter(group -> partitions
+                                .get(Utils.abs(group.hashCode()) % partitions.size())
+                                .leader()
+                                .id()
+                        != controller)
+                .findFirst()
+                .orElse(load.topic);
+    }
+
+    // ---- The session timeout ----
+
+    private ConfigResource config() {
+        return new ConfigResource(ConfigResource.Type.GROUP, name);
+    }
+
+    /**
+     * With the protocol {@code consumer} the session timeout is in the group's configuration, and not below a minimum
+     * of the brokers, by default 45 s. Returns what applies.
+     */
+    private long limitSession() throws Exception {
+        String node =
+                load.admin.describeCluster().nodes().get().iterator().next().idString();
+        ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node);
+        Config settings =
+                load.admin.describeConfigs(List.of(broker)).all().get().get(broker);
+        long minimum = Long.parseLong(
+                settings.get("group.consumer.min.session.timeout.ms").value());
+        if (minimum > SESSION_MS) {
+            cluster.say(
+                    "   the brokers allow no session timeout of %d s: %d s applies", SESSION_MS / 1000, minimum / 1000);
+        }
+        long applied = Math.max(minimum, SESSION_MS);
+        changeSession(AlterConfigOp.OpType.SET, applied);
+        return applied;
+    }
+
+    private void changeSession(AlterConfigOp.OpType how, long value) throws Exception {
+        AlterConfigOp change = new AlterConfigOp(new ConfigEntry("consumer.session.timeout.ms", "" + value), how);
+        load.admin
+                .incrementalAlterConfigs(Map.of(config(), List.of(change)))
+                .all()
+                .get();
+    }
+
+    /**
+     * Waits until a consumer with read_committed can read a topic to its end. The transaction of a killed member stays
+     * open until transaction.timeout.ms, by default 60 s.
+     */
+    void awaitReadable(String outputTopic) throws Exception {
+        Map<TopicPartition, OffsetSpec> latest = new HashMap<>();
+        for (int partition = 0; partition < MatrixLoad.PARTITIONS; partition++) {
+            latest.put(new TopicPartition(outputTopic, partition), OffsetSpec.latest());
+        }
+        members.await(
+                "readable",
+                () -> ends(latest, IsolationLevel.READ_COMMITTED)
+                        .equals(ends(latest, IsolationLevel.READ_UNCOMMITTED)));
+    }
+
+    private Map<TopicPartition, Long> ends(Map<TopicPartition, OffsetSpec> latest, IsolationLevel isolation)
+            throws Exception {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        load.admin
+                .listOffsets(latest, new ListOffsetsOptions(isolation))
+                .all()
+                .get()
+                .forEach((partition, end) -> ends.put(partition, end.offset()));
+        return ends;
+    }
+
+    // ---- The fault ----
+
+    /** Returns the node that coordinates a group. */
+    static int coordinator(MatrixLoad load, String name) throws Exception {
+        return load.admin
+                .describeConsumerGroups(List.of(name))
+                .describedGroups()
+                .get(name)
+                .get()
+                .coordinator()
+                .id();
+    }
+
+    /** Applies the combination's fault. */
+    void applyFault() throws Exception {
+        rebalancesBefore = members.history().ownerless().size();
+        switch (cell.fault()) {
+            case KILL_COORDINATOR -> load.fail("coordinator:" + name);
+            case KILL_MEMBER -> members.kill(null);
+            case PAUSE_MEMBER -> members.freeze(null);
+            default -> load.fail(load.leaderOtherThan(Set.of(load.controller(), coordinator(load, name))));
+        }
+    }
+
+    /** Has a paused member go on, and waits until it has a partition again. */
+    void resume() throws Exception {
+        if (cell.fault() == MatrixCell.Fault.PAUSE_MEMBER) {
+            members.thaw();
+            members.awaitShared();
+        }
+    }
+
+    // ---- The end ----
+
+    /** Has the members leave. Returns what the fault cost. */
+    Map<Measure, Long> stop() throws Exception {
+        GroupHistory.Wait stall = members.history().longestWait();
+        long ownerlessMs = members.history().ownerless().stream()
+                        .skip(rebalancesBefore)
+                        .mapToLong(GroupHistory.UnassignedPeriod::length)
+                        .sum()
+                / 1000;
+        members.stop();
+        Map<Measure, Long> measured = new EnumMap<>(Measure.class);
+        measured.put(Measure.NOT_ALL_OWNED, ownerlessMs);
+        measured.put(Measure.SESSION, sessionMs);
+        if (stall != null) measured.put(Measure.LONGEST_STALL, stall.length() / 1000);
+        return measured;
+    }
+
+    /** Ends the members where the run did not, and deletes the group where the cluster stays. */
+    @Override
+    public void close() throws Exception {
+        boolean interrupted = Thread.interrupted();
+        members.abort();
+        if (!cluster.isOwn()) delete(cluster, load, name, this::resetSession);
+        if (interrupted) Thread.currentThread().interrupt();
+    }
+
+    private Void resetSession() throws Exception {
+        if (cell.protocol().equals("consumer")) changeSession(AlterConfigOp.OpType.DELETE, sessionMs);
+        return null;
+    }
+
+    /** Deletes a group, and before that what goes with it. */
+    static void delete(MatrixCluster cluster, MatrixLoad load, String name, Callable<Void> rest) throws Exception {
+        try {
+            rest.call();
+            load.admin.deleteConsumerGroups(List.of(name)).all().get();
+        } catch (ExecutionException e) {
+            cluster.say("Group %s could not be deleted: %s", name, Cli.reason(e));
+        }
+    }
+}

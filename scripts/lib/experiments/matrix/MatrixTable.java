@@ -1,0 +1,166 @@
+package scripts.lib.experiments.matrix;
+
+import static scripts.lib.experiments.matrix.Measure.*;
+
+import java.util.*;
+import java.util.stream.*;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Markdown;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.cli.TextTable;
+import scripts.lib.experiments.workload.ProgramReport;
+
+/** What the runs come to: a row for each combination, with the spread over its runs, and the sentences under it. */
+final class MatrixTable {
+    private static final int MOST_REASONS = 3;
+
+    private final MatrixKind kind;
+    private final Map<MatrixCell, MatrixRuns> cells;
+
+    MatrixTable(MatrixKind kind, List<MatrixRun> runs) {
+        this.kind = kind;
+        cells = MatrixRuns.byCell(runs);
+    }
+
+    /** Returns lines of at most so many columns of a terminal. */
+    String text(int width) {
+        return TextTable.of(table(), columns().size(), width) + "\n"
+                + sentences()
+                        .map(line -> TerminalWidth.fold(line, width) + "\n")
+                        .collect(Collectors.joining());
+    }
+
+    String markdown() {
+        List<List<String>> lowerCase = table().stream()
+                .map(row ->
+                        row.stream().map(cell -> cell.toLowerCase(Locale.ROOT)).toList())
+                .toList();
+        return Markdown.table(lowerCase, columns().size()) + "\n"
+                + sentences().map(line -> "- " + Markdown.sentence(line) + "\n").collect(Collectors.joining());
+    }
+
+    private List<List<String>> table() {
+        return Stream.concat(Stream.of(columns()), rows().stream()).toList();
+    }
+
+    private Stream<String> sentences() {
+        return Stream.of(advice(), notes(), programs()).flatMap(List::stream);
+    }
+
+    /** Returns what follows from the runs. */
+    List<String> advice() {
+        MatrixAdvice advice = kind == MatrixKind.PRODUCERS ? new ProducerAdvice(cells) : new ConsumerAdvice(cells);
+        return advice.sentences();
+    }
+
+    // ---- Rows ----
+
+    private List<String> columns() {
+        return Stream.of(
+                        kind.settings.stream().map(setting -> setting.name().replace('_', ' ')),
+                        Stream.of("RUNS", "INCOMPLETE"),
+                        kind.columns.stream().map(Measure::column))
+                .flatMap(column -> column)
+                .toList();
+    }
+
+    List<List<String>> rows() {
+        return cells.values().stream().map(this::row).toList();
+    }
+
+    private List<String> row(MatrixRuns runs) {
+        int incomplete = runs.size() - runs.complete().size();
+        List<String> row = new ArrayList<>();
+        kind.settings.forEach(setting -> row.add(value(runs.cell(), setting)));
+        row.add("" + runs.size());
+        row.add(incomplete == 0 ? "0" : incomplete + " of " + runs.size());
+        kind.columns.forEach(measure -> row.add(value(runs, measure)));
+        return row;
+    }
+
+    private static String value(MatrixCell cell, Setting setting) {
+        Object value = cell.json(setting);
+        if (value == null || setting == Setting.IDEMPOTENT && !cell.acksAll()) return "-";
+        if (value instanceof Boolean isOn) return isOn ? "yes" : "no";
+        return value.toString();
+    }
+
+    private static String value(MatrixRuns runs, Measure measure) {
+        boolean isMeasured = measure != OUTPUT_TWICE || runs.cell().mode().hasOutput();
+        return isMeasured ? measure.sumUp(runs.values(measure)) : "-";
+    }
+
+    // ---- What is not proved ----
+
+    /** Returns a sentence for each combination with runs that prove less than its row seems to say. */
+    List<String> notes() {
+        return cells.values().stream().flatMap(this::notes).toList();
+    }
+
+    private Stream<String> notes(MatrixRuns runs) {
+        boolean isOfProducers = kind == MatrixKind.PRODUCERS;
+        MatrixRuns unfinished = runs.with(Proof.UNFINISHED);
+        String counted = "only the " + (isOfProducers ? "gaps" : "times") + " are counted: ";
+        Map<String, MatrixRuns> notes = new LinkedHashMap<>();
+        if (isOfProducers) {
+            notes.put(
+                    "had no acknowledgement: nothing was promised, so they prove nothing about loss",
+                    runs.with(Proof.NOTHING_PROMISED));
+        }
+        notes.put("were not checked to the end, and of them " + counted + reasons(unfinished), unfinished);
+        if (isOfProducers) {
+            MatrixRuns cutOff = runs.where(MatrixTable::mayHaveLostMore);
+            notes.put("failed before all was read, and may have lost more than was found: " + reasons(cutOff), cutOff);
+        }
+        return notes.entrySet().stream()
+                .filter(note -> !note.getValue().isEmpty())
+                .map(note -> runs.cell().name() + ": " + note.getValue().size() + " of " + runs.size() + " runs "
+                        + note.getKey())
+                .map(MatrixAdvice::sentence);
+    }
+
+    /** Returns a sentence on the settings of the user's own producer, and one on how it ended, if it gave up. */
+    List<String> programs() {
+        List<ProgramReport> all = cells.values().stream()
+                .flatMap(runs -> runs.all().stream())
+                .map(MatrixRun::program)
+                .filter(Objects::nonNull)
+                .toList();
+        Stream<String> settings = all.stream().map(this::program).distinct();
+        Stream<String> ends = all.stream()
+                .filter(ProgramReport::hasFailed)
+                .map(program -> "exit code " + program.end().orElseThrow().code())
+                .collect(Collectors.groupingBy(code -> code, TreeMap::new, Collectors.counting()))
+                .entrySet()
+                .stream()
+                .map(end -> "It gave up in " + end.getValue() + " of " + all.size() + " runs (" + end.getKey() + ").");
+        return Stream.concat(settings, ends).toList();
+    }
+
+    private String program(ProgramReport program) {
+        boolean isOfProducers = kind == MatrixKind.PRODUCERS;
+        String seen = isOfProducers
+                ? program.settings()
+                : "processed is what they committed, twice what they were delivered more than once";
+        return "Your " + (isOfProducers ? "producer" : "consumers") + ", '" + Cli.printable(program.command()) + "': "
+                + Cli.printable(seen) + ".";
+    }
+
+    private static boolean mayHaveLostMore(MatrixRun run) {
+        boolean isIncomplete = run.count(UNSEEN) > 0 || !run.result().reasons().isEmpty();
+        return run.verdict().equals("fail") && isIncomplete;
+    }
+
+    private static String reasons(MatrixRuns runs) {
+        Stream<String> unseen = runs.all().stream()
+                .map(run -> run.count(UNSEEN))
+                .filter(records -> records > 0)
+                .map(records -> records + " records unseen");
+        Stream<String> others = runs.all().stream().flatMap(run -> run.result().reasons().stream());
+        return Stream.concat(unseen, others)
+                .map(Cli::printable)
+                .distinct()
+                .limit(MOST_REASONS)
+                .collect(Collectors.joining("; "));
+    }
+}

@@ -1,0 +1,2 @@
+/** Parses scenario files. */
+package scripts.lib.experiments.scenario;

@@ -1,0 +1,60 @@
+package scripts.lib.experiments.workload;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import scripts.ResilientProducer;
+import scripts.lib.checks.delivery.ConsumerVerdict;
+import scripts.lib.checks.delivery.DeliveryVerdict;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.faults.wire.ActiveWireFault;
+import scripts.lib.faults.wire.WireFault;
+
+/** The producer that works while nodes are broken. */
+public interface ProducingClient {
+    /** Starts it, and waits until its writes flow. */
+    void start(ExecutorService background) throws Exception;
+
+    /**
+     * Waits until each partition that it writes to has taken a record that was sent after a System.nanoTime(). Returns
+     * how many have.
+     */
+    int awaitWritesAfter(long nanoTime) throws Exception;
+
+    /** Hurts what passes between it and the brokers; it has to be behind a witness. */
+    ActiveWireFault hurt(WireFault fault);
+
+    /** Returns how many records were acknowledged. */
+    long acknowledged();
+
+    /** Returns the longest time so far in which it could write and nothing was acknowledged. */
+    Duration longestGap();
+
+    /** Returns how many partitions it writes to. */
+    int partitions();
+
+    /** Stops it, and returns what it did. */
+    ResilientProducer.Summary stop() throws Exception;
+
+    /**
+     * Compares what it was promised with the log, once it is stopped. Returns a verdict for each topic that it wrote
+     * to, the worst first.
+     *
+     * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+     */
+    List<DeliveryVerdict> check(Cli.Common common, boolean mayAllHaveLostPower) throws Exception;
+
+    /** Returns a verdict for each group and topic that a program of the user's own reads from as well. */
+    default List<ConsumerVerdict> checkGroups(Cli.Common common) throws Exception {
+        return List.of();
+    }
+
+    /** Returns what is known of a program of the user's own; nothing of the lab's producer. */
+    default Optional<ProgramReport> report() {
+        return Optional.empty();
+    }
+
+    /** Ends it where the experiment did not, so that its ledger gets its last line, and no request follows. */
+    void abort() throws Exception;
+}

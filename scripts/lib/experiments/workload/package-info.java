@@ -1,0 +1,2 @@
+/** The producers and consumers that run during an experiment. */
+package scripts.lib.experiments.workload;

@@ -1,0 +1,236 @@
+package scripts.lib.faults.power;
+
+import java.io.*;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.*;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import scripts.KillNode;
+import scripts.lib.cluster.embedded.DataLock;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.NodeName;
+import scripts.lib.core.os.OwnFiles;
+
+/** Kills nodes of the embedded cluster, and takes from their disks what was not certainly flushed. */
+public final class PowerCut {
+    /** What a node lost. @param records in all partitions, acknowledged or not */
+    public record Loss(KillNode.Done fault, int partitions, long records) {}
+
+    public static final String RACK = "rack:";
+
+    private final LocalCluster cluster;
+    private final CutOptions options;
+    private final Cli.Common common;
+    private KillNode kill;
+    /** As that of kill-node. */
+    public Consumer<List<KillNode.Effect>> forecast;
+
+    public PowerCut(Path dataDir, CutOptions options, Cli.Common common) {
+        cluster = new LocalCluster(dataDir);
+        this.options = options;
+        this.common = common;
+    }
+
+    private void open() throws IOException {
+        cluster.requireOurs();
+        if (!cluster.hasData()) {
+            throw new Cli.Exit(
+                    Cli.UNREACHABLE,
+                    "There are no nodes in " + cluster.dataDir
+                            + ": power-off works on a cluster that 'cluster up' made.");
+        }
+    }
+
+    /** Returns the nodes that are named by id or name, or by all. */
+    private List<LocalNode> named() {
+        return cluster.nodes().stream()
+                .filter(node -> options.targets.contains("all")
+                        || options.targets.stream()
+                                .anyMatch(typed -> NodeName.id(typed).equals("" + node.id)))
+                .toList();
+    }
+
+    /** Returns the ids of the nodes that were killed, or were being killed when an interrupt came. */
+    public List<Integer> broken() {
+        return kill == null
+                ? List.of()
+                : kill.broken.stream().map(KillNode.Target::id).toList();
+    }
+
+    // ---- The cut ----
+
+    /** Kills the nodes, one right after the other, and cuts their disks. Returns nothing on a dry run. */
+    public List<Loss> powerOff() throws Exception {
+        open();
+        requireRunning();
+        Map<String, FlushPolicy> policies;
+        cluster.connect(common);
+        try (Admin admin = common.admin(KillNode.IMPATIENT)) {
+            policies = FlushPolicy.ofTopics(admin); // now, since the dead do not answer
+        }
+        requireOnly(options.onlyTopics, policies.keySet());
+        kill = killNode();
+        KillNode.NodeRuntime runtime = kill.runtime();
+        if (options.dryRun) preview(kill.resolve(runtime.nodes()), policies);
+        List<KillNode.Done> dead = new ArrayList<>();
+        try {
+            dead.addAll(kill.breakNodes(runtime));
+            return cut(dead, policies);
+        } catch (Exception e) {
+            kill.broken.forEach(node -> common.say("%s", stateOf(cluster.node(node.id()))));
+            throw e instanceof IOException unwritten ? OwnFiles.unwritable(cluster.dataDir, unwritten) : e;
+        }
+    }
+
+    /**
+     * Refuses to cut what somebody else wrote, where a power cut is a part of an experiment.
+     *
+     * @param only names of topics, or their beginnings; empty for all
+     */
+    public static void requireOnly(List<String> only, Set<String> topics) {
+        List<String> others = topics.stream()
+                .filter(topic -> !topic.startsWith("__") && only.stream().noneMatch(topic::startsWith))
+                .toList();
+        if (!only.isEmpty() && !others.isEmpty()) {
+            throw new Cli.Exit(
+                    Cli.REFUSED,
+                    "A power cut would take the latest records of other topics, too: "
+                            + Cli.printable(String.join(", ", others))
+                            + ". Delete them, or use another --data-dir.");
+        }
+    }
+
+    /** Completes what an earlier call left half made, and refuses nodes that are down. */
+    private void requireRunning() throws Exception {
+        List<String> down = new ArrayList<>();
+        for (LocalNode node : named()) {
+            DiskCut cut = new DiskCut(node);
+            if (cut.state() == DiskCut.State.HALF_MADE && !options.dryRun) {
+                try (DataLock held = new DataLock(cluster.dataDir, common)) {
+                    cut.complete();
+                }
+            }
+            if (node.process().isEmpty()) down.add(stateOf(node));
+        }
+        if (!down.isEmpty()) throw new Cli.Exit(1, String.join(" ", down) + " start-node starts them.");
+    }
+
+    private static String stateOf(LocalNode node) {
+        String state = node.process().isEmpty() ? "down" : "running";
+        return node.name + " is " + state + ", and " + new DiskCut(node).state().sentence + ".";
+    }
+
+    private KillNode killNode() {
+        List<String> args = new ArrayList<>(nodesOrRoles());
+        args.addAll(List.of(
+                "--runtime", "embedded", "--data-dir", cluster.dataDir.toString(), "-b", common.bootstrapServer));
+        args.addAll(List.of("--timeout", common.timeout.toMillis() + "ms"));
+        if (common.commandConfig != null) args.addAll(List.of("--command-config", common.commandConfig.toString()));
+        if (options.dryRun) args.add("--dry-run");
+        if (options.force) args.add("--force");
+        if (common.json) args.add("--json");
+        if (common.events != null) args.addAll(List.of("--events", common.events.toString()));
+        KillNode script = new KillNode();
+        PrintWriter out = common.json ? common.out : new PrintWriter(Writer.nullWriter());
+        script.common.configure(script, common.err, event -> {}, args);
+        script.common.out = out;
+        script.common.listener = common.listener;
+        script.forecast = forecast;
+        return script;
+    }
+
+    /** Returns what kill-node takes: it does not know the racks. */
+    private List<String> nodesOrRoles() {
+        List<String> words = new ArrayList<>();
+        for (String target : options.targets) {
+            if (target.startsWith(RACK)) {
+                words.addAll(nodesOf(target, cluster));
+            } else {
+                words.add(target);
+            }
+        }
+        return words;
+    }
+
+    /** Returns the nodes of what {@code rack:a} names, or throws an Exit with the racks that there are. */
+    public static List<String> nodesOf(String target, LocalCluster cluster) {
+        String rack = target.substring(RACK.length());
+        List<String> nodes = cluster.nodes().stream()
+                .filter(node -> node.spec.rack().equals(rack))
+                .map(node -> node.name)
+                .toList();
+        if (nodes.isEmpty()) {
+            Set<String> racks = new TreeSet<>(
+                    cluster.nodes().stream().map(node -> node.spec.rack()).toList());
+            throw new Cli.Exit(
+                    2,
+                    "There is no rack '" + rack + "'; there are " + String.join(", ", racks)
+                            + " ('./jbang cluster up --racks a,b' names them).");
+        }
+        return nodes;
+    }
+
+    private void preview(List<KillNode.Target> nodes, Map<String, FlushPolicy> policies) throws IOException {
+        for (KillNode.Target target : nodes) {
+            DyingNode node = new DyingNode(cluster.node(target.id()), policies);
+            List<DiskCut.End> ends = node.unflushed(Instant.now(), options.unsynced, options.torn);
+            common.say("%s", describe(target.name() + " would lose ", ends));
+        }
+    }
+
+    private List<Loss> cut(List<KillNode.Done> dead, Map<String, FlushPolicy> policies) throws Exception {
+        List<Loss> losses = new ArrayList<>();
+        try (DataLock held = new DataLock(cluster.dataDir, common)) {
+            for (KillNode.Done fault : dead) {
+                LocalNode node = cluster.node(fault.node().id());
+                if (node.process().isPresent()) {
+                    throw new Cli.Exit(1, node.name + " was started by another command: its disk is whole.");
+                }
+                List<DiskCut.End> ends =
+                        new DyingNode(node, policies).unflushed(fault.at(), options.unsynced, options.torn);
+                new DiskCut(node).make(ends);
+                losses.add(report(fault, ends));
+            }
+        }
+        return losses;
+    }
+
+    private Loss report(KillNode.Done fault, List<DiskCut.End> ends) {
+        long records = ends.stream().mapToLong(DiskCut.End::records).sum();
+        String name = fault.node().name();
+        common.emit(
+                "power-cut", "node", fault.node().id(), "name", name, "partitions", ends.size(), "records", records);
+        print(describe(name + " lost ", ends));
+        return new Loss(fault, ends.size(), records);
+    }
+
+    private static String describe(String beginning, List<DiskCut.End> ends) {
+        long records = ends.stream().mapToLong(DiskCut.End::records).sum();
+        return beginning + records + " records that were not flushed, in " + ends.size() + " partitions.";
+    }
+
+    private void print(String line) {
+        if (!common.json) common.out.println(line);
+    }
+
+    // ---- Undoing it ----
+
+    /** Gives the disks back what was taken, if the nodes were not started since. */
+    public void undo() throws Exception {
+        open();
+        if (named().isEmpty()) throw new Cli.Exit(2, "--undo takes nodes by id or name, or all.");
+        try (DataLock held = new DataLock(cluster.dataDir, common)) {
+            for (LocalNode node : named()) {
+                DiskCut cut = new DiskCut(node);
+                if (cut.state() != DiskCut.State.WHOLE) {
+                    cut.undo();
+                    common.emit("power-cut-undone", "node", node.id, "name", node.name);
+                }
+                print(stateOf(node));
+            }
+        }
+    }
+}

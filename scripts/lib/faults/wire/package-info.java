@@ -1,0 +1,2 @@
+/** Delays, drops or rejects client requests. */
+package scripts.lib.faults.wire;

@@ -1,0 +1,2 @@
+/** Reads submitted runs and checks their consistency. */
+package scripts.lib.teaching.grade;

@@ -1,0 +1,2 @@
+/** Selects a hidden fault and grades the student's diagnosis. */
+package scripts.lib.teaching.mystery;

@@ -1,0 +1,2 @@
+/** Writes Markdown and Jupyter notebooks with charts. */
+package scripts.lib.teaching.notebook;

@@ -1,4 +1,0 @@
-package scripts.lib.witness;
-
-/** What an idempotent producer knows a batch by, when it sends it again; of others, the id of the producer is -1. */
-record BatchNumber(long producerId, short epoch, int sequence) {}

@@ -1,0 +1,23 @@
+// Generated for scripts/CheckTopic.java by './jbang format'. Do not edit.
+//SOURCES ../lib/checks/log/ClusterTopic.java
+//SOURCES ../lib/checks/log/LogCheck.java
+//SOURCES ../lib/checks/log/LogConsumer.java
+//SOURCES ../lib/checks/log/LogEnds.java
+//SOURCES ../lib/checks/log/TopicQuery.java
+//SOURCES ../lib/checks/log/TopicReader.java
+//SOURCES ../lib/checks/log/TopicSource.java
+//SOURCES ../lib/checks/topic/KeyTable.java
+//SOURCES ../lib/checks/topic/TopicContents.java
+//SOURCES ../lib/checks/topic/TopicVerdict.java
+//SOURCES ../lib/checks/verdict/Findings.java
+//SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/Verdict.java
+//SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/cli/TextTable.java
+//SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/os/OwnFiles.java

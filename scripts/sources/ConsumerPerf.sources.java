@@ -1,0 +1,14 @@
+// Generated for scripts/ConsumerPerf.java by './jbang format'. Do not edit.
+//SOURCES ../PerfTest.java
+//SOURCES ../lib/clients/perf/Consumption.java
+//SOURCES ../lib/clients/perf/RebalanceClock.java
+//SOURCES ../lib/clients/perf/RecordCheck.java
+//SOURCES ../lib/clients/perf/TopicRun.java
+//SOURCES ../lib/core/cli/ByteSize.java
+//SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/RegexConverter.java
+//SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/events/EventFields.java

@@ -1,0 +1,3 @@
+// Generated for scripts/FindMaxRate.java by './jbang format'. Do not edit.
+//SOURCES ../PerfTest.java
+//SOURCES ../lib/core/events/EventFields.java

@@ -1,0 +1,10 @@
+// Generated for scripts/MergeLatency.java by './jbang format'. Do not edit.
+//SOURCES ../lib/analysis/report/LatencyFile.java
+//SOURCES ../lib/analysis/report/ReportTranslator.java
+//SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/FormerOptions.java
+//SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/TextFile.java
+//FILES report/page_ru.json=../lib/analysis/report/web/page_ru.json

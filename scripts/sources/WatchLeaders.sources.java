@@ -1,0 +1,11 @@
+// Generated for scripts/WatchLeaders.java by './jbang format'. Do not edit.
+//SOURCES ../lib/cluster/leaders/LeaderLink.java
+//SOURCES ../lib/cluster/leaders/LeaderView.java
+//SOURCES ../lib/cluster/leaders/LeaderWatch.java
+//SOURCES ../lib/core/cli/BrokenPipeDetector.java
+//SOURCES ../lib/core/cli/Cli.java
+//SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/events/EventFields.java

@@ -1,0 +1,249 @@
+package scripts.lib.analysis.report;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import java.time.Instant;
+import java.util.*;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.junit.jupiter.api.*;
+import scripts.WatchIsr;
+import scripts.lib.core.cli.Cli;
+import support.Browser;
+import support.PlantedEvents;
+import support.TestCluster;
+
+/** Tests in a browser that a live page says on top only what it can know, and is green only while that is good. */
+@Order(55)
+class HeadlineTest {
+    private static Browser browser;
+
+    private final ReportRun run = new ReportRun("run");
+
+    @BeforeAll
+    static void open() throws Exception {
+        Browser.required();
+        browser = new Browser();
+        browser.viewport(1440, 900, false);
+    }
+
+    @AfterAll
+    static void close() throws Exception {
+        if (browser != null) browser.close();
+    }
+
+    private void event(Instant at, String type, Object... fields) {
+        Map<String, Object> event = new TreeMap<>(Map.of("ts", PlantedEvents.UTC.format(at), "type", type));
+        for (int i = 0; i < fields.length; i += 2) event.put((String) fields[i], fields[i + 1]);
+        run.accept(event);
+    }
+
+    /** A producer that sends every 100 ms had its last acknowledgement so many seconds ago. */
+    private void producer(String id, Instant began, double silentSeconds) {
+        event(began, "producer", "state", "start", "producer", id, "topic", "t");
+        Instant end = Instant.now().minusMillis((long) (silentSeconds * 1000));
+        for (Instant at = began; at.isBefore(end); at = at.plusMillis(100)) {
+            event(at, "ack", "topic", "t", "partition", 0, "seq", 1, "latencyUs", 5000, "producer", id);
+        }
+    }
+
+    private void healthy(Instant at) {
+        event(at, "controller", "controller", 2, "epoch", 7);
+        isr(at, null);
+    }
+
+    private void isr(Instant at, String frozenSince) {
+        Object[] counts = {"online", 16, "partitions", 16, "underReplicated", 0, "inSync", 48, "replicas", 48};
+        List<Object> fields = new ArrayList<>(Arrays.asList(counts));
+        fields.addAll(Arrays.asList("brokers", List.of(1, 2, 3), "frozenSince", frozenSince));
+        event(at, "isr", fields.toArray());
+    }
+
+    /** Returns the colour's class, the headline and what stands below it. */
+    private String shown() throws Exception {
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            return verdict();
+        }
+    }
+
+    /** Returns the same while a producer goes on, however long the page takes. */
+    private String shownWhileWriting(String id) throws Exception {
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            AtomicReference<String> verdict = new AtomicReference<>();
+            TestCluster.await("the writes", () -> {
+                producer(id, Instant.now().minusMillis(300), 0);
+                verdict.set(verdict());
+                return !verdict.get().contains("| No write acknowledged");
+            });
+            return verdict.get();
+        }
+    }
+
+    private static String verdict() throws Exception {
+        return browser.js("const v = document.querySelector('.verdict');"
+                        + " return [v.className, ...[...v.children].map(c => c.textContent)].join(' | ')")
+                .toString();
+    }
+
+    private static void assertShows(String shown, String... parts) {
+        for (String part : parts) assertTrue(shown.contains(part), part + " in: " + shown);
+    }
+
+    @Test
+    void itIsGreenWhileAProducerIsAcknowledged() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        healthy(began);
+        producer("p1", began, 0);
+        assertShows(
+                shownWhileWriting("p1"),
+                "verdict pass | Writes are acknowledged. | Node 2 is the active controller, epoch 7. 48 of 48"
+                        + " replicas");
+    }
+
+    @Test
+    void itIsNotGreenWhileNoWriteIsAcknowledged() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        healthy(began);
+        producer("p1", began, 5);
+        assertShows(
+                shown(),
+                "verdict fail | No write acknowledged for ",
+                "Node 2 is the active controller, epoch 7. 48 of 48 replicas in sync");
+        producer("p2", began, 0);
+        assertShows(shownWhileWriting("p2"), "verdict incomplete | 1 of 2 producers: no write acknowledged for ");
+        event(Instant.now(), "producer", "state", "end", "producer", "p1", "topic", "t");
+        assertShows(shownWhileWriting("p2"), "verdict pass | Writes are acknowledged.");
+    }
+
+    /** On a busy machine, events may come late: the writes go on, and the count of them grows. */
+    @Test
+    void nothingIsRedWhileTheCountGrows() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        healthy(began);
+        producer("p1", began, 9);
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            assertTrue(browser.text("h1").startsWith("No write acknowledged for "), browser.text("h1"));
+            producer("p1", Instant.now().minusSeconds(9), 7);
+            TestCluster.await("the next events", () -> browser.text("h1").equals("Writes are acknowledged."));
+            TestCluster.await("silence", () -> browser.text("h1").startsWith("No write acknowledged for "));
+        }
+    }
+
+    /** On a busy machine, the data itself is late: what it does not have may have happened all the same. */
+    @Test
+    void theClockStandsStillWhileTheDataIsLate() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        healthy(began);
+        producer("p1", began, 5);
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            browser.js("window.fetch = () => new Promise(() => {})");
+            String isLate = "return Date.now() - knownUntil > arguments[0]";
+            TestCluster.await("two seconds", () -> browser.js(isLate, 2_500).equals(true));
+            String first = browser.text("h1");
+            TestCluster.await("two more", () -> browser.js(isLate, 5_000).equals(true));
+            assertEquals(first, browser.text("h1"));
+        }
+    }
+
+    @Test
+    void theRunningStepIsSaidAndTheScaleGrowsWithTheRun() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        event(began, "phase", "phase", "Load test", "state", "start");
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            assertEquals("Step 1: Load test.", browser.text("h1"));
+            assertEquals("Waiting for a controller.", browser.text(".verdict p"));
+            assertEquals("", browser.text("#timeline"), "no excuse for what may come");
+            event(began, "ack", "topic", "t", "partition", 0, "seq", 1, "latencyUs", 5000, "producer", "p1");
+            String scale = "return views[0].plots.find(p => p.kind === 'rate')?.u.scales.y.max ?? 0";
+            TestCluster.await("the first acknowledgement", () -> browser.number(scale) > 0);
+            producer("p1", began, 0);
+            TestCluster.await("ten in a second", () -> browser.number(scale) > 10);
+        }
+    }
+
+    @Test
+    void aControllerThatIsBackAnswers() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        healthy(began);
+        event(began.plusSeconds(2), "fault", "node", 2, "mode", "kill", "name", "kafka02");
+        event(began.plusSeconds(3), "node", "node", 2, "state", "refuses");
+        producer("p1", began, 0);
+        assertShows(
+                shownWhileWriting("p1"),
+                "verdict incomplete",
+                "Node 2 was the active controller, and does not answer.");
+        event(began.plusSeconds(9), "restored", "node", 2, "name", "kafka02");
+        event(began.plusSeconds(10), "node", "node", 2, "state", "answers");
+        assertShows(shownWhileWriting("p1"), "verdict pass", "Node 2 is the active controller, epoch 7.");
+    }
+
+    @Test
+    void theClockRunsBetweenEventsAndStopsWithTheRun() throws Exception {
+        Instant began = Instant.now().minusSeconds(20);
+        healthy(began);
+        producer("p1", began, 5);
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            String first = browser.text("h1");
+            TestCluster.await("another second", () -> !browser.text("h1").equals(first));
+            assertTrue(browser.text("h1").matches("No write acknowledged for \\d+ s\\."), browser.text("h1"));
+            event(Instant.now(), "verdict", "verdict", "pass", "topic", "t", "acknowledged", 151, "lost", 0);
+        }
+        TestCluster.await("its end", () -> browser.text("#state").startsWith("The run has ended."));
+        assertEquals("Nothing was lost. All 151 acknowledged records are in the log.", browser.text("h1"));
+    }
+
+    @Test
+    void aStreamThatIsQuietSaysWhatWas() throws Exception {
+        healthy(Instant.now().minusSeconds(60));
+        assertShows(shown(), "verdict none | Nothing is new since ", "Node 2 was the active controller, epoch 7.");
+    }
+
+    @Test
+    void aWatcherThatCameLateDoesNotKnowSinceWhenTheMetadataIsFrozen() throws Exception {
+        Instant began = Instant.now();
+        String since = PlantedEvents.UTC.format(began);
+        event(began, "controller", "controller", -1);
+        isr(began, since);
+        assertShows(
+                shown(),
+                "verdict fail | Quorum lost",
+                "frozen since before " + since.substring(11, 23)
+                        + " UTC, when the stream\u2019s first watcher started");
+        healthy(began.minusSeconds(30));
+        assertShows(shown(), "frozen since " + since.substring(11, 23) + " UTC, and still says that 48 of 48");
+    }
+
+    @Test
+    void aDashboardThatCameLateSaysSo() throws Exception {
+        String since = "2026-11-23T12:00:03.123456Z";
+        run.cluster(cluster(since + " or before", since));
+        String late = shown();
+        assertShows(
+                late,
+                "verdict fail | Quorum lost: 1 of 3 voters answers.",
+                "frozen since before 12:00:03.123 UTC, when this dashboard started");
+        run.cluster(cluster(since, since));
+        assertShows(shown(), "frozen since 12:00:03.123 UTC.");
+    }
+
+    static Map<String, Object> cluster(String leaderless, String frozenSince) {
+        Node one = new Node(1, "localhost", 29192);
+        WatchIsr.Snapshot seen = new WatchIsr.Snapshot(
+                Cli.timestamp(),
+                new WatchIsr.Quorum(-1, -1, leaderless, frozenSince, null),
+                List.of(1, 2, 3),
+                new TreeMap<>(Map.of(1, "answers", 2, "refuses", 3, "refuses")),
+                Set.of(),
+                Map.of("t", List.of(new TopicPartitionInfo(0, one, List.of(one), List.of(one)))));
+        Map<String, Object> cluster = new LinkedHashMap<>(new ClusterView().forPage(seen));
+        cluster.put("asOf", seen.ts());
+        return cluster;
+    }
+}

@@ -1,0 +1,58 @@
+package scripts.lib.analysis.report;
+
+import static org.junit.jupiter.api.Assertions.*;
+import static support.TestCluster.cluster;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.*;
+import scripts.CreateTopic;
+import scripts.Dashboard;
+import support.Browser;
+import support.TestCluster;
+
+/** Tests the page on a cluster with 10,000 partitions; bench scale has the command lines. */
+@Tag("soak")
+@Tag("shapes")
+class PageScaleTest {
+    private static final int TOPICS = 5;
+    private static final int PARTITIONS = 2000;
+
+    private final Path data = TestCluster.HOME.resolve("scale");
+
+    @BeforeEach
+    void manyPartitions() throws Exception {
+        Browser.required();
+        TestCluster.down();
+        cluster(data, "up", "--heap", "2g").exits(0);
+        for (int i = 1; i <= TOPICS; i++) {
+            String[] args = {"scale" + i, "--partitions", "" + PARTITIONS, "--timeout", "5m"};
+            assertEquals(0, TestCluster.run(CreateTopic::run, args).code());
+        }
+    }
+
+    @AfterEach
+    void end() {
+        cluster(data, "down").exits(0);
+    }
+
+    @Test
+    void thePageIsInteractiveWithinTwoSeconds() throws Exception {
+        TestCluster.Child child = TestCluster.child(Dashboard.class, "--port", "0", "--data-dir", data.toString());
+        try (Browser browser = new Browser()) {
+            TestCluster.await("its address", () -> child.text().contains("Serving until Ctrl-C."));
+            String address = child.text().lines().findFirst().orElseThrow();
+            TestCluster.await(
+                    "the partitions",
+                    () -> DashboardTest.data(address).toString().contains("partitions=[" + TOPICS * PARTITIONS + "]"));
+            browser.open(address); // the first page that a browser opens is no measure
+            long began = System.nanoTime();
+            browser.open(address);
+            Object clicked = browser.js("document.querySelector('h1').click(); return document.readyState");
+            double seconds = (System.nanoTime() - began) / 1e9;
+            System.out.println("The page of " + TOPICS * PARTITIONS + " partitions: " + seconds + " s, " + clicked);
+            assertTrue(seconds < 2, seconds + " s");
+        } finally {
+            child.interrupt();
+        }
+    }
+}

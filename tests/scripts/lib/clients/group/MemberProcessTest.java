@@ -1,0 +1,27 @@
+package scripts.lib.clients.group;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import java.util.*;
+import java.util.concurrent.*;
+import org.junit.jupiter.api.Test;
+import scripts.lib.core.cli.Cli;
+
+/** Tests what becomes of a consumer in a process of its own, without a cluster. */
+class MemberProcessTest {
+    /** A client's log may be as long, with the options that JAVA_TOOL_OPTIONS has. */
+    @Test
+    void aMemberThatWritesMoreThanAPipeHoldsGoesOn() throws Exception {
+        String option = "--" + "x".repeat(100_000);
+        CompletableFuture<Cli.Exit> failed = new CompletableFuture<>();
+        MemberProcess member = new MemberProcess("m-1", List.of(option), event -> {}, failed::complete);
+        try {
+            Cli.Exit exit = failed.get(30, TimeUnit.SECONDS);
+            assertEquals(2, exit.code);
+            assertTrue(exit.getMessage().startsWith("The member m-1 has ended: "), exit.getMessage());
+            assertTrue(exit.getMessage().contains(option));
+        } finally {
+            member.kill();
+        }
+    }
+}

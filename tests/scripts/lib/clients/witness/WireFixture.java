@@ -1,0 +1,43 @@
+package scripts.lib.clients.witness;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.*;
+import java.util.*;
+import java.util.concurrent.CopyOnWriteArrayList;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import support.TestCluster;
+
+/** A witness before such a broker. */
+public final class WireFixture implements AutoCloseable {
+    public final WireBroker broker = new WireBroker();
+    final List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
+    public final WitnessProxy proxy;
+    private final WitnessLedger ledger;
+    /** What the ledger has when this is closed. */
+    String written;
+
+    private final Path file = Files.createTempFile("wire-", ".jsonl");
+
+    public WireFixture() throws Exception {
+        List<String> address = List.of("-b", "localhost:" + broker.port());
+        Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, address);
+        ledger = new WitnessLedger(file, common);
+        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+        proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
+    }
+
+    public WireClient client(String id) throws IOException {
+        return new WireClient(id, proxy.port());
+    }
+
+    @Override
+    public void close() throws Exception {
+        proxy.close();
+        broker.close();
+        ledger.close();
+        written = Files.readString(file);
+        Files.delete(file);
+    }
+}

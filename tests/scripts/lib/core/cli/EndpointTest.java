@@ -1,0 +1,114 @@
+package scripts.lib.core.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.*;
+
+import java.nio.file.*;
+import java.util.*;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.*;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.FindController;
+import scripts.ReachTest;
+import support.TestCluster;
+
+/** Proves that addresses are read as Kafka's clients read them, and that one that is dead hides none that lives. */
+class EndpointTest {
+    /** In the option, the environment and the file, also the blanks of a web page. */
+    @Test
+    void blanksAroundAddressesAreAllowedWhereverTheyAreGiven(@TempDir Path folder) throws Exception {
+        Path file = folder.resolve("client.properties");
+        Files.writeString(file, "bootstrap.servers=localhost:1,\u00a0localhost:2");
+        String expected = "10 No cluster at localhost:1, localhost:2: nothing listens there";
+        assertStartsWith(expected, "-b", "localhost:1, localhost:2");
+        System.setProperty("KAFKA_BOOTSTRAP", "localhost:1, localhost:2");
+        try {
+            assertStartsWith(expected);
+        } finally {
+            System.clearProperty("KAFKA_BOOTSTRAP");
+        }
+        assertStartsWith(expected.replace(": nothing", " with " + file + ": nothing"), "--command-config", "" + file);
+    }
+
+    /** {@code KAFKA_BOOTSTRAP= ./jbang ...} is how a shell does without it for one command. */
+    @Test
+    void anEmptyVariableIsNone() throws Exception {
+        System.setProperty("KAFKA_BOOTSTRAP", "");
+        try {
+            Cli.Common common = Connection.of("test", TestCluster.quiet(), event -> {}, List.of());
+            assertEquals(Cli.Common.LAB_NODES, common.client().getProperty("bootstrap.servers"));
+        } finally {
+            System.clearProperty("KAFKA_BOOTSTRAP");
+        }
+        assertStartsWith("2 ''", "-b", "");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"127.0.0.1", "localhost:", "'localhost:1,,localhost:2'", "localhost:70000"})
+    void whatIsNoAddressIsAnsweredWithWhatToWrite(String address) {
+        assertStartsWith("2 '", "-b", address);
+        assertTrue(find("-b", address).contains("' is not a broker's address: write HOST:PORT"), find("-b", address));
+    }
+
+    /** The name has two addresses, as in the DNS of many a cluster; the JVM reads them from a file. */
+    @Test
+    void aNameIsUsableWhenOneOfItsAddressesIs(@TempDir Path folder) throws Exception {
+        Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.2 kafka.test\n127.0.0.1 kafka.test\n");
+        try (ReachTest.Planted port = new ReachTest.Planted(ReachTest.Kind.SASL)) {
+            Process process = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin", "java")
+                                    .toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-Djdk.net.hosts.file=" + hosts,
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            FindController.class.getName(),
+                            "-b",
+                            "kafka.test:" + port.server.getLocalPort())
+                    .redirectErrorStream(true)
+                    .start();
+            String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+            assertTrue(output.contains(ReachTest.Kind.SASL.reason), output);
+        }
+    }
+
+    @Test
+    void anotherProgramAtANodesPortIsNotTheNode() throws Exception {
+        for (ReachTest.Kind kind : ReachTest.Kind.values()) {
+            try (ReachTest.Planted port = new ReachTest.Planted(kind)) {
+                boolean isKafka = kind != ReachTest.Kind.STRANGE && kind != ReachTest.Kind.MUTE;
+                assertEquals(isKafka, Endpoint.answers("localhost", port.server.getLocalPort(), 300), "" + kind);
+            }
+        }
+    }
+
+    /** On a small machine, a common pool has one thread. */
+    @Test
+    void deadAddressesDoNotQueue() throws Exception {
+        List<ReachTest.Planted> ports = new ArrayList<>();
+        for (int i = 0; i < 30; i++) ports.add(new ReachTest.Planted(ReachTest.Kind.MUTE));
+        List<Node> nodes = IntStream.range(0, 30)
+                .mapToObj(i -> new Node(i, "localhost", ports.get(i).server.getLocalPort()))
+                .toList();
+        long start = System.nanoTime();
+        Map<String, String> found = Endpoint.obstacles(nodes, 1000, "PLAINTEXT");
+        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+        for (ReachTest.Planted port : ports) port.close();
+        assertEquals(Set.of(Endpoint.MUTE), found.keySet());
+        assertTrue(seconds < 8, "30 addresses of a second each took " + seconds + " s");
+    }
+
+    private static void assertStartsWith(String expected, String... args) {
+        String found = find(args);
+        assertTrue(found.startsWith(expected), found);
+    }
+
+    private static String find(String... args) {
+        TestCluster.Run run = TestCluster.run(FindController::run, args);
+        return run.code() + " " + run.err();
+    }
+}

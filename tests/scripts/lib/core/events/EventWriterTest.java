@@ -1,0 +1,38 @@
+package scripts.lib.core.events;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import java.util.*;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class EventWriterTest {
+    private final EventWriter writer = new EventWriter();
+
+    /** A thread for each event came so late on two cores that the page showed an outage that was over. */
+    @Test
+    void oneThreadWritesAllEventsInTheirOrder() throws Exception {
+        Set<Thread> threads = new HashSet<>();
+        List<Integer> written = new ArrayList<>();
+        List<Integer> events = IntStream.range(0, 1_000).boxed().toList();
+        for (int event : events) {
+            writer.execute(() -> {
+                threads.add(Thread.currentThread());
+                written.add(event);
+            });
+        }
+        writer.await();
+        assertEquals(List.of(1, events), List.of(threads.size(), written));
+        assertFalse(threads.contains(Thread.currentThread()));
+    }
+
+    @Test
+    void whatCannotBeWrittenIsSaidAtTheEnd() {
+        writer.execute(() -> {
+            throw new IllegalStateException("full");
+        });
+        assertThrows(ExecutionException.class, writer::await);
+        assertTrue(writer.hasFailed());
+    }
+}

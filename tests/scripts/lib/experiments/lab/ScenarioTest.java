@@ -1,0 +1,518 @@
+package scripts.lib.experiments.lab;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.*;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.nio.file.*;
+import java.time.Duration;
+import java.util.*;
+import java.util.regex.*;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.*;
+import scripts.KillNode;
+import scripts.Lab;
+import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.network.Link;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.scenario.LabScenario;
+import support.Repository;
+import support.TestCluster;
+
+/** Tests scenarios of lab: how they are parsed, what is refused, and a few real runs. */
+@Order(91)
+class ScenarioTest {
+    private final Path data = TestCluster.HOME.resolve("lab"),
+            out = TestCluster.HOME.resolve("scenario" + System.nanoTime());
+
+    private static final Messages EN = LabJournal.messages("en");
+
+    // ---- Reading ----
+
+    private static LabScenario scenario(String text) {
+        return LabScenario.parse("f", text.lines().toList(), EN, ClusterRoles.CLASSIC);
+    }
+
+    private static List<String> read(String text) {
+        return scenario(text).actions.stream()
+                .map(a -> a.place().line() + " " + a.word() + (a.target() == null ? "" : " " + a.target())
+                        + (a.name() == null ? "" : " as " + a.name())
+                        + (a.time() == null ? "" : " for " + a.time().toMillis())
+                        + (a.text() == null ? "" : " '" + a.text() + "'")
+                        + (a.place().turns() == 0
+                                ? ""
+                                : " (" + a.place().turn() + " of " + a.place().turns() + ")"))
+                .toList();
+    }
+
+    @Test
+    void stepsAreRead() {
+        assertEquals(
+                List.of(
+                        "2 kill controller as first",
+                        "3 stop 2 for 2500",
+                        "4 pause leader:critical_data-0 as it for 8000",
+                        "5 slow follower:my.topic-12 for 60000",
+                        "6 disconnect kafka03",
+                        "7 start first",
+                        "8 start all",
+                        "9 await in-sync",
+                        "10 wait",
+                        "11 wait for 500",
+                        "12 probe",
+                        "13 step 'A title'",
+                        "14 means 'Two words.'",
+                        "15 kill first"),
+                read("""
+                    # a comment
+                    kill controller as first   # and another
+                      stop 2 for 2.5s
+                    pause leader:critical_data-0 for 8s as it
+                    slow follower:my.topic-12 for 1m
+                    disconnect kafka03
+                    start first
+                    start all
+                    await in-sync
+                    wait
+                    wait 500ms
+                    probe
+                    step A   title
+                    means Two words.
+                    kill first
+                    """));
+        assertEquals(
+                List.of(
+                        "1 cut 1 from 3",
+                        "2 cut 1 to 3 as one for 2000",
+                        "3 cut leader:my-topic-0 from 12",
+                        "4 cut one from leader:my-topic-0",
+                        "5 cut kafka02 from controllers",
+                        "6 cut follower:t-1 to leader:t-1",
+                        "7 slow-link 2 from others for 200",
+                        "8 heal",
+                        "9 heal 1 from 3"),
+                read("""
+                    cut 1-3
+                    cut 1->3 for 2s as one
+                    cut leader:my-topic-0-12
+                    cut one-leader:my-topic-0
+                    cut kafka02 from controllers
+                    cut follower:t-1->leader:t-1
+                    slow 2 from others by 200ms
+                    heal
+                    heal 1-3
+                    """));
+        assertEquals(
+                List.of(
+                        "1 probe",
+                        "3 kill 1 (1 of 2)",
+                        "4 start 1 (1 of 2)",
+                        "3 kill 1 (2 of 2)",
+                        "4 start 1 (2 of 2)",
+                        "6 probe"),
+                read("probe\nrepeat 2\nkill 1\nstart 1\nend\nprobe"));
+        LabScenario scenario =
+                LabScenario.parse("f", List.of("title What it costs", "probe"), EN, ClusterRoles.CLASSIC);
+        assertEquals(List.of("f", "What it costs"), List.of(scenario.name, scenario.title));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "explode 2 | 'explode' is not a step: use kill, stop,",
+                "Kill 2 | 'Kill' is not a step",
+                "kill | kill needs a node: a number, controller,",
+                "kill four | 'four' is not a node",
+                "kill all | 'all' is not a node",
+                "kill leader:nodash | 'leader:nodash' is not a node",
+                "kill 2 for | for needs a duration",
+                "kill 2 for ever | 'ever' is not a duration",
+                "kill 2 as | as needs a name",
+                "kill 2 as 3 | '3' cannot be a name",
+                "kill 2 as Me | 'Me' cannot be a name",
+                "kill 2 as controller | 'controller' cannot be a name",
+                "kill 2 now | 'now' is not expected here",
+                "kill 2 for 1s for 2s | 'for' is not expected here",
+                "slow 2 | slow needs a duration",
+                "slow 2 by 1s | '2' is no link: name two nodes, as in 1-3, in 1->3 for one direction, or in 2 from",
+                "slow 1-2 by | by needs a duration",
+                "slow 1-2 by far | 'far' is not a duration",
+                "slow 1-2 for 1s by 2s | 'for' is not expected here: only 'by DURATION' is",
+                "cut | cut needs two nodes, as in 1-3,",
+                "cut 2 | '2' is no link",
+                "cut 1-four | '1-four' is no link",
+                "cut 2 from | from needs a node, others, or controllers",
+                "cut 2 from clients | 'clients' is not a node here, nor others or controllers",
+                "cut all-2 | 'all-2' is no link",
+                "heal 2 | '2' is no link",
+                "heal 1-2 3-1 | '3-1' is not expected here",
+                "start | start needs a node: a number, all,",
+                "start controller | 'controller' is not a node",
+                "start unnamed | 'unnamed' is not a node",
+                "start 2 3 | '3' is not expected here",
+                "await | await needs a condition",
+                "await peace | 'peace' is not a condition: use one of controller, in-sync, no-quorum, out-of-isr,"
+                        + " under-replicated, writes",
+                "await writes now | 'now' is not expected here",
+                "wait long | 'long' is not a duration",
+                "wait 1s 2s | '2s' is not expected here",
+                "probe me | 'me' is not expected here",
+                "repeat | repeat needs a number from 1 to 99",
+                "repeat 0 | '0' is not a number from 1 to 99",
+                "repeat 100 | '100' is not a number from 1 to 99",
+                "repeat 2 | the repeat has no end",
+                "end | there is no repeat to end",
+                "step | step needs a text",
+                "means | means needs a text",
+                "title | title needs a text",
+                "swallow pears | The fault 'swallow pears' is not understood",
+                "delay produce | The fault 'delay produce' is not understood"
+            })
+    void whatIsWrongIsRefusedWithItsLine(String line, String why) {
+        Cli.Exit e = assertThrows(Cli.Exit.class, () -> read("# first\n\nprobe\n" + line));
+        assertEquals(2, e.getExitCode());
+        assertTrue(e.getMessage().startsWith("f, line 4: " + why), e.getMessage());
+        assertTrue(e.getMessage().matches("(?s)[^\n]+[.]"), e.getMessage());
+    }
+
+    @Test
+    void aNumberInATextIsNoComment() {
+        LabScenario scenario = scenario("title Issue #12: a failover # ours\nkill 1 #the first\nmeans #1 died");
+        assertEquals("Issue #12: a failover", scenario.title);
+        assertEquals("1", scenario.actions.get(0).target());
+        assertEquals("#1 died", scenario.actions.get(1).text());
+    }
+
+    @Test
+    void aNodeIsKnownByEachOfItsNames() {
+        assertEquals(List.of("1 kill 2", "2 cut 1 from 3"), read("kill KAFKA2\ncut node1-kafka3"));
+    }
+
+    @Test
+    void aDurationMayHaveABlankAsInOptions() {
+        assertEquals(
+                read("slow 1 for 30s\nkill 2 for 1min as x\nslow 1-3 by 200ms\nwait 5s"),
+                read("slow 1 for 30 s\nkill 2 for 1 min as x\nslow 1-3 by 200 MS\nwait 5 s"));
+        assertEquals(1, read("delay produce by 200 ms for 30 s").size());
+        assertEquals(read("kill 1 for 5s"), read("kill\u00a01 for\u00a05\u3000s")); // a web page's, and a Japanese one
+    }
+
+    @Test
+    void aNodeThatIsNotThereIsNamed() {
+        scenario("kill 3\nstart kafka03").requireNodes(ClusterRoles.CLASSIC);
+        Cli.Exit e =
+                assertThrows(Cli.Exit.class, () -> scenario("probe\nkill 4").requireNodes(ClusterRoles.CLASSIC));
+        assertEquals("f, line 2: there is no node 4: they are 1, 2, 3.", e.getMessage());
+    }
+
+    @Test
+    void otherRefusals() {
+        assertEquals(
+                "f, line 3: a repeat cannot be inside the repeat of line 1.",
+                assertThrows(Cli.Exit.class, () -> read("repeat 2\nprobe\nrepeat 2\nprobe\nend\nend"))
+                        .getMessage());
+        assertEquals(
+                "f, line 2: there is nothing between repeat and end.",
+                assertThrows(Cli.Exit.class, () -> read("repeat 2\nend")).getMessage());
+        for (String text : List.of("probe\nstep At the end", "probe\nstep One\nstep Two\nprobe"))
+            assertEquals(
+                    "f, line 2: this step has no action.",
+                    assertThrows(Cli.Exit.class, () -> read(text)).getMessage());
+        assertTrue(assertThrows(Cli.Exit.class, () -> read("# nothing\nawait in-sync"))
+                .getMessage()
+                .startsWith("f: the scenario has no action"));
+        TestCluster.Run run = TestCluster.run(Lab::run, "--scenario", "no-such", "--out", out.toString());
+        assertEquals(2, run.code(), run.toString());
+        assertEquals(
+                "'no-such' is not a scenario or a readable file: use classic, rolling-restart, flapping,"
+                        + " pause-leader, lost-majority, slow-follower, coordinator-lost, rebalance-storm, zombie,"
+                        + " replace-controller, rolling-upgrade, power-cut-one, power-cut-all,"
+                        + " power-cut-rack, torn-write, isolated-leader, half-open, slow-link, or a file.\n",
+                run.err());
+        assertFalse(Files.exists(out), "refused before anything is made");
+    }
+
+    /** In another encoding, its titles would be in the notebook. */
+    @Test
+    void whatCannotBeReadIsRefusedWithItsReason(@TempDir Path folder) throws Exception {
+        Path file = Files.write(folder.resolve("f"), "title F\u00fcr uns\nkill 1".getBytes(ISO_8859_1));
+        Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> LabScenario.of("" + file, EN, ClusterRoles.CLASSIC));
+        assertEquals(file + " is not in UTF-8: save it in that encoding.", refusal.getMessage());
+        refusal = assertThrows(Cli.Exit.class, () -> LabScenario.of("" + folder, EN, ClusterRoles.CLASSIC));
+        assertEquals("Cannot read the scenario " + folder + ": Is a directory.", refusal.getMessage());
+    }
+
+    @Test
+    void aRackIsCutOnTheClusterThatTheDocumentsMakeForIt() {
+        ClusterRoles roles = new ClusterRoles(Set.of(101, 102, 103, 104), Set.of(1)); // --brokers 4 --controllers 1
+        LabScenario scenario = LabScenario.of("power-cut-rack", EN, roles);
+        assertEquals("rack:a", scenario.actions.get(0).target());
+    }
+
+    /** Where the options are read, there is no journal yet. */
+    @Test
+    void theRefusalIsOneSentence() {
+        TestCluster.Run run = TestCluster.run(
+                Lab::run, "--scenario", "power-cut-one", "--runtime", "docker", "--out", out.toString());
+        assertEquals(2, run.code(), run.toString());
+        assertEquals("`power-off` needs the lab's own processes: use `--runtime embedded`.\n", run.err());
+        assertFalse(Files.exists(out));
+    }
+
+    @Test
+    void aScenarioThatCutsNodesOffNeedsLinks() {
+        for (String text : List.of("disconnect 2", "cut 1-2", "slow 1-2 by 1s", "heal")) {
+            LabScenario scenario = LabScenario.parse("f", List.of(text), EN, ClusterRoles.CLASSIC);
+            assertTrue(scenario.needsLinks(KillNode.RuntimeKind.EMBEDDED), text);
+            assertFalse(scenario.needsLinks(KillNode.RuntimeKind.DOCKER), text);
+        }
+        for (String text : List.of("kill 2", "slow 2 for 1s")) {
+            LabScenario scenario = LabScenario.parse("f", List.of(text), EN, ClusterRoles.CLASSIC);
+            assertFalse(scenario.needsLinks(KillNode.RuntimeKind.EMBEDDED), text);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            value = {
+                "DOCKER|power-cut-one,power-cut-all,power-cut-rack,torn-write,replace-controller,rolling-upgrade"
+                        + ",isolated-leader,half-open,slow-link",
+                "EXTERNAL|power-cut-one,power-cut-all,power-cut-rack,torn-write,replace-controller,rolling-upgrade"
+                        + ",isolated-leader,half-open,slow-link",
+                "EMBEDDED|"
+            },
+            delimiter = '|')
+    void whatARuntimeCannotDoIsRefusedBeforehand(KillNode.RuntimeKind runtime, String refused) {
+        List<String> found = new ArrayList<>();
+        for (String name : LabScenario.BUILT_IN) {
+            try {
+                LabScenario.of(name, EN, ClusterRoles.CLASSIC).requireRuntime(runtime, EN);
+            } catch (Cli.Exit e) {
+                assertEquals(2, e.code);
+                assertTrue(
+                        e.getMessage().endsWith("needs the lab's own processes: use `--runtime embedded`."),
+                        e.getMessage());
+                found.add(name);
+            }
+        }
+        assertEquals(
+                Stream.ofNullable(refused)
+                        .flatMap(names -> Stream.of(names.split(",")))
+                        .sorted()
+                        .toList(),
+                found.stream().sorted().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "classic",
+                "rolling-restart",
+                "flapping",
+                "pause-leader",
+                "lost-majority",
+                "slow-follower",
+                "replace-controller",
+                "rolling-upgrade",
+                "isolated-leader",
+                "half-open",
+                "slow-link"
+            })
+    void builtInScenariosAreReadAndDocumented(String name) throws Exception {
+        assertEquals(name, LabScenario.of(name, EN, ClusterRoles.CLASSIC).name);
+        assertTrue(
+                LabScenario.BUILT_IN.contains(name) && LabScenario.BUILT_IN.size() == 18,
+                LabScenario.BUILT_IN.toString());
+        assertTrue(
+                Files.readString(Repository.ROOT.resolve("docs/scenarios.md")).contains("| `" + name + "` |"),
+                "docs/scenarios.md");
+    }
+
+    @Test
+    void theScenarioOfTheDocumentIsReadAndEveryStepIsInIt() throws Exception {
+        String document = Files.readString(Repository.ROOT.resolve("docs/scenarios.md"));
+        Matcher block = Pattern.compile("(?ms)^```\n(# .*?)^```").matcher(document);
+        assertTrue(block.find());
+        assertEquals(
+                "What two faults within ten seconds cost",
+                LabScenario.parse("docs", block.group(1).lines().toList(), EN, ClusterRoles.CLASSIC).title);
+        String verbs =
+                assertThrows(Cli.Exit.class, () -> read("what")).getMessage().replaceFirst(".* use (.*)\\.", "$1");
+        for (String verb : verbs.split(", "))
+            assertTrue(document.contains("`" + verb), verb + " is not in docs/scenarios.md");
+    }
+
+    @Test
+    void theFormerNameOfWaitDurationStillWorks() {
+        for (String option : List.of("--wait-duration", "--observe")) {
+            Lab lab = new Lab();
+            lab.common.configure(lab, LabJournal.quiet(), event -> {}, List.of(option, "7s"));
+            assertEquals(Duration.ofSeconds(7), lab.choice.waitDuration(), option);
+        }
+        Lab lab = new Lab();
+        lab.common.configure(lab, LabJournal.quiet(), event -> {}, List.of());
+        assertEquals(Duration.ofSeconds(5), lab.choice.waitDuration());
+    }
+
+    // ---- Running ----
+
+    /** The first one starts the cluster, and the others find it running. */
+    private Map<String, Object> pass(String scenario, String... more) throws Exception {
+        if (TestCluster.processesOf(data).isEmpty()) TestCluster.down();
+        TestCluster.Run run = TestCluster.run(
+                Lab::run,
+                TestCluster.with(
+                        more,
+                        "--scenario",
+                        scenario,
+                        "--keep",
+                        "--timeouts",
+                        "fast",
+                        "--records",
+                        "2000",
+                        "--rate",
+                        "50",
+                        "--out",
+                        out.toString(),
+                        "--data-dir",
+                        data.toString()));
+        assertEquals(0, run.code(), run.toString());
+        assertTrue(run.out().lines().reduce((a, b) -> b).orElse("").startsWith("PASS: "), run.out());
+        assertEquals(NodeSpec.IDS.size(), TestCluster.processesOf(data).size());
+        Map<String, Object> verdict =
+                JSON.std.mapFrom(out.resolve("verdict.json").toFile());
+        assertEquals(
+                List.of("pass", 0, 0),
+                List.of(verdict.get("verdict"), verdict.get("lost"), verdict.get("duplicates")),
+                verdict.toString());
+        assertFalse(notebook().contains("did not end"), notebook());
+        return verdict;
+    }
+
+    @AfterAll
+    static void down() {
+        Path data = TestCluster.HOME.resolve("lab");
+        if (!TestCluster.processesOf(data).isEmpty())
+            assertEquals(0, TestCluster.cluster(data, "down").code());
+    }
+
+    private String notebook() throws Exception {
+        return Files.readString(out.resolve("notebook.md"));
+    }
+
+    private List<Map<String, Object>> events(String type) throws Exception {
+        return TestCluster.ofType(TestCluster.events(Files.readAllLines(out.resolve("events.jsonl"))), type);
+    }
+
+    @Tag("lab")
+    @Tag("soak")
+    @ParameterizedTest
+    @ValueSource(strings = {"flapping", "pause-leader", "lost-majority"})
+    void othersThatAreBuiltIn(String scenario) throws Exception {
+        pass(scenario);
+    }
+
+    @Tag("lab")
+    @Tag("soak")
+    @Test
+    void rollingRestart() throws Exception {
+        assertEquals("rolling-restart", pass("rolling-restart").get("scenario"));
+        assertEquals(
+                List.of(1, 2, 3),
+                events("fault").stream().map(e -> e.get("node")).toList());
+        assertEquals(
+                List.of("stop"),
+                events("fault").stream().map(e -> e.get("mode")).distinct().toList());
+        assertEquals(
+                List.of(1, 2, 3),
+                events("restored").stream().map(e -> e.get("node")).toList());
+        String notebook = notebook();
+        assertTrue(
+                notebook.startsWith("# What a rolling restart costs\n")
+                        && notebook.contains(" --scenario rolling-restart "),
+                notebook);
+        for (String title : List.of(
+                "## 6. Stop node 1\n", "## 7. Start node 1\n", "## 11. Start node 3\n", "## 14. Check the delivery\n"))
+            assertTrue(notebook.contains(title), notebook);
+        assertTrue(
+                notebook.contains("$ start-node 1; watch-isr --until in-sync\n")
+                        && notebook.contains("\nAs in step 6. ("),
+                notebook);
+    }
+
+    @Tag("lab")
+    @Tag("soak")
+    @Test
+    void slowFollowerStaysInTheIsrAndIsWaitedFor() throws Exception {
+        pass("slow-follower");
+        String notebook = notebook();
+        Matcher m = Pattern.compile(
+                        "Acknowledgement latency before: median (\\d+) ms.*; during: median (\\d+) ms, longest"
+                                + " (\\d+) ms")
+                .matcher(notebook);
+        assertTrue(m.find(), notebook);
+        assertTrue(
+                Integer.parseInt(m.group(2)) > Integer.parseInt(m.group(1)) + 100 && Integer.parseInt(m.group(3)) > 900,
+                "each write waited for it: " + m.group());
+        assertTrue(notebook.contains("In-sync replicas never fewer than 48 of 48."), notebook);
+        assertEquals(
+                List.of("pause", "kill"),
+                events("fault").stream().map(e -> e.get("mode")).toList());
+        assertEquals(
+                1, events("fault").stream().map(e -> e.get("node")).distinct().count(), "the same node");
+    }
+
+    @Tag("lab")
+    @Tag("soak")
+    @Test
+    void aFileIsDoneAndWhatItLeavesBrokenIsMended() throws Exception {
+        Path file = Files.writeString(TestCluster.HOME.resolve("mine.txt"), """
+            title A scenario of my own
+            repeat 2
+              kill random for 1s
+              await in-sync
+            end
+            step The leader goes   # and is not started again
+            stop leader:critical_data-0 as it
+            await out-of-isr
+            await writes
+            means My own words.
+            means And more.
+            probe
+            """);
+        pass(file.toString());
+        String notebook = notebook();
+        for (String expected : List.of(
+                "# A scenario of my own\n",
+                ". Kill a random node for 1 s (2 of 2)\n",
+                "$ kill-node random --for 1s\n",
+                ". The leader goes\n",
+                "\nMy own words. And more. (",
+                ". What works with 2 of 3 nodes\n",
+                ". Restore what the scenario left broken\n",
+                " --scenario " + file + " ")) assertTrue(notebook.contains(expected), expected + " in " + notebook);
+        assertEquals(3, events("fault").size());
+        assertEquals(3, events("restored").size());
+        assertTrue(events("probe").size() > 10);
+        Map<String, Object> last = events("isr").stream().reduce((a, b) -> b).orElseThrow();
+        assertEquals(List.of(48, 48), List.of(last.get("inSync"), last.get("replicas")));
+    }
+
+    @Test
+    void linksAreNamedAsInScenarios() {
+        Set<Link> links = new TreeSet<>(List.of(new Link(1, 2), new Link(2, 1), new Link(3, 1)));
+        assertEquals("1-2, 3->1", Link.names(links));
+    }
+
+    @Test
+    void theMedianOfTwoIsTheirMean() {
+        assertEquals(2.0, LabLatencies.median(List.of(1L, 3L)));
+        assertEquals(3.0, LabLatencies.median(List.of(1L, 3L, 9L)));
+    }
+}

@@ -1,0 +1,54 @@
+package scripts.lib.experiments.matrix;
+
+import static org.junit.jupiter.api.Assertions.*;
+
+import java.nio.file.*;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
+
+/** Lists of programs as people write them, and what is said of those that cannot be read. */
+class ListedProgramTest {
+    @TempDir
+    Path folder;
+
+    private List<ListedProgram> read(String text) throws Exception {
+        return ListedProgram.read(
+                Files.writeString(folder.resolve("programs"), text).toFile());
+    }
+
+    @Test
+    void namesAndCommandsAreRead() throws Exception {
+        String list = "# two shapes\n\nkcat, acks=1: cat {topic}\r\n  kcat, all:  cat {topic} -X a=b: c  \n";
+        assertEquals(
+                List.of(
+                        new ListedProgram("kcat, acks=1", "cat {topic}"),
+                        new ListedProgram("kcat, all", "cat {topic} -X a=b: c")),
+                read(list));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        cat {topic}                      | Line 1 of LIST is not 'NAME: COMMAND'.
+        : cat {topic}                    | Line 1 of LIST is not 'NAME: COMMAND'.
+        a: cat                           | Line 1 of LIST has a command without {topic}, the program's own.
+        a: no-such-program {topic}       | There is no program 'no-such-program': correct line 1 of LIST.
+        a: cat {topic};a: cat {topic} -n | Line 2 of LIST has the name 'a' again: give each program its own.
+        # nothing                        | LIST names no program: write 'NAME: COMMAND' for each.
+        """)
+    void aBadLineIsNamed(String lines, String error) {
+        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> read(lines.replace(';', '\n')));
+        assertEquals(2, exit.code);
+        assertEquals(error.replace("LIST", "" + folder.resolve("programs")), exit.getMessage());
+    }
+
+    @Test
+    void aListThatIsNotThereIsNamed() {
+        Path list = folder.resolve("none");
+        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> ListedProgram.read(list.toFile()));
+        assertEquals("Cannot read " + list + ": No such file or directory.", exit.getMessage());
+    }
+}

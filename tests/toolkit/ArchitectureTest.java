@@ -1,0 +1,117 @@
+package toolkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import support.Repository;
+
+/** Enforces the layout that docs/developing.md describes. */
+class ArchitectureTest {
+    private static final Path SCRIPTS = Repository.ROOT.resolve("scripts");
+    private static final Path LIB = SCRIPTS.resolve("lib");
+    private static final List<String> AREAS_BOTTOM_UP =
+            List.of("core", "cluster", "faults", "clients", "checks", "analysis", "teaching", "experiments");
+    private static final String STANDALONE =
+            "(?:CreateTopic|PerfTest|FindController|KillNode|WatchIsr|ResilientProducer)";
+
+    /** Matches imports and fully qualified names. Group 1 is the area, and group 2 is the package inside it. */
+    private static final Pattern LIBRARY_PACKAGE = Pattern.compile("\\bscripts\\.lib\\.(\\w+)\\.(\\w+)");
+
+    @Test
+    void everyClassIsInAPackageOfAnArea() throws IOException {
+        Set<String> areas = new TreeSet<>();
+        for (Path file : sources(LIB)) {
+            assertEquals(3, LIB.relativize(file).getNameCount(), file + " isn't in scripts/lib/AREA/PACKAGE");
+            areas.add(areaOf(file));
+        }
+
+        assertEquals(new TreeSet<>(AREAS_BOTTOM_UP), areas);
+    }
+
+    @Test
+    void everyPackageDescribesItsPurpose() throws IOException {
+        for (Path file : sources(LIB)) {
+            Path description = file.resolveSibling("package-info.java");
+            assertTrue(Files.exists(description), description + " is missing");
+        }
+    }
+
+    @Test
+    void areasUseOnlyLowerAreas() throws IOException {
+        BiPredicate<Path, MatchResult> pointsUp =
+                (file, used) -> AREAS_BOTTOM_UP.indexOf(used.group(1)) > AREAS_BOTTOM_UP.indexOf(areaOf(file));
+
+        assertEquals(List.of(), find(LIB, LIBRARY_PACKAGE, pointsUp));
+    }
+
+    @Test
+    void packagesFormNoCycle() throws IOException {
+        Map<String, Set<String>> dependencies = new TreeMap<>();
+        for (Path file : sources(LIB)) {
+            String user = areaOf(file) + "." + file.getParent().getFileName();
+            Set<String> used = dependencies.computeIfAbsent(user, name -> new TreeSet<>());
+            LIBRARY_PACKAGE
+                    .matcher(Files.readString(file))
+                    .results()
+                    .forEach(match -> used.add(match.group(1) + "." + match.group(2)));
+            used.remove(user);
+        }
+
+        assertEquals(List.of(), SourceForm.cycles(dependencies));
+    }
+
+    @Test
+    void libraryImportsNoEntryScriptExceptTheStandaloneOnes() throws IOException {
+        assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.|" + STANDALONE + "\\b)\\w+"));
+    }
+
+    @Test
+    void libraryUsesOnlyItsOwnExitClass() throws IOException {
+        assertEquals(List.of(), find(LIB, STANDALONE + "\\.(?:Exit\\b|\\*)"));
+    }
+
+    @Test
+    void entryScriptsCatchOnlyTheLibrarysExitClass() throws IOException {
+        assertEquals(List.of(), find(SCRIPTS, "catch \\([^)]*" + STANDALONE + "\\.Exit\\b"));
+    }
+
+    private static List<String> find(Path directory, String regex) throws IOException {
+        return find(directory, Pattern.compile(regex), (file, match) -> true);
+    }
+
+    private static List<String> find(Path directory, Pattern pattern, BiPredicate<Path, MatchResult> isViolation)
+            throws IOException {
+        List<String> violations = new ArrayList<>();
+        for (Path file : sources(directory)) {
+            pattern.matcher(Files.readString(file))
+                    .results()
+                    .filter(match -> isViolation.test(file, match))
+                    .forEach(match -> violations.add(SCRIPTS.relativize(file) + ": " + match.group()));
+        }
+        return violations;
+    }
+
+    private static List<Path> sources(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".java")).toList();
+        }
+    }
+
+    private static String areaOf(Path file) {
+        return LIB.relativize(file).getName(0).toString();
+    }
+}

@@ -52,7 +52,7 @@ import picocli.CommandLine.TypeConversionException;
  * join the ISR later still. This returns when every partition has a leader and a full ISR, and each leader itself
  * answers for its partitions, so that a producer started next gets no UnknownTopicOrPartitionException.
  *
- * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
+ * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
  *
  * <pre>create-topic test_topic critical_data --if-not-exists --config min.insync.replicas=2</pre>
  */

@@ -70,7 +70,7 @@ import picocli.CommandLine.TypeConversionException;
  * Every record counts, in microseconds of the monotonic clock. At a limited rate there are two latencies: service time,
  * from {@code send()}, and response time, from when the record was due: it shows stalls that delayed the load.
  *
- * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
+ * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
  *
  * <pre>perf --topic t --num-records 1000000 --throughput -1 --record-size 1000 --command-property acks=1</pre>
  */

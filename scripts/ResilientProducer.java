@@ -59,7 +59,7 @@ import picocli.CommandLine.TypeConversionException;
  * wait two seconds, call it an error, send the number again. The first attempt may be written all the same, and is then
  * a duplicate; the ledger gets its true outcome.
  *
- * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
+ * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
  *
  * <pre>resilient-producer --ledger run.jsonl --duration 2m &amp;
  * kill-node $(find-controller); wait; check-delivery run.jsonl</pre>

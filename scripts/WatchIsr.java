@@ -52,7 +52,7 @@ import picocli.CommandLine.TypeConversionException;
  * <p>Without a quorum, metadata is frozen: the ISR of two dead nodes still reads 48 of 48. So metadata, quorum and
  * ports are polled side by side. Where the metadata stands still and the quorum does not answer, the quorum is lost.
  *
- * <p>From "Common to the six steps" on, this file has what each step carries to run alone: a copy of scripts/lib/core/cli.
+ * <p>The code below "Common to the six steps" is copied from scripts/lib/core/cli, so that this file runs alone.
  *
  * <pre>watch-isr --until in-sync --timeout 2m</pre>
  */

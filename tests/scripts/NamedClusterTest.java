@@ -11,6 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
+import toolkit.CommandTable;
 import toolkit.ContractTest;
 
 /**
@@ -19,36 +20,6 @@ import toolkit.ContractTest;
  */
 class NamedClusterTest {
     private static final String VARIABLE = "KAFKA_BOOTSTRAP";
-
-    private static final Set<String> CHANGE_A_CLUSTER = Set.of(
-            "create-topic",
-            "perf",
-            "perf-test",
-            "find-max-rate",
-            "compare-settings",
-            "resilient-producer",
-            "resilient-consumer",
-            "consumer-perf",
-            "probe",
-            "kill-node",
-            "start-node");
-    private static final Set<String> ONLY_READ = Set.of(
-            "find-controller",
-            "nodes",
-            "watch-isr",
-            "watch-leaders",
-            "health",
-            "check-delivery",
-            "check-processing",
-            "check-topic",
-            "check-replicas",
-            "witness",
-            "dashboard");
-    /** Only with commands that break nodes do they change a cluster that they have not started. */
-    private static final Set<String> START_THEIR_OWN = Set.of("cluster", "lab", "failover-matrix");
-
-    private static final Set<String> NEED_NONE =
-            Set.of("power-off", "merge-latency", "outages", "report", "completion", "grade", "guess");
 
     static List<ContractTest.Alias> asking() throws Exception {
         return ReachTest.asking();
@@ -66,15 +37,15 @@ class NamedClusterTest {
 
     @Test
     void ofEachScriptIsKnownWhetherItChangesACluster() throws Exception {
-        List<String> known = Stream.of(CHANGE_A_CLUSTER, ONLY_READ, START_THEIR_OWN, NEED_NONE)
-                .flatMap(Set::stream)
+        List<String> known = CommandTable.rows().stream()
+                .map(CommandTable.Row::command)
                 .sorted()
                 .toList();
         List<String> scripts = ContractTest.scripts().stream()
                 .map(ContractTest.Alias::name)
                 .sorted()
                 .toList();
-        assertEquals(scripts, known, "a script that writes calls common.nameCluster() first");
+        assertEquals(scripts, known, "each script needs one row in tests/commands.txt");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -83,7 +54,7 @@ class NamedClusterTest {
         String err =
                 ContractTest.ask(script, folder, null, ReachTest.hooks(script)).err();
         boolean isNamed = err.contains("Cluster: localhost:1.");
-        assertEquals(CHANGE_A_CLUSTER.contains(script.name()), isNamed, err);
+        assertEquals(script.access() == CommandTable.Access.WRITES, isNamed, err);
         assertTrue(err.contains("No cluster at localhost:1"), err);
         String typed = ContractTest.ask(script, folder, "localhost:1", ReachTest.hooks(script))
                 .err();

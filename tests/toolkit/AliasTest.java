@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import scripts.Cluster;
 import support.Repository;
 import support.TestCluster;
+import toolkit.CommandTable.Row;
 
 /**
  * Runs each alias as its user does: as a process of its own, with a class path that holds only what the script lists,
@@ -22,67 +23,10 @@ import support.TestCluster;
 @Order(90)
 @Tag("shell")
 class AliasTest {
-    /**
-     * Commands, with their exit code and a word that they print. Where the code is 130, Ctrl-C follows as soon as that
-     * is printed.
-     */
-    private static final String USES = """
-        0   | Up in            | cluster up --nodes 1 --timeouts fast
-        0   | t                | create-topic t --partitions 1 --replication-factor 1
-        0   | 99 records       | perf --topic t --num-records 99 --throughput -1 --record-size 9 --hdr-log a.hlog
-        0   | 9 records        | perf-test --topic t --num-records 9 --throughput -1 --record-size 9
-        0   | 108,             | consumer-perf --topic t --num-records 99
-        0   | P99              | merge-latency a.hlog
-        0   | 1                | find-controller
-        0   | kafka01          | nodes
-        0   | in-sync          | watch-isr --once
-        0   | All is well      | health
-        130 | controller       | watch-leaders
-        130 | http://127.0.0.1 | dashboard --port 0
-        0   | ok               | probe
-        0   | Sent: 9          | resilient-producer --topic t --count 9 --rate 9 --ledger sent.jsonl --events run.jsonl
-        0   | Processed 117    | resilient-consumer --topic t --ledger read.jsonl --until-caught-up
-        0   | PASS             | check-delivery sent.jsonl
-        0   | PASS             | check-processing read.jsonl
-        130 | Give clients     | witness --listen 0
-        0   | 117              | check-topic --topic t
-        0   | t                | check-replicas --topic t
-        0   | kafka01 killed   | kill-node 1 --force --events run.jsonl
-        0   | kill node 1      | outages run.jsonl
-        0   | kafka01 restored | start-node 1 --timeout 2m
-        15  | No rate          | find-max-rate --topic t --record-size 9 --slo avg=1us --step 1s --from 4
-        0   | acks=all         | compare-settings --topic t --record-size 9 --rounds 2 --duration 1s \
-        --throughput 99 --setting acks=1 --setting acks=all
-        0   | PASS             | lab --scenario pause.txt --records 99 --out run
-        0   | report.html      | report run
-        0   | Files agree: 1   | grade run
-        0   | wait             | guess wait=4s --json
-        0   | acks=all         | failover-matrix --list
-        0   | complete         | completion bash
-        0   | kafka01          | power-off 1 --force
-        """;
     /** What starts this test, and what SourceFormTest runs through JBang. */
     private static final Set<String> RUN_ELSEWHERE = Set.of("test", "format");
 
     private static Path folder;
-
-    record Use(int code, String answer, List<String> words) {
-        String alias() {
-            return words.get(0);
-        }
-
-        @Override
-        public String toString() {
-            return String.join(" ", words);
-        }
-    }
-
-    static List<Use> uses() {
-        return USES.lines()
-                .map(line -> line.split(" *\\| "))
-                .map(cell -> new Use(Integer.parseInt(cell[0]), cell[1], List.of(cell[2].split(" "))))
-                .toList();
-    }
 
     @BeforeAll
     static void makeRoom() throws Exception {
@@ -103,7 +47,7 @@ class AliasTest {
     @Test
     @Order(1)
     void everyAliasIsRun() throws Exception {
-        Set<String> run = uses().stream().map(Use::alias).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> run = CommandTable.rows().stream().map(Row::command).collect(Collectors.toCollection(TreeSet::new));
         run.addAll(RUN_ELSEWHERE);
         assertEquals(
                 ContractTest.aliases().stream()
@@ -114,9 +58,9 @@ class AliasTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("uses")
+    @MethodSource("toolkit.CommandTable#rows")
     @Order(2)
-    void doesWhatItExistsFor(Use use) throws Exception {
+    void doesWhatItExistsFor(Row use) throws Exception {
         Path out = folder.resolve("out");
         Process process = new ProcessBuilder(command(use))
                 .directory(folder.toFile())
@@ -124,25 +68,25 @@ class AliasTest {
                 .redirectErrorStream(true)
                 .redirectOutput(out.toFile())
                 .start();
-        if (use.code == 130) {
+        if (use.exitCode() == 130) {
             TestCluster.await(
-                    "'" + use.answer + "'",
-                    () -> !process.isAlive() || Files.readString(out).contains(use.answer));
+                    "'" + use.expectedOutput() + "'",
+                    () -> !process.isAlive() || Files.readString(out).contains(use.expectedOutput()));
             new ProcessBuilder("kill", "-INT", "" + process.pid()).start().waitFor();
         }
         int code = new TestCluster.Child(process, out).awaitExit();
         String said = Files.readString(out);
-        assertEquals(use.code, code, said);
-        assertTrue(said.contains(use.answer), said);
+        assertEquals(use.exitCode(), code, said);
+        assertTrue(said.contains(use.expectedOutput()), said);
         ScreenTest.isPlain(said);
     }
 
     /** Returns the command that JBang would make of the alias. */
-    private static List<String> command(Use use) throws Exception {
+    private static List<String> command(Row use) throws Exception {
         Map<?, ?> aliases = (Map<?, ?>) JSON.std
                 .mapFrom(Repository.ROOT.resolve("jbang-catalog.json").toFile())
                 .get("aliases");
-        Map<?, ?> alias = (Map<?, ?>) aliases.get(use.alias());
+        Map<?, ?> alias = (Map<?, ?>) aliases.get(use.command());
         Path script = Path.of(alias.get("script-ref").toString());
         List<String> command = new ArrayList<>(TestCluster.signalled());
         command.addAll(List.of("env", "-u", "KAFKA_BOOTSTRAP", "KRAFT_LAB_HOME=" + folder));
@@ -150,7 +94,7 @@ class AliasTest {
         strings(alias.get("runtime-options")).forEach(command::add);
         command.addAll(List.of("-cp", classPath(script), ContractTest.className(script)));
         strings(alias.get("arguments")).forEach(command::add);
-        command.addAll(use.words.subList(1, use.words.size()));
+        command.addAll(use.sample().subList(1, use.sample().size()));
         return command;
     }
 

@@ -385,9 +385,8 @@ class LauncherCacheTest extends LauncherFixture {
     void anotherCloneKeepsWhatIsRememberedOfIt() throws Exception {
         Map<String, String> quick = Map.of("JAVA_HOME", quickJava(true).toString());
         Path other = Files.createDirectories(repo.resolveSibling(repo.getFileName() + ".old"));
-        for (String file : List.of("jbang", "jbang-catalog.json")) {
-            Files.copy(repo.resolve(file), other.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
-        }
+        copyLauncherTo(other);
+        Files.copy(repo.resolve("jbang-catalog.json"), other.resolve("jbang-catalog.json"));
         forget("more");
         run(quick, "", other.resolve("jbang").toString(), "more");
         Path kept = remembered("more");

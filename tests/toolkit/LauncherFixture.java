@@ -79,7 +79,7 @@ abstract class LauncherFixture {
         cache = Files.createDirectories(temp.resolve("cache/kraft-lab"));
         Files.writeString(Files.createDirectories(repo.resolve("scripts")).resolve("Tiny.java"), TINY);
         Files.writeString(repo.resolve("jbang-catalog.json"), CATALOG);
-        Files.copy(Repository.ROOT.resolve("jbang"), repo.resolve("jbang"), StandardCopyOption.COPY_ATTRIBUTES);
+        copyLauncherTo(repo);
         link = Files.createSymbolicLink(elsewhere.resolve("second"), Path.of("first"));
         Files.createSymbolicLink(elsewhere.resolve("first"), Path.of("../a lab/jbang"));
         for (String command : COMMANDS)
@@ -92,6 +92,23 @@ abstract class LauncherFixture {
         assertEquals(0, run("tiny", "exit", "0").code, "the first run, which builds the script");
     }
 
+    /** Returns ./jbang and the files that it sources, relative to the repository root. */
+    static List<Path> launcherFiles() throws Exception {
+        try (Stream<Path> parts = Files.list(Repository.ROOT.resolve("scripts/launcher"))) {
+            return Stream.concat(
+                            Stream.of(Path.of("jbang")),
+                            parts.map(Repository.ROOT::relativize).sorted())
+                    .toList();
+        }
+    }
+
+    static void copyLauncherTo(Path clone) throws Exception {
+        Files.createDirectories(clone.resolve("scripts/launcher"));
+        for (Path file : launcherFiles()) {
+            Files.copy(Repository.ROOT.resolve(file), clone.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+    }
+
     @AfterAll
     static void removeLinks() throws Exception { // JUnit would warn about each link that leaves the folder it deletes
         try (Stream<Path> files = Files.walk(temp)) {
@@ -101,7 +118,8 @@ abstract class LauncherFixture {
 
     /** Returns the pinned JBang from where the launcher or Maven has put it, so that nothing is downloaded. */
     static Path jar() throws Exception {
-        Matcher version = Pattern.compile("(?m)^kl_version=(\\S+)").matcher(Files.readString(repo.resolve("jbang")));
+        Matcher version = Pattern.compile("(?m)^kl_version=(\\S+)")
+                .matcher(Files.readString(repo.resolve("scripts/launcher/download.sh")));
         assertTrue(version.find(), "the launcher pins no version");
         String home = System.getProperty("user.home"), name = "jbang-cli-" + version.group(1);
         Path users =

@@ -67,8 +67,8 @@ class LauncherTest extends LauncherFixture {
     void aCloneMayLieInAFolderWhoseNameIsNotAscii() throws Exception {
         assumeTrue(System.getProperty("os.name").equals("Linux"), "elsewhere Java needs none");
         String clone = """
-            d=$(printf 'l\\303\\244b'); mkdir "$d"
-            for file in jbang jbang-catalog.json; do cat "$1/$file" > "$d/$file"; done
+            d=$(printf 'l\\303\\244b'); mkdir -p "$d/scripts/launcher"
+            for file in "$1"/{jbang,jbang-catalog.json,scripts/launcher/*}; do cat "$file" > "$d${file#"$1"}"; done
             bash "$d/jbang" tiny env LC_ALL; rm -r "$d"
             """;
         String java = quickJava(true).toString();
@@ -166,6 +166,101 @@ class LauncherTest extends LauncherFixture {
         assertEquals(7, e.code());
     }
 
+    /** Installs JBang as its release archive does: a start script, which here only reports its use, next to the jar. */
+    private static Map<String, String> withInstalledJBang(String name) throws Exception {
+        Path bin = Files.createDirectories(temp.resolve(name + "/bin"));
+        executable(bin.resolve("jbang"), "#!/usr/bin/env bash\n# not ours\nprintf 'start script: %s' \"$*\"\n");
+        Files.createSymbolicLink(bin.resolve("jbang.jar"), jar());
+
+        Path onPath = Files.createDirectories(temp.resolve(name + "/on-path"));
+        Files.createSymbolicLink(onPath.resolve("jbang"), bin.resolve("jbang"));
+        return new HashMap<>(Map.of("PATH", onPath + ":" + tools, "XDG_CACHE_HOME", temp + "/" + name + "/cache"));
+    }
+
+    @Test
+    void cachesTheCommandOfAnInstalledJBang() throws Exception {
+        Map<String, String> environment = withInstalledJBang("installed");
+        String[] tiny = {link.toString(), "tiny", "args", "a b", ""};
+
+        Ended first = run(environment, "", tiny);
+        assertEquals("args\0a b\0", first.out(), first.err());
+
+        Path installedJar = temp.resolve("installed/bin/jbang.jar");
+        Files.delete(installedJar);
+        Files.writeString(installedJar, "A second run fails if it starts JBang.");
+        Ended second = run(environment, "", tiny);
+        assertEquals(List.of(0, "args\0a b\0", ""), List.of(second.code(), second.out(), second.err()));
+    }
+
+    @Test
+    void anInstalledJBangRunsWhateverCannotBeCached() throws Exception {
+        Map<String, String> environment = withInstalledJBang("takes-over");
+        String tiny = "start script: tiny@" + repo;
+
+        assertEquals(
+                "start script: version",
+                run(environment, "", link.toString(), "version").out());
+        assertEquals(
+                tiny + " @file",
+                run(environment, "", link.toString(), "tiny", "@file").out());
+
+        Path oddJava = quickJava(true).resolveSibling("odd-quoting");
+        executable(
+                Files.createDirectories(oddJava.resolve("bin")).resolve("java"), "#!/bin/sh\necho '\"x\"'; exit 255\n");
+        executable(oddJava.resolve("bin/javac"), "#!/bin/sh\n");
+        Files.writeString(oddJava.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        for (Map<String, String> obstacle : List.of(
+                Map.of("JAVA_HOME", ""),
+                Map.of("JAVA_HOME", oddJava.toString()),
+                Map.of("XDG_CACHE_HOME", "/proc/none", "TMPDIR", "/proc/none"))) {
+            Map<String, String> changed = new HashMap<>(environment);
+            changed.putAll(obstacle);
+            Ended ended = run(changed, "", link.toString(), "tiny", "x");
+            assertEquals(List.of(tiny + " x", ""), List.of(ended.out(), ended.err()), obstacle.toString());
+        }
+    }
+
+    @Test
+    void noticesAnEditOfAnyFileInTheSourceList() throws Exception {
+        Path clone = temp.resolve("listed");
+        copyLauncherTo(clone);
+        Path scripts = clone.resolve("scripts");
+        Files.writeString(clone.resolve("jbang-catalog.json"), CATALOG);
+        Files.writeString(scripts.resolve("Tiny.java"), """
+            //SOURCES sources/Tiny.sources.java
+            class Tiny {
+                public static void main(String... args) throws Exception {
+                    System.out.print(Part.TEXT + new String(Tiny.class.getResourceAsStream("/a/b.txt").readAllBytes()));
+                }
+            }
+            """);
+        Files.writeString(Files.createDirectories(scripts.resolve("sources")).resolve("Tiny.sources.java"), """
+            // Generated.
+            //SOURCES ../Part.java
+            //FILES a/b.txt=../resource.txt
+            """);
+
+        for (String expected : List.of("12", "32", "34")) {
+            Files.writeString(
+                    scripts.resolve("Part.java"), "class Part { static int TEXT = " + expected.charAt(0) + "; }");
+            Files.writeString(scripts.resolve("resource.txt"), expected.substring(1));
+            Ended ended = run(Map.of(), "", clone.resolve("jbang").toString(), "tiny");
+            assertEquals(expected, ended.out(), ended.err());
+        }
+        forget();
+    }
+
+    @Test
+    void aCopyWithoutItsPartsSaysWhatIsMissing() throws Exception {
+        Path alone = Files.createDirectories(temp.resolve("alone")).resolve("jbang");
+        Files.copy(repo.resolve("jbang"), alone, StandardCopyOption.COPY_ATTRIBUTES);
+
+        Ended ended = run(Map.of(), "", alone.toString(), "version");
+
+        assertEquals(1, ended.code());
+        assertOneLine(ended, "scripts/launcher is missing");
+    }
+
     @Test
     void launcherOnPathIsNotTakenForJBang() throws Exception {
         Path folder = Files.createDirectories(temp.resolve("itself"));
@@ -253,12 +348,10 @@ class LauncherTest extends LauncherFixture {
 
     /** Returns the groups that the launcher lists, with the aliases of each. */
     static Map<String, List<String>> groups() throws Exception {
-        String text = Files.readString(Repository.ROOT.resolve("jbang"));
         Map<String, List<String>> groups = new LinkedHashMap<>();
-        for (String line :
-                text.split("kl_groups=\\(\n")[1].split("\n\\)")[0].lines().toList()) {
-            String[] group = line.strip().replace("'", "").split(": ");
-            groups.put(group[0], List.of(group[1].split(" ")));
+        for (ContractTest.Alias alias : ContractTest.aliases()) {
+            assertNotNull(alias.group(), alias + " has no group in jbang-catalog.json");
+            groups.computeIfAbsent(alias.group(), group -> new ArrayList<>()).add(alias.name());
         }
         return groups;
     }
@@ -363,7 +456,8 @@ class LauncherTest extends LauncherFixture {
 
     @Test
     void jbangsSubcommandsAreKnown() throws Exception {
-        Matcher known = Pattern.compile("kl_subcommands='([^']*)'").matcher(Files.readString(repo.resolve("jbang")));
+        Matcher known = Pattern.compile("kl_subcommands='([^']*)'")
+                .matcher(Files.readString(repo.resolve("scripts/launcher/commands.sh")));
         assertTrue(known.find());
         Ended help = run("--help");
         List<String> listed = Pattern.compile("(?m)^  ([a-z]+) {2,}[A-Z]")

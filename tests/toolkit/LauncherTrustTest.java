@@ -35,12 +35,22 @@ class LauncherTrustTest extends LauncherFixture {
             "MAVEN_OPTS",
             "JAVA_VERSION");
 
-    /** Returns the variables that the launcher assigns, without those in comments. */
-    private static Set<String> assigned() throws Exception {
+    private static final Pattern FUNCTION = Pattern.compile("(?ms)^\\w+\\(\\) [{(]$.*?^[})]");
+
+    /** Returns the code of all the launcher's files, without comments. */
+    private static String code() throws Exception {
+        StringBuilder code = new StringBuilder();
+        for (Path file : launcherFiles()) {
+            code.append(Files.readString(repo.resolve(file)).replaceAll("(?m)(^|[ ])#( .*)?$", ""));
+        }
+        return code.toString();
+    }
+
+    /** Returns the variables that a piece of code assigns. */
+    private static Set<String> assigned(String code) {
         Set<String> names = new TreeSet<>();
-        for (String line : Files.readAllLines(repo.resolve("jbang"))) {
-            Matcher m = ASSIGNED.matcher(line.replaceAll("(^|\\s)#\\s.*", "")
-                    .replaceAll("-D\\w[\\w.]*=|-XX:\\w+=|-Xlog:\\w+=|--?\\w[\\w-]*=", ""));
+        for (String line : code.lines().toList()) {
+            Matcher m = ASSIGNED.matcher(line.replaceAll("-D\\w[\\w.]*=|-XX:\\w+=|-Xlog:\\w+=|--?\\w[\\w-]*=", ""));
             while (m.find())
                 names.add(Stream.of(m.group(1), m.group(2), m.group(3))
                         .filter(Objects::nonNull)
@@ -50,19 +60,29 @@ class LauncherTrustTest extends LauncherFixture {
         return names;
     }
 
+    /** A variable that the caller exports must neither influence the launcher nor be changed by it. */
     @Test
     void everyVariableIsInitialised() throws Exception {
-        Set<String> names = assigned();
-        assertTrue(names.size() > 40, "found only " + names);
-        String head = Files.readString(repo.resolve("jbang")).split("\nsay\\(\\)")[0];
-        for (String name : names) {
-            if (OTHERS.contains(name)) continue;
-            assertTrue(
-                    name.startsWith("kl_"),
-                    name + " may be a variable that the caller exports and the script shall see");
-            assertTrue(
-                    Pattern.compile("\\b" + name + "=").matcher(head).find(),
-                    name + " has no value before the first function");
+        String code = code();
+        assertTrue(assigned(code).size() > 40, "found only " + assigned(code));
+
+        String topLevel = FUNCTION.matcher(code).replaceAll("");
+        Set<String> globals = assigned(topLevel);
+        for (String name : globals) {
+            assertTrue(name.startsWith("kl_"), name + " is global, so it must start with kl_");
+            assertTrue(Pattern.compile("(?m)^" + name + "=").matcher(topLevel).find(), name + " has no initial value");
+        }
+
+        for (MatchResult function : FUNCTION.matcher(code).results().toList()) {
+            Set<String> undeclared = assigned(function.group());
+            undeclared.removeAll(OTHERS);
+            undeclared.removeAll(globals);
+            function.group()
+                    .lines()
+                    .filter(line -> line.strip().startsWith("local "))
+                    .forEach(line -> undeclared.removeAll(assigned(line)));
+            assertEquals(Set.of(), undeclared, "variables without 'local NAME=' in " + function.group());
+            assertFalse(function.group().contains("exec \""), "exec would export the locals of " + function.group());
         }
     }
 
@@ -83,11 +103,11 @@ class LauncherTrustTest extends LauncherFixture {
         Path trap = trap();
         List<Path> dotfiles = List.of(elsewhere.resolve(".profile"), elsewhere.resolve(".x"));
         for (Path file : dotfiles) Files.writeString(file, "the user's");
-        Set<String> names = new TreeSet<>(assigned());
+        Set<String> names = assigned(code());
         names.removeAll(OTHERS);
         for (String name : Set.copyOf(names))
             names.add(name.replaceFirst("^kl_", "")); // names that callers are likely to use
-        assertTrue(names.containsAll(List.of("name", "entry", "slot")), names.toString());
+        assertTrue(names.containsAll(List.of("name", "entry", "slot", "file")), names.toString());
         for (String value : List.of(trap.toString(), "", "a[$(touch " + temp.resolve("trapped") + ")]"))
             for (boolean release : new boolean[] {true, false}) {
                 Map<String, String> hostile = new HashMap<>();
@@ -112,8 +132,9 @@ class LauncherTrustTest extends LauncherFixture {
                                             "a b")
                                     .out(),
                             where + ": a file in place of an alias");
-                    for (String name :
-                            release && way.equals("remembered") ? List.of("name", "entry", "slot") : List.<String>of())
+                    for (String name : release && way.equals("remembered")
+                            ? List.of("name", "entry", "slot", "file", "word")
+                            : List.<String>of())
                         assertEquals(
                                 value + "\n",
                                 run(hostile, "", link.toString(), "tiny", "env", name)
@@ -151,7 +172,7 @@ class LauncherTrustTest extends LauncherFixture {
                         function,
                         "BASH_FUNC_cd%%",
                         function,
-                        "BASH_FUNC_resolve%%",
+                        "BASH_FUNC_resolve_links%%",
                         function),
                 Map.of("PS4", "$(" + trap + ")", "PROMPT_COMMAND", trap.toString(), "ENV", trap.toString()));
         for (Map<String, String> some : all) {

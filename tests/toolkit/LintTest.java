@@ -21,6 +21,8 @@ class LintTest {
         Path generated = Files.writeString(TestCluster.HOME.resolve("linted.bash"), completion.out());
         findsNothing(
                 "shellcheck",
+                "--external-sources",
+                "--check-sourced",
                 "jbang",
                 ".ci/run",
                 "tests/engine",

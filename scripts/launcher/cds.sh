@@ -1,0 +1,65 @@
+# shellcheck shell=bash
+# Manages class data sharing (CDS) archives, from which a JVM loads its classes faster than from jars.
+#
+# Next to ARCHIVE, the file ARCHIVE.sum records the result of the last verification. A script creates the directory
+# ARCHIVE.few if it exits before it has loaded most of its classes, so that the next run creates a better archive.
+
+# These options make the JVM ignore an outdated archive silently. Java 25 also logs errors about archives that it uses.
+kl_quiet_cds=(-Xshare:auto -Xlog:disable '-Xlog:all=error,cds*=off:stderr')
+kl_archive_min_free_mb=100
+
+# Inserts JVM options into kl_command.
+add_cds_options() {
+  kl_command=("${kl_command[0]}" "${kl_quiet_cds[@]}" "$@" "${kl_command[@]:1}")
+}
+
+# A new archive needs the JDK's base archive. It also needs space, or the JVM would change the script's exit code.
+can_create_archive() {
+  local free=''
+  [[ -f ${1%/bin/java}/lib/server/classes.jsa ]] && free=$(free_megabytes "$kl_cache") &&
+    ((free >= kl_archive_min_free_mb))
+}
+
+# Makes kl_command write an archive, given the user's arguments. Only short-lived scripts benefit; they are the ones
+# that limit the JVM to the C1 compiler. A run that only prints help loads too few classes.
+create_archive_on_exit() {
+  local help_option=' (-h|--help|-V|--version) '
+  [[ ! -e $kl_entry.jsa && ${kl_command[*]} == *-XX:TieredStopAtLevel=1* && ! " $* " =~ $help_option ]] || return
+
+  if can_create_archive "${kl_command[0]}"; then
+    add_cds_options -XX:ArchiveClassesAtExit="$kl_entry.jsa" -Dkl_archive="$kl_entry.jsa"
+  fi
+}
+
+# Usage: is_archive_intact ARCHIVE JAVA [OPTION...] -classpath CLASS_PATH
+#
+# A JVM crashes on a truncated archive, which a power cut can leave behind. So an archive with an unknown checksum is
+# first verified by a JVM that does nothing else. The checksum is computed only once per boot, if Linux names the boot.
+is_archive_intact() {
+  local archive=$1 java=$2 boot_id='' recorded='' checksum='' state=damaged
+  shift 2
+
+  [[ ! -d $archive.few ]] || rm -rf "$archive" "$archive.few"
+  [[ -s $archive ]] || return 1
+
+  IFS= read -r boot_id < /proc/sys/kernel/random/boot_id
+  IFS= read -r recorded < "$archive.sum"
+  if [[ -n $boot_id && $recorded == "whole "*" $boot_id" && ! $archive -nt $archive.sum ]]; then
+    return 0
+  fi
+
+  checksum=$(cksum < "$archive")
+  case $recorded in
+    "damaged $checksum "*) return 1 ;;
+    "whole $checksum "*) state=whole ;;
+    *) if verify_archive "$archive" "$java" "$@"; then state=whole; fi ;;
+  esac
+  printf '%s\n' "$state $checksum $boot_id" > "$archive.sum"
+  [[ $state == whole ]]
+} 2> /dev/null
+
+verify_archive() (
+  ulimit -c 0
+  "$2" -Xshare:on -XX:SharedArchiveFile="$1" -XX:+SuppressFatalErrorMessage \
+    -XX:+UnlockDiagnosticVMOptions -XX:+VerifySharedSpaces "${@:3}" -version < /dev/null
+) &> /dev/null

@@ -1,0 +1,126 @@
+# shellcheck shell=bash
+# Caches the java command that JBang prints for one of our commands.
+#
+# An entry is a file named ALIAS.REPOSITORY.on-JDK.CHECKSUM. The checksum covers everything that the command depends on,
+# so an outdated entry is never found. The file holds the words of the command and then its own path, each followed by
+# a NUL byte. A file that doesn't end with its own path was truncated.
+
+kl_slot=''     # The path of the entry without its checksum. A slot has at most one entry.
+kl_entry=''    # The path of the entry. It is empty if the command can't be cached.
+kl_command=()  # The java command, without the user's arguments.
+kl_inputs=()   # The files that the checksum covers.
+
+# JBang replaces an argument of the form @FILE with the contents of that file, so it has to see such arguments.
+is_cacheable() {
+  local argument=''
+  [[ -n $kl_alias ]] || return 1
+  for argument in "$@"; do
+    [[ $argument != @* ]] || return 1
+  done
+}
+
+locate_cache_entry() {
+  is_cacheable "$@" && [[ -r $kl_java_release ]] || return 0
+  local checksum='' variable='' jdk=${kl_java%/bin/java}
+
+  kl_inputs=("$kl_self" "$kl_repo"/scripts/launcher/*.sh "$kl_repo/jbang-catalog.json" "$kl_java_release")
+  kl_inputs+=("${JBANG_DIR:-${HOME:-~}/.jbang}/jbang.properties")
+  add_script_inputs
+  checksum=$({
+    printf '%s\n' "$kl_java" "${kl_inputs[@]}"
+    for variable in "${!JBANG_@}"; do
+      [[ $variable == JBANG_STDIN_NOTTY ]] || printf '%s=%s\n' "$variable" "${!variable}"
+    done
+    cat "${kl_inputs[@]}" 2> /dev/null
+  } | cksum)
+
+  # Each JDK has its own slot, because cron may use another JDK than the shell. Dots separate the parts of the name,
+  # and the JVM splits the path of a CDS archive at colons, so both are replaced.
+  jdk=${jdk%/Contents/Home}
+  jdk=${jdk##*/}
+  kl_slot=$kl_cache/$kl_alias.${kl_repo//[\/:.]/_}.on-${jdk//[:.]/_}
+  kl_entry=$kl_slot.${checksum// /-}
+}
+
+# Adds the files that JBang builds the script from.
+add_script_inputs() {
+  local script='' source_list='' text='' directive='' file=''
+  if has_field "$kl_alias" script-ref; then script=$kl_repo/${BASH_REMATCH[1]}; fi
+  kl_inputs+=("$script")
+  source_list=${script%/*}/sources/${script##*/}
+  source_list=${source_list%.java}.sources.java
+
+  if [[ -f $source_list ]]; then
+    kl_inputs+=("$source_list")
+    while read -r directive file; do
+      [[ $directive == // ]] || kl_inputs+=("${source_list%/*}/${file#*=}")
+    done < "$source_list"
+    return
+  fi
+
+  # The development commands name their sources with globs, so any source may be among them.
+  IFS= read -r -d '' text 2> /dev/null < "$script"
+  if [[ $text == *//SOURCES* || $text == *//FILES* ]]; then
+    kl_inputs+=("$kl_repo"/scripts/{*.java,sources/*,lib/*/*/*,lib/*/*/*/*})
+    kl_inputs+=("$kl_repo"/tests/{,*/,*/*/,*/*/*/,*/*/*/*/}*.java "$kl_repo"/compose/{*.yaml,*/*.env})
+  fi
+}
+
+# Reads the entry into kl_command. Fails if the entry is missing or damaged, or if it names a file that is gone.
+load_cached_command() {
+  [[ -n $kl_entry && -f $kl_entry && ! -L $kl_entry && -O $kl_entry ]] || return 1
+  local word='' last=0 option=0
+
+  kl_command=()
+  while IFS= read -r -d '' word; do
+    kl_command+=("$word")
+  done < "$kl_entry"
+  last=$((${#kl_command[@]} - 1))
+  ((last >= 0)) && [[ ${kl_command[last]} == "$kl_entry" ]] || return 1
+  unset "kl_command[last]"
+
+  while ((option < last)) && [[ ${kl_command[option]} != -classpath ]]; do
+    ((++option))
+  done
+  ((option + 1 < last)) || return 1
+  [[ -e ${kl_command[0]} ]] && all_paths_exist "${kl_command[option + 1]}" || return 1
+
+  if is_archive_intact "$kl_entry.jsa" "${kl_command[@]:0:option + 2}"; then
+    add_cds_options -XX:SharedArchiveFile="$kl_entry.jsa"
+  else
+    create_archive_on_exit "$@"
+  fi
+  return 0
+}
+
+# Checks a list of paths that are separated by colons.
+all_paths_exist() {
+  local IFS=: path=''
+  for path in $1; do
+    [[ -e $path ]] || return 1
+  done
+}
+
+# Replaces the slot's entry with kl_command. If that fails, the next run asks JBang again.
+store_command() {
+  # For a script with //CDS, JBang prints one command to create the archive and another one to use it.
+  [[ -n $kl_entry && ! ${kl_command[*]} =~ -XX:[A-Za-z]*Archive ]] || return
+
+  local temporary=$kl_entry.$$
+  rm -rf "$kl_slot".*
+  if { printf '%s\0' "${kl_command[@]}" "$kl_entry" > "$temporary" && mv -f "$temporary" "$kl_entry"; } 2> /dev/null
+  then
+    create_archive_on_exit "$@"
+  else
+    rm -f "$temporary"
+  fi
+}
+
+# Two builds at the same time would corrupt JBang's own cache. File descriptor 9 holds the lock until it is closed.
+lock_cache() {
+  { exec 9> "$kl_cache/lock"; } 2> /dev/null || die "cannot write to $kl_cache; set XDG_CACHE_HOME to a folder of yours"
+  if [[ -n $kl_alias || ! -f $kl_jar ]]; then
+    # macOS has no flock command, but it has Perl.
+    { flock 9 || perl -e 'open my $lock, ">&=9"; flock $lock, 2'; } 2> /dev/null
+  fi
+}

@@ -1,0 +1,90 @@
+# shellcheck shell=bash
+# Downloads the pinned version of JBang into the cache, with Maven if it is installed and otherwise with curl.
+
+kl_version=0.132.1
+# The checksum of dev.jbang:jbang-cli:VERSION:jar:all. JBang's release archive contains the same jar.
+kl_sha256=f977075849cff866f45b27997f5671ab8a336a5dd3cf9e702b3479128338f3a7
+
+# The jar is verified in a temporary directory and then moved, so no other launcher ever sees a partial file.
+# The function runs in a subshell, whose exit removes that directory.
+download_jbang() (
+  local directory=''
+  rm -rf "$kl_cache"/fetch.*
+  directory=$(mktemp -d "$kl_cache/fetch.XXXXXX") || die_of_full_cache
+  # shellcheck disable=SC2064  # The local variable may be gone when the trap runs.
+  trap "rm -rf $(printf %q "$directory")" EXIT
+  cd "$directory" || die_of_full_cache
+
+  if type mvn &> /dev/null; then
+    download_with_maven
+  else
+    download_release
+  fi
+)
+
+download_with_maven() {
+  local jar=jbang-cli-$kl_version-all.jar output=''
+
+  log "fetching JBang $kl_version with Maven, once"
+  output=$(mvn -q -B org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy -DoutputDirectory="$PWD" \
+    ${JBANG_REPO:+-Dmaven.repo.local="$JBANG_REPO"} \
+    -Dartifact="dev.jbang:jbang-cli:$kl_version:jar:all" 2>&1 < /dev/null)
+  [[ -f $jar ]] || die_of_maven_error "$output"
+
+  install_jar "$jar" "Maven's" "remove dev/jbang from Maven's local repository and try again"
+}
+
+# Only Maven's output tells a problem with the disk from a problem with the network.
+die_of_maven_error() {
+  local output=$1 details=''
+  if printf '%s\n' "$output" 2> /dev/null > "$kl_cache/fetch.log"; then
+    details=" (all that it said: $kl_cache/fetch.log)"
+  fi
+
+  case $output in
+    *'No space left on device'* | *'Disk quota exceeded'*)
+      die "no space is left for JBang on the disk of $kl_cache or of Maven's local repository$details;\
+ free some, or set XDG_CACHE_HOME and JBANG_REPO to folders on another disk" ;;
+    *'Could not create local repository'* | *'Read-only file system'* | *'Permission denied'* | *AccessDenied*)
+      die "Maven cannot write to its local repository, as a rule ~/.m2$details;\
+ make it writable, or set JBANG_REPO=FOLDER to one of yours" ;;
+    *)
+      die "Maven could not fetch dev.jbang:jbang-cli:$kl_version$details;\
+ check the network and Maven's settings, or install JBang" ;;
+  esac
+}
+
+download_release() {
+  local url=https://github.com/jbangdev/jbang/releases/download/v$kl_version/jbang-$kl_version.zip
+  local jar=jbang-$kl_version/bin/jbang.jar remedy='try again, or install JBang or Maven' output='' write_error=23
+
+  type curl &> /dev/null || die "there is neither jbang, mvn nor curl on PATH; install JBang or Maven"
+  [[ -x ${kl_java%/*}/jar ]] || die_without_jdk
+
+  log "fetching JBang $kl_version, once, from $url"
+  output=$(curl -fLsS --connect-timeout 15 --speed-time 30 -o release.zip "$url" 2>&1 < /dev/null)
+  case $? in
+    0) ;;
+    "$write_error") die_of_full_cache ;;
+    *) die "JBang could not be fetched (${output##*$'\n'}); check the network, or install JBang or Maven" ;;
+  esac
+
+  if ! "${kl_java%/*}/jar" -xf release.zip "$jar" &> /dev/null || [[ ! -f $jar ]]; then
+    die "what came from $url is not JBang's release, or was cut off; $remedy"
+  fi
+  install_jar "$jar" "the release's" "$remedy"
+}
+
+install_jar() {
+  local jar=$1 origin=$2 remedy=$3 checksum=''
+  checksum=$(sha256sum "$jar" 2> /dev/null || shasum -a 256 "$jar")
+  [[ $checksum == "$kl_sha256 "* ]] || die "$origin $jar has a wrong SHA-256, ${checksum%% *}; $remedy"
+
+  # The CDS archives of an earlier download don't match the new jar.
+  rm -rf "$kl_cache"/jbang-*.jsa*
+  mv -f "$jar" "$kl_jar" || die_of_full_cache
+}
+
+die_of_full_cache() {
+  die "no space is left for JBang in $kl_cache; free some, or set XDG_CACHE_HOME to a folder on another disk"
+}

@@ -1,0 +1,187 @@
+# shellcheck shell=bash
+# Finds JBang, runs it, and parses the java command that it prints.
+#
+# JBang never starts a script. It builds the script, prints the command and exits with 255. Its own start script then
+# passes that command to eval.
+
+kl_installed=''        # The start script of an installed JBang.
+kl_jar=''              # The jar of the installed JBang, or of the downloaded one.
+kl_jbang_options=()    # The options of JBang's JVM.
+kl_jbang_archive=''    # The CDS archive of JBang's classes, if this run creates it.
+kl_printed_command=''  # The command as JBang printed it.
+kl_unparsed=''         # The part of it that parse_command didn't understand.
+
+kl_exit_with_command=255
+kl_jbang_min_free_mb=20
+
+# Finds the first jbang on PATH that isn't this launcher or a copy of it.
+find_installed_jbang() {
+  local IFS=$'\n' candidate='' second_line=''
+  for candidate in $(type -aP jbang); do
+    second_line=''
+    { read -r second_line; read -r second_line; } 2> /dev/null < "$candidate"
+    if [[ $second_line != '# kraft-lab launcher' ]]; then
+      kl_installed=$candidate
+      return
+    fi
+  done
+}
+
+# JBang's installer puts it into its own directory, which cron may not have on PATH. Maven is preferred to it.
+find_jbang_outside_path() {
+  local candidate=${JBANG_DIR:-${HOME:-~}/.jbang}/bin/jbang
+  [[ -x $candidate ]] && ! type mvn &> /dev/null && kl_installed=$candidate
+}
+
+# To see the java command, the launcher has to run the installed JBang's jar itself. That isn't possible with a native
+# binary or a shim. It is also left to JBang to download a JDK if the machine has no suitable one.
+can_cache_for_installed_jbang() {
+  local start_script='' jar=''
+  is_cacheable "$@" && [[ -r $kl_java_release ]] && has_java_17 && has_compiler || return 1
+
+  start_script=$(resolve_links "$kl_installed")
+  for jar in "${start_script%/*}/jbang.jar" "${start_script%/*}/.jbang/jbang.jar"; do
+    if [[ -f $jar ]]; then
+      kl_jar=$jar
+      choose_cache_directory
+      return
+    fi
+  done
+  return 1
+}
+
+# A full disk or a power cut can truncate this file, and then JBang builds nothing until it is deleted.
+repair_dependency_cache() {
+  local file=''
+  file=${JBANG_CACHE_DIR:-$(jbang_directory)/cache}/dependency_cache.json
+  [[ ! -f $file || $(tail -c 2 "$file" 2> /dev/null) == *'}' ]] || rm -f "$file"
+}
+
+# Sets kl_printed_command. If JBang prints no command, as for 'jbang version' or a failed build, exits as JBang did.
+run_jbang() {
+  local exit_code=0
+  choose_jbang_options
+
+  if is_cacheable "$@"; then
+    # The user's arguments are appended later. That keeps them out of the cache, and JBang would drop empty ones.
+    capture_jbang_output "$kl_ref"
+  else
+    capture_jbang_output ${kl_ref:+"$kl_ref"} "$@"
+  fi
+  exit_code=$?
+
+  if ((exit_code == kl_exit_with_command)); then
+    [[ ! -f $kl_jbang_archive.$$ || -z $kl_jbang_archive ]] || mv -f "$kl_jbang_archive.$$" "$kl_jbang_archive"
+    return
+  fi
+
+  [[ -z $kl_jbang_archive ]] || rm -f "$kl_jbang_archive.$$"
+  [[ -z $kl_printed_command ]] || printf '%s\n' "$kl_printed_command"
+  ((exit_code == 0)) || [[ -z $kl_alias ]] || report_unwritable_directory
+  exit "$exit_code"
+}
+
+choose_jbang_options() {
+  local archive='' archive_option=-Xshare:auto
+
+  # The user's options replace ours, because the two might conflict.
+  set -f
+  # shellcheck disable=SC2206  # The variable holds a list of words.
+  kl_jbang_options=($JBANG_JAVA_OPTIONS)
+  set +f
+  ((${#kl_jbang_options[@]} == 0)) || return
+
+  # An installed JBang gets no archive, because it can be upgraded at any time.
+  if [[ -z $kl_installed ]]; then
+    archive=$(cksum < "$kl_java")
+    archive=$kl_cache/jbang-$kl_version.${archive// /-}.jsa
+    if is_archive_intact "$archive" "$kl_java" -classpath "$kl_jar"; then
+      archive_option=-XX:SharedArchiveFile=$archive
+    elif [[ -n $kl_alias && ! -f $archive ]] && can_create_archive "$kl_java"; then
+      # Resolving one of our commands loads most of JBang's classes.
+      rm -rf "$archive".*
+      kl_jbang_archive=$archive
+      archive_option=-XX:ArchiveClassesAtExit=$archive.$$
+    fi
+  fi
+
+  # JAVA_TOOL_OPTIONS may select a garbage collector, and a JVM refuses to start with two.
+  kl_jbang_options=(-XX:TieredStopAtLevel=1 -XX:-Use{G1,Parallel,Z}GC -XX:+UseSerialGC)
+  kl_jbang_options+=("${kl_quiet_cds[@]}" "$archive_option")
+}
+
+# A JRE can still run a script that was built before. If JBang needs the compiler, its error is replaced with ours.
+capture_jbang_output() {
+  local color=0 exit_code=0 errors=''
+  [[ ! -t 1 ]] || color=1
+
+  if has_compiler; then
+    kl_printed_command=$(CLICOLOR_FORCE=$color start_jbang "$@")
+    return
+  fi
+
+  kl_printed_command=$(CLICOLOR_FORCE=$color start_jbang "$@" 2> "$kl_cache/jbang.log")
+  exit_code=$?
+  errors=$(< "$kl_cache/jbang.log")
+  [[ $errors != */bin/javac* ]] || die_without_jdk
+  [[ -z $errors ]] || printf '%s\n' "$errors" >&2
+  return "$exit_code"
+}
+
+start_jbang() {
+  "$kl_java" "${kl_jbang_options[@]}" -classpath "$kl_jar" dev.jbang.Main "$@" 9>&-
+}
+
+# Runs only after a failure, because JBang needs to write nothing once everything is downloaded and built.
+report_unwritable_directory() {
+  local setting='' variable='' directory='' free=''
+  for setting in "JBANG_DIR=$(jbang_directory)" "JBANG_CACHE_DIR=$JBANG_CACHE_DIR" \
+    "JBANG_REPO=${JBANG_REPO:-$(system_home)/.m2/repository}"; do
+    variable=${setting%%=*}
+    directory=${setting#*=}
+    [[ -n $directory ]] || continue
+
+    if ! mkdir -p "$directory" 2> /dev/null || [[ ! -w $directory ]]; then
+      log "JBang cannot write to $directory; make it writable, or set $variable to a folder of yours"
+      return
+    fi
+    if free=$(free_megabytes "$directory") && ((free < kl_jbang_min_free_mb)); then
+      log "JBang writes to $directory, where only $free MB are free; free some space, or set $variable to a\
+ folder on another disk"
+      return
+    fi
+  done
+}
+
+# Splits the printed command into kl_command without eval, which would also run anything else in the text.
+# JBang prints a word as it is or in single quotes, so those are the only forms that are accepted.
+parse_command() {
+  local rest=$1 word='' in_word='' unquoted=''
+  kl_command=()
+
+  while [[ -n $rest ]]; do
+    case $rest in
+      ' '*)
+        [[ -z $in_word ]] || kl_command+=("$word")
+        word='' in_word='' rest=${rest#' '}
+        continue ;;
+      \'*\'*)
+        rest=${rest#\'}
+        word+=${rest%%\'*}
+        rest=${rest#*\'} ;;
+      \\\'*)
+        word+=\'
+        rest=${rest#\\\'} ;;
+      [a-zA-Z0-9._+=:@%/-]*)
+        unquoted=${rest%%[!a-zA-Z0-9._+=:@%/-]*}
+        word+=$unquoted
+        rest=${rest#"$unquoted"} ;;
+      *)
+        kl_unparsed=${rest%%$'\n'*}
+        return 1 ;;
+    esac
+    in_word=yes
+  done
+
+  [[ -z $in_word ]] || kl_command+=("$word")
+}

@@ -22,32 +22,33 @@ import scripts.lib.faults.node.LinkFaultInjector;
 import support.TestCluster;
 import toolkit.EventSchema;
 
-/** Tests a cluster whose nodes reach each other by links. */
+/** Tests network faults on a cluster that was started with {@code --links}. */
 @Tag("shapes")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "links work on Linux only")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LinksTest {
     private static final String TOPIC = "linked";
 
-    private final Path data = TestCluster.HOME.resolve("linked");
+    private final Path dataDir = TestCluster.HOME.resolve("linked");
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
 
     @BeforeAll
-    void up() throws Exception {
+    void startCluster() throws Exception {
         TestCluster.down();
-        cluster(data, "up", "--links", "--timeouts", "fast").exits(0);
+        cluster(dataDir, "up", "--links", "--timeouts", "fast").exits(Cli.OK);
         assertEquals(
-                0, TestCluster.run(CreateTopic::run, TOPIC, "--partitions", "1").code());
+                Cli.OK,
+                TestCluster.run(CreateTopic::run, TOPIC, "--partitions", "1").code());
     }
 
     @AfterAll
-    void end() {
-        cluster(data, "delete").exits(0);
-        assertFalse(Files.exists(data.resolve("links")), "nothing is left of them");
+    void deleteCluster() {
+        cluster(dataDir, "delete").exits(Cli.OK);
+        assertFalse(Files.exists(dataDir.resolve("links")), "the links directory should be deleted");
     }
 
     private String status() {
-        return cluster(data, "status").exits(0).out();
+        return cluster(dataDir, "status").exits(Cli.OK).out();
     }
 
     private static TopicPartitionInfo partition() throws Exception {
@@ -61,7 +62,7 @@ class LinksTest {
         return partition().isr().stream().map(org.apache.kafka.common.Node::id).toList();
     }
 
-    private static void write() throws Exception {
+    private static void produceRecord() throws Exception {
         Map<String, Object> settings = Map.of("bootstrap.servers", Cli.Common.LAB_NODES, "acks", "1");
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(TOPIC, "text")).get();
@@ -69,21 +70,26 @@ class LinksTest {
     }
 
     @Test
-    void aFollowerThatIsCutFromItsLeaderLeavesTheIsrUntilTheLinkIsWhole() throws Exception {
+    void followerLeavesTheIsrWhileItsLinkToTheLeaderIsCut() throws Exception {
         int leader = partition().leader().id();
         Link link = new Link(leader % 3 + 1, leader);
         Cli.Common common = Connection.of("cluster", TestCluster.quiet(), events::add, List.of());
-        ClusterLinks links = new ClusterLinks(data);
+        ClusterLinks links = new ClusterLinks(dataDir);
+
         links.change(rules -> rules.cut(List.of(link)), common);
-        String cut = link + "  cut\n";
-        assertTrue(status().endsWith(cut), status());
-        TestCluster.Run nodes = TestCluster.run(Nodes::run, "--data-dir", data.toString());
-        assertTrue(nodes.out().endsWith(cut), nodes.out());
-        write(); // a follower that has everything stays in sync, however long it has been silent
-        TestCluster.await("a smaller ISR", () -> !isr().contains(link.from()));
+        String cutRow = link + "  cut\n";
+        assertTrue(status().endsWith(cutRow), status());
+        TestCluster.Run nodes = TestCluster.run(Nodes::run, "--data-dir", dataDir.toString());
+        assertTrue(nodes.out().endsWith(cutRow), nodes.out());
+
+        // A follower that has all records stays in the ISR even if it stops fetching.
+        produceRecord();
+        TestCluster.await("the ISR to shrink", () -> !isr().contains(link.from()));
+
         links.change(rules -> rules.heal(rules.broken()), common);
-        TestCluster.await("all in sync", () -> isr().size() == 3);
-        TestCluster.await("both events", () -> events.size() == 2);
+        TestCluster.await("a full ISR", () -> isr().size() == 3);
+
+        TestCluster.await("both link events", () -> events.size() == 2);
         for (Map<String, Object> event : events) {
             EventSchema.validate(event);
         }
@@ -92,89 +98,112 @@ class LinksTest {
                 events.stream().map(event -> event.get("state")).toList());
     }
 
-    /** All connections end then, and the nodes have to find each other again. */
+    /** Killing the forwarder closes all connections, so the nodes have to reconnect. */
     @Tag("soak")
     @Test
-    void theProcessOfTheLinksIsStartedAgainWhenItIsKilled() throws Exception {
-        long shell =
-                Long.parseLong(Files.readString(data.resolve("links/process")).split(" ")[0]);
-        ProcessHandle before =
-                ProcessHandle.of(shell).orElseThrow().children().findFirst().orElseThrow();
-        before.destroyForcibly();
+    void restartsTheForwarderAfterItIsKilled() throws Exception {
+        long supervisorPid = Long.parseLong(
+                Files.readString(dataDir.resolve("links/process")).split(" ")[0]);
+        ProcessHandle killed = ProcessHandle.of(supervisorPid)
+                .orElseThrow()
+                .children()
+                .findFirst()
+                .orElseThrow();
+
+        killed.destroyForcibly();
+
         TestCluster.await(
-                "another process",
-                () -> ProcessHandle.of(shell).orElseThrow().children().anyMatch(child -> child.pid() != before.pid()));
-        TestCluster.await("the cluster", () -> isr().size() == 3);
-        assertEquals(0, TestCluster.run(CreateTopic::run, "after-the-kill").code());
+                "a new forwarder process",
+                () -> ProcessHandle.of(supervisorPid)
+                        .orElseThrow()
+                        .children()
+                        .anyMatch(child -> child.pid() != killed.pid()));
+        TestCluster.await("a full ISR", () -> isr().size() == 3);
+        assertEquals(Cli.OK, TestCluster.run(CreateTopic::run, "after-the-kill").code());
     }
 
     @Tag("soak")
     @Test
-    void aDisconnectedNodeGoesOnAndIsConnectedAgain() throws Exception {
-        String[] node = {"2", "--data-dir", data.toString()};
-        TestCluster.Run cut = TestCluster.run(KillNode::run, TestCluster.with(node, "--mode", "disconnect"));
-        assertEquals("kafka02 disconnected\n", cut.out(), cut.err());
-        TestCluster.await("a smaller ISR", () -> isr().size() == 2);
-        TestCluster.Run status = cluster(data, "status");
+    void disconnectedNodeKeepsRunningAndCanBeRestored() throws Exception {
+        String[] nodeArgs = {"2", "--data-dir", dataDir.toString()};
+
+        TestCluster.Run fault = TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--mode", "disconnect"));
+        assertEquals("kafka02 disconnected\n", fault.out(), fault.err());
+        TestCluster.await("the ISR to shrink", () -> isr().size() == 2);
+        TestCluster.Run status = cluster(dataDir, "status");
         assertTrue(status.out().contains("disconnected"), status.out());
-        TestCluster.Run back = TestCluster.run(KillNode::run, TestCluster.with(node, "--restore", TestCluster.PATIENT));
-        assertEquals("kafka02 restored\n", back.out(), back.err());
-        TestCluster.await("all in sync", () -> isr().size() == 3);
+
+        TestCluster.Run restore =
+                TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--restore", TestCluster.PATIENT));
+        assertEquals("kafka02 restored\n", restore.out(), restore.err());
+        TestCluster.await("a full ISR", () -> isr().size() == 3);
     }
 
     @Test
     void clientsStillReachAnIsolatedNode() throws Exception {
-        String[] node = {"2", "--data-dir", data.toString()};
-        TestCluster.Run cut = TestCluster.run(KillNode::run, TestCluster.with(node, "--mode", "isolate"));
-        assertEquals("kafka02 isolated\n", cut.out(), cut.err());
-        TestCluster.await("a smaller ISR", () -> isr().size() == 2);
-        assertTrue(Endpoint.answers("localhost", 29292, 5000), "as clients do");
-        TestCluster.Run status = cluster(data, "status");
+        String[] nodeArgs = {"2", "--data-dir", dataDir.toString()};
+
+        TestCluster.Run fault = TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--mode", "isolate"));
+        assertEquals("kafka02 isolated\n", fault.out(), fault.err());
+        TestCluster.await("the ISR to shrink", () -> isr().size() == 2);
+        assertTrue(Endpoint.answers("localhost", 29292, 5000), "clients should still reach the node");
+        TestCluster.Run status = cluster(dataDir, "status");
         assertTrue(status.out().contains("isolated"), status.out());
-        TestCluster.Run back = TestCluster.run(KillNode::run, TestCluster.with(node, "--restore", TestCluster.PATIENT));
-        assertEquals("kafka02 restored\n", back.out(), back.err());
-        TestCluster.await("all in sync", () -> isr().size() == 3);
+
+        TestCluster.Run restore =
+                TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--restore", TestCluster.PATIENT));
+        assertEquals("kafka02 restored\n", restore.out(), restore.err());
+        TestCluster.await("a full ISR", () -> isr().size() == 3);
     }
 
-    /** Brokers pass the question for the quorum on to it, and wait for 30 s. A busy machine may answer too late. */
+    /**
+     * Brokers forward DescribeQuorum requests to the isolated controller and wait 30 seconds for it. On a busy machine,
+     * the response may arrive too late.
+     */
     @Tag("soak")
     @Test
-    void anIsolatedControllerIsNoLostQuorum() throws Exception {
-        TestCluster.await("all is well", () -> TestCluster.run(Health::run).code() == 0);
-        String former = TestCluster.run(FindController::run, "--timeout=30s")
-                .exits(0)
+    void isolatedControllerIsNotReportedAsALostQuorum() throws Exception {
+        TestCluster.await(
+                "a healthy cluster", () -> TestCluster.run(Health::run).code() == Cli.OK);
+        String formerController = TestCluster.run(FindController::run, "--timeout=30s")
+                .exits(Cli.OK)
                 .out()
                 .strip();
-        String[] node = {former, "--data-dir", data.toString()};
-        TestCluster.run(KillNode::run, TestCluster.with(node, "--mode", "isolate"))
-                .exits(0);
+
+        String[] nodeArgs = {formerController, "--data-dir", dataDir.toString()};
+        TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--mode", "isolate"))
+                .exits(Cli.OK);
+
         try {
-            TestCluster.await("it is fenced", () -> !isr().contains(Integer.valueOf(former)));
-            String health = TestCluster.run(Health::run).exits(15).out();
-            assertTrue(health.startsWith("Voter " + former + " does not follow the active controller"), health);
+            TestCluster.await(
+                    "the former controller to be fenced", () -> !isr().contains(Integer.valueOf(formerController)));
+            String health = TestCluster.run(Health::run).exits(Cli.MISSED).out();
+            assertTrue(
+                    health.startsWith("Voter " + formerController + " does not follow the active controller"), health);
         } finally {
-            TestCluster.run(KillNode::run, TestCluster.with(node, "--restore", TestCluster.PATIENT))
-                    .exits(0);
+            TestCluster.run(KillNode::run, TestCluster.with(nodeArgs, "--restore", TestCluster.PATIENT))
+                    .exits(Cli.OK);
         }
-        TestCluster.await("all in sync", () -> isr().size() == 3);
+        TestCluster.await("a full ISR", () -> isr().size() == 3);
     }
 
-    /** It has one connection, to a node that clients still reach, and that goes on with what it knew. */
+    /** The only connection of watch-isr goes to the isolated node, which keeps serving stale metadata. */
     @Tag("soak")
     @Test
-    void watchIsrSeesWhatTheOthersKnowOfAnIsolatedNode() throws Exception {
+    void watchIsrSeesTheIsrShrinkWhenItsBootstrapNodeIsIsolated() throws Exception {
         Cli.Common common = Connection.of("cluster", TestCluster.quiet(), events::add, List.of());
-        ClusterLinks links = new ClusterLinks(data);
+        ClusterLinks links = new ClusterLinks(dataDir);
         WatchIsr watch = new WatchIsr();
         watch.common.configure(
                 watch, TestCluster.quiet(), event -> {}, List.of("-b", "localhost:29292", "--topic", TOPIC));
+
         try {
             watch.await(state -> state.total().inSync() == 3, Duration.ofMinutes(1));
-            AtomicBoolean isCut = new AtomicBoolean();
+            AtomicBoolean isIsolated = new AtomicBoolean();
             watch.await(
                     state -> {
-                        if (!isCut.getAndSet(true)) {
-                            assertDoesNotThrow(() -> isolate(links, common));
+                        if (!isIsolated.getAndSet(true)) {
+                            assertDoesNotThrow(() -> isolateNode2(links, common));
                         }
                         return state.total().inSync() == 2;
                     },
@@ -183,29 +212,32 @@ class LinksTest {
             links.change(rules -> rules.heal(rules.broken()), common);
             events.clear();
         }
-        TestCluster.await("all in sync", () -> isr().size() == 3);
+        TestCluster.await("a full ISR", () -> isr().size() == 3);
     }
 
-    private static void isolate(ClusterLinks links, Cli.Common common) throws Exception {
+    private static void isolateNode2(ClusterLinks links, Cli.Common common) throws Exception {
         links.change(rules -> rules.cut(LinkFaultInjector.between(2, List.of(1, 3))), common);
     }
 
     @Tag("soak")
     @Test
-    void ctrlCWhileALinkIsCutLeavesItWhole() throws Exception {
+    void ctrlCHealsCutLinks() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("cut.txt"), "cut 1-2\ncut 2->3\nwait 60s\n");
         Path out = TestCluster.HOME.resolve("cut");
-        String[] args = {"--scenario", "" + file, "--records", "1000", "--out", "" + out, "--data-dir", "" + data};
+        String[] args = {"--scenario", "" + file, "--records", "1000", "--out", "" + out, "--data-dir", "" + dataDir};
+
         TestCluster.Child child = TestCluster.child(Lab.class, args);
-        TestCluster.await("the cuts", () -> !child.process().isAlive() || status().contains("2->3  cut\n"));
-        assertEquals(130, child.interrupt(), child.text());
+        TestCluster.await("the links to be cut", () -> !child.process().isAlive() || status().contains("2->3  cut\n"));
+
+        assertEquals(Cli.INTERRUPTED, child.interrupt(), child.text());
         assertFalse(status().contains("cut"), status());
     }
 
     @Tag("soak")
     @Test
-    void anIsolatedLeaderIsReplacedAndComesBack() throws Exception {
+    void isolatedLeaderIsReplacedAndRejoins() throws Exception {
         Path out = TestCluster.HOME.resolve("isolated");
+
         TestCluster.Run run = TestCluster.run(
                 Lab::run,
                 "--scenario",
@@ -215,8 +247,9 @@ class LinksTest {
                 "--out",
                 "" + out,
                 "--data-dir",
-                "" + data);
-        assertEquals(0, run.code(), run.toString());
+                "" + dataDir);
+
+        assertEquals(Cli.OK, run.code(), run.toString());
         assertTrue(run.out().contains("   Links whole again at "), run.out());
     }
 }

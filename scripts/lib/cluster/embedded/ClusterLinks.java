@@ -11,56 +11,62 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 
 /**
- * The links between the nodes of a cluster that was started with --links: to each of them, localhost is an address of
- * a process that forwards everything and can cut and slow it.
+ * Manages the links of a cluster that was started with {@code --links}. In such a cluster, the nodes connect to each
+ * other through a forwarder process, which can cut or delay each {@link Link}.
  */
 public final class ClusterLinks {
+    private static final int POLL_INTERVAL_MS = 5;
+
     private final Path dataDir;
-    private final Path folder;
+    private final Path directory;
+    private final Path rulesFile;
+    private final Path appliedFile;
 
     public ClusterLinks(Path dataDir) {
         this.dataDir = dataDir;
-        folder = dataDir.resolve(LinkRules.FOLDER);
+        directory = dataDir.resolve(LinkRules.DIRECTORY);
+        rulesFile = directory.resolve(LinkRules.RULES_FILE);
+        appliedFile = directory.resolve(LinkRules.APPLIED_FILE);
     }
 
-    /** Refuses links where this machine cannot have them. */
+    /** Throws a usage error if this operating system doesn't support links. */
     public static void requirePossible() {
         if (!System.getProperty("os.name").equals("Linux")) {
-            throw new Cli.Exit(2, "--links works on Linux only: other systems have no loopback address for each link.");
+            throw new Cli.Exit(
+                    Cli.USAGE, "--links works on Linux only: other systems have no loopback address for each link.");
         }
     }
 
-    /** Returns whether the cluster was started with them. */
+    /** Returns true if the cluster was started with {@code --links}. */
     public boolean exist() {
-        return Files.isRegularFile(folder.resolve(LinkRules.FILE), LinkOption.NOFOLLOW_LINKS);
+        return Files.isRegularFile(rulesFile, LinkOption.NOFOLLOW_LINKS);
     }
 
-    // ---- With the cluster ----
-
-    /** Makes all links whole, and starts their process if it does not run. */
+    /** Heals all links, and starts the forwarder if it isn't running. */
     void start(ClusterShape shape, Cli.Common common) throws Exception {
-        OwnFiles.makeFolders(folder);
+        OwnFiles.makeFolders(directory);
         if (!exist()) {
-            OwnFiles.replace(folder.resolve(LinkRules.DONE), "");
+            OwnFiles.replace(appliedFile, "");
         }
-        LinkProcess process = new LinkProcess(folder);
-        if (process.isRunning() && exist()) {
-            apply(before -> LinkRules.of(ports(shape)), common);
+
+        LinkRules healthy = LinkRules.withoutFaults(portsByNode(shape));
+        LinkProcess forwarder = new LinkProcess(directory);
+        if (forwarder.isRunning() && exist()) {
+            apply(current -> healthy, common);
         } else {
-            OwnFiles.replace(
-                    folder.resolve(LinkRules.FILE), LinkRules.of(ports(shape)).text());
-            process.start();
+            OwnFiles.replace(rulesFile, healthy.text());
+            forwarder.start();
         }
     }
 
-    /** Adds the links of nodes that are new, if there are any. */
+    /** Adds links for nodes that have joined the cluster. Does nothing if the cluster doesn't use links. */
     void extend(ClusterShape shape, Cli.Common common) throws Exception {
         if (exist()) {
-            apply(rules -> rules.with(ports(shape)), common);
+            apply(rules -> rules.withPorts(portsByNode(shape)), common);
         }
     }
 
-    private static SortedMap<Integer, List<Integer>> ports(ClusterShape shape) {
+    private static SortedMap<Integer, List<Integer>> portsByNode(ClusterShape shape) {
         SortedMap<Integer, List<Integer>> ports = new TreeMap<>();
         for (NodeSpec node : shape.nodes()) {
             ports.put(node.id(), node.linkedPorts());
@@ -68,48 +74,48 @@ public final class ClusterLinks {
         return ports;
     }
 
-    /** Ends their process, which nothing goes through any more. */
+    /** Stops the forwarder. Call this only after the nodes have stopped. */
     void end() throws IOException {
-        if (!Files.isDirectory(folder)) {
+        if (!Files.isDirectory(directory)) {
             return;
         }
-        Files.deleteIfExists(folder.resolve(LinkRules.FILE));
-        new LinkProcess(folder).end();
-        Files.deleteIfExists(folder.resolve(LinkRules.DONE));
+
+        Files.deleteIfExists(rulesFile);
+        new LinkProcess(directory).stop();
+        Files.deleteIfExists(appliedFile);
     }
 
     void delete() throws IOException {
         end();
-        OwnFiles.delete(folder);
+        OwnFiles.delete(directory);
     }
 
-    /** Returns the options by which a node finds the others. */
-    List<String> options(int node) throws IOException {
+    /** Writes a node's hosts file, and returns the JVM options that route its connections through the forwarder. */
+    List<String> options(int nodeId) throws IOException {
         if (!exist()) {
             return List.of();
         }
-        Path file = folder.resolve("hosts-" + node);
-        OwnFiles.replace(file, hosts(node));
-        return List.of("-Djdk.net.hosts.file=" + file);
+
+        Path hostsFile = directory.resolve("hosts-" + nodeId);
+        OwnFiles.replace(hostsFile, hostsFileText(nodeId));
+        return List.of("-Djdk.net.hosts.file=" + hostsFile);
     }
 
-    /** Returns what stands in for the names that the machine knows, so these are in it, too. */
-    private String hosts(int node) throws IOException {
-        StringBuilder hosts = new StringBuilder(new Link(node, node).address() + " localhost\n");
+    /** The hosts file replaces the system's resolver, so it must also contain the name of this machine. */
+    private static String hostsFileText(int nodeId) {
+        StringBuilder hosts = new StringBuilder(new Link(nodeId, nodeId).address() + " localhost\n");
         try {
             InetAddress machine = InetAddress.getLocalHost();
             hosts.append(machine.getHostAddress() + " " + machine.getHostName() + "\n");
-        } catch (UnknownHostException nameless) {
-            // then nodes do without its name today, too
+        } catch (UnknownHostException ignored) {
+            // The nodes couldn't resolve this machine's name without the hosts file either.
         }
         return hosts.toString();
     }
 
-    // ---- Faults ----
-
-    /** Changes what happens to the links, and returns when it does; emits an event for each that changes. */
+    /** Changes the rules, waits until the forwarder has applied them, and emits an event for each changed link. */
     public void change(UnaryOperator<LinkRules> change, Cli.Common common) throws Exception {
-        try (DataLock held = new DataLock(dataDir, common)) {
+        try (DataLock lock = new DataLock(dataDir, common)) {
             apply(change, common);
         }
     }
@@ -117,28 +123,27 @@ public final class ClusterLinks {
     private void apply(UnaryOperator<LinkRules> change, Cli.Common common) throws Exception {
         LinkRules before = LinkRules.ofCluster(dataDir).orElseThrow();
         LinkRules after = change.apply(before);
-        OwnFiles.replace(folder.resolve(LinkRules.FILE), after.text());
-        awaitDone(after.text(), common);
+        OwnFiles.replace(rulesFile, after.text());
+        awaitApplied(after.text(), common);
+
         SortedSet<Link> links = new TreeSet<>(before.broken());
         links.addAll(after.broken());
         for (Link link : links) {
-            Object[] event = after.event(link);
-            if (!Arrays.equals(event, before.event(link))) {
-                common.emit("link", event);
+            Object[] fields = after.event(link);
+            if (!Arrays.equals(fields, before.event(link))) {
+                common.emit("link", fields);
             }
         }
     }
 
-    /** Also counts as done what somebody else has changed since. */
-    private void awaitDone(String wanted, Cli.Common common) throws Exception {
-        Path done = folder.resolve(LinkRules.DONE);
-        long deadline = System.nanoTime() + common.timeout.toNanos();
-        while (!Files.exists(done) || !Files.readString(done).equals(wanted)) {
-            if (System.nanoTime() > deadline) {
+    private void awaitApplied(String rulesText, Cli.Common common) throws Exception {
+        long deadlineNanos = System.nanoTime() + common.timeout.toNanos();
+        while (!Files.exists(appliedFile) || !Files.readString(appliedFile).equals(rulesText)) {
+            if (System.nanoTime() > deadlineNanos) {
                 throw new Cli.Exit(
-                        1, "The process of the links does not answer: './jbang cluster up' starts it again.");
+                        Cli.FAILED, "The process of the links does not answer: './jbang cluster up' starts it again.");
             }
-            Thread.sleep(5);
+            Thread.sleep(POLL_INTERVAL_MS);
         }
     }
 }

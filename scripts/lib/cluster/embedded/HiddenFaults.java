@@ -6,35 +6,35 @@ import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 
 /**
- * Has 'nodes' and 'cluster status' hide what they know of faults, as long as a mystery has no answer. However the
- * process ends that hides them, they are shown then.
+ * Stops {@code nodes} and {@code cluster status} from revealing the injected faults while a mystery is unsolved. It
+ * holds a lock until it is closed, so the faults also become visible again if this process is killed.
  */
 public final class HiddenFaults implements AutoCloseable {
-    /** What the commands say in place of it. */
+    /** The commands print this message instead of the hidden states. */
     public static final String NOTE =
             "A mystery is on: states and links are shown again when it is over. Ask Kafka itself, as health does.";
 
-    private static final String FOLDER = "mystery";
+    private static final String LOCK_DIRECTORY = "mystery";
 
-    private final Path folder;
+    private final Path directory;
     private final RunLock lock;
 
-    /** @param dataDir of a cluster on this machine, which is there */
+    /** @param dataDir the existing data directory of an embedded cluster */
     public HiddenFaults(Path dataDir) throws IOException, InterruptedException {
-        folder = dataDir.resolve(FOLDER);
-        OwnFiles.makeFolders(folder);
-        lock = RunLock.take(folder, "The mystery in " + folder, "a lab");
+        directory = dataDir.resolve(LOCK_DIRECTORY);
+        OwnFiles.makeFolders(directory);
+        lock = RunLock.take(directory, "The mystery in " + directory, "a lab");
     }
 
-    /** Returns whether those of the nodes in a data directory are hidden now. */
+    /** Returns true if a process is currently hiding the faults of the cluster in this data directory. */
     public static boolean of(Path dataDir) throws IOException, InterruptedException {
-        Path folder = dataDir.resolve(FOLDER);
-        return Files.isDirectory(folder) && RunLock.isHeld(folder);
+        Path directory = dataDir.resolve(LOCK_DIRECTORY);
+        return Files.isDirectory(directory) && RunLock.isHeld(directory);
     }
 
     @Override
     public void close() throws IOException {
         lock.close();
-        OwnFiles.delete(folder);
+        OwnFiles.delete(directory);
     }
 }

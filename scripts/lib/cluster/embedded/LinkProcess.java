@@ -9,43 +9,56 @@ import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
 
 /**
- * The process that forwards what nodes send each other. A shell starts it again if a signal ends it; it is noted by pid
- * and start, as nodes are. It runs from a copy of its classes: those of a script are gone when that is built anew.
+ * Starts and stops the JVM of the {@link LinkForwarder}. A supervising shell restarts the JVM if a signal kills it.
+ * Like a node, the shell is identified by its PID and start time.
  */
 final class LinkProcess {
-    private static final String AGAIN = "while \"$@\"; [ $? -gt 128 ]; do :; done";
+    /** An exit status above 128 means that a signal killed the command. */
+    private static final String RESTART_LOOP = "while \"$@\"; [ $? -gt 128 ]; do :; done";
 
-    private final Path folder;
-    private final Path note;
+    private final Path directory;
+    private final Path classesDirectory;
+    private final Path pidFile;
 
-    LinkProcess(Path folder) {
-        this.folder = folder;
-        note = folder.resolve("process");
+    LinkProcess(Path directory) {
+        this.directory = directory;
+        classesDirectory = directory.resolve("classes");
+        pidFile = directory.resolve("process");
     }
 
     void start() throws IOException {
-        end();
+        stop();
         copyClasses();
+
+        ProcessHandle supervisor = LocalProcess.launch(command(), directory.resolve("links.log"));
+        OwnFiles.replace(pidFile, identity(supervisor.pid()));
+    }
+
+    private List<String> command() {
         List<String> command = new ArrayList<>(LocalProcess.detached());
-        command.addAll(List.of("sh", "-c", AGAIN, "links", ClassArchive.java(), "-Xmx64m", "-Xss512k"));
+        command.addAll(List.of("sh", "-c", RESTART_LOOP, "links"));
+
+        command.addAll(List.of(ClassArchive.java(), "-Xmx64m", "-Xss512k"));
         command.addAll(Jvm.LIGHT);
         command.add("-XX:-UsePerfData");
         command.addAll(List.of("-XX:+CrashOnOutOfMemoryError", "-XX:-CreateCoredumpOnCrash"));
-        command.addAll(List.of(
-                LocalProcess.NODE + folder, "-cp", folder.resolve("classes").toString()));
-        command.addAll(List.of(LinkForwarder.class.getName(), folder.toString()));
-        ProcessHandle shell = LocalProcess.launch(command, folder.resolve("links.log"));
-        OwnFiles.replace(note, identity(shell.pid()));
+        command.add(LocalProcess.NODE + directory);
+        command.addAll(List.of("-cp", classesDirectory.toString()));
+
+        command.addAll(List.of(LinkForwarder.class.getName(), directory.toString()));
+        return command;
     }
 
     private static String identity(long pid) {
         return pid + " " + LocalProcess.startTicks(pid) + " " + LocalProcess.bootId() + "\n";
     }
 
+    /** The forwarder needs its own copy, because JBang deletes a script's classes when it rebuilds the script. */
     private void copyClasses() throws IOException {
-        Path target = folder.resolve("classes")
-                .resolve(LinkForwarder.class.getPackageName().replace('.', '/'));
+        String packagePath = LinkForwarder.class.getPackageName().replace('.', '/');
+        Path target = classesDirectory.resolve(packagePath);
         OwnFiles.makeFolders(target);
+
         for (String name : LinkForwarder.CLASSES) {
             try (InputStream in = LinkForwarder.class.getResourceAsStream(name + ".class")) {
                 Files.copy(in, target.resolve(name + ".class"), StandardCopyOption.REPLACE_EXISTING);
@@ -54,36 +67,42 @@ final class LinkProcess {
     }
 
     boolean isRunning() throws IOException {
-        return shell().isPresent();
+        return findSupervisor().isPresent();
     }
 
-    /** Returns the shell, if its pid is alive and still the one that was started. */
-    private Optional<ProcessHandle> shell() throws IOException {
-        if (!Files.exists(note)) {
+    /** Returns the supervising shell, unless it has exited or another process has reused its PID. */
+    private Optional<ProcessHandle> findSupervisor() throws IOException {
+        if (!Files.exists(pidFile)) {
             return Optional.empty();
         }
-        OwnFiles.requireAlone(note);
-        String noted = Files.readString(note);
-        long pid = Long.parseLong(noted.split(" ")[0]);
+
+        OwnFiles.requireAlone(pidFile);
+        String recordedIdentity = Files.readString(pidFile);
+        long pid = Long.parseLong(recordedIdentity.split(" ")[0]);
         return ProcessHandle.of(pid)
                 .filter(LocalProcess::isAlive)
-                .filter(p -> identity(pid).equals(noted));
+                .filter(process -> identity(pid).equals(recordedIdentity));
     }
 
-    /** Ends it: the shell first, which would start another. */
-    void end() throws IOException {
-        Set<ProcessHandle> all = new LinkedHashSet<>();
-        shell().ifPresent(all::add);
-        all.forEach(ProcessHandle::destroyForcibly);
-        LocalProcess.jvmsWith(LocalProcess.NODE)
-                .filter(p -> LocalProcess.markedPath(p, LocalProcess.NODE)
-                        .filter(folder::equals)
-                        .isPresent())
-                .forEach(all::add);
-        all.forEach(ProcessHandle::destroyForcibly);
-        if (LocalProcess.awaitEnd(all)) {
+    void stop() throws IOException {
+        // Kill the shell first, or it would restart the JVM.
+        Set<ProcessHandle> processes = new LinkedHashSet<>();
+        findSupervisor().ifPresent(processes::add);
+        processes.forEach(ProcessHandle::destroyForcibly);
+
+        LocalProcess.jvmsWith(LocalProcess.NODE).filter(this::isForwarder).forEach(processes::add);
+        processes.forEach(ProcessHandle::destroyForcibly);
+
+        boolean wasInterrupted = LocalProcess.awaitEnd(processes);
+        if (wasInterrupted) {
             Thread.currentThread().interrupt();
         }
-        Files.deleteIfExists(note);
+        Files.deleteIfExists(pidFile);
+    }
+
+    private boolean isForwarder(ProcessHandle jvm) {
+        return LocalProcess.markedPath(jvm, LocalProcess.NODE)
+                .filter(directory::equals)
+                .isPresent();
     }
 }

@@ -7,47 +7,63 @@ import java.util.stream.IntStream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
 
-/** Finds out whether the ports of nodes are free on this machine, and which others are. */
+/**
+ * Checks whether a cluster's ports are free on this machine, and finds alternatives if they aren't. All ports of a
+ * cluster are derived from its port base, which is the first port of kafka01.
+ */
 public final class NodePorts {
-    /** What to do where a new cluster finds the ports taken that it was given. */
+    /** Advice for a new cluster whose requested ports are in use. */
     static final String OTHERS = "'./jbang cluster up --port-base %d' uses other ports";
 
-    /** What to do where there is data, which is to stay: its quorum knows the controllers by their ports. */
+    /** Advice for a cluster that must keep its data. It can't move, because the quorum stores the voters' ports. */
     static final String SAME_WITH_DATA = "this cluster cannot move to other ports with its data: free that port, or set"
             + " KRAFT_LAB_HOME to another folder for a second cluster";
 
-    /** What to do where the data is to be deleted anyway. */
+    /** Advice for a user who has already asked to delete the data. */
     static final String OTHERS_WITHOUT_DATA =
             "'./jbang cluster up --fresh --port-base %d' deletes this cluster and makes another on other ports";
 
-    private static final int LOWEST_BASE = 10_000;
+    private static final int MIN_PORT_BASE = 10_000;
+    private static final int PORT_BASE_STEP = 1_000;
+    private static final int PORTS_PER_NODE = 3;
 
-    /** Beside the ports of kafka01: whoever starts nodes holds it until they have theirs, which takes seconds. */
-    private static final int CLAIM = 3;
+    /** The claim port is the first port after the ports of kafka01. */
+    private static final int CLAIM_PORT_OFFSET = PORTS_PER_NODE;
 
     private NodePorts() {}
 
-    /** Claims the ports of a cluster that is about to start. Returns nothing if another one has done so. */
-    static Optional<ServerSocket> claim(int base) throws IOException {
-        ServerSocket claim = new ServerSocket();
+    /**
+     * Reserves a port base by binding its claim port. Nodes take seconds to bind their ports, so keep the socket open
+     * until they have started.
+     *
+     * @return empty if another cluster has claimed this port base
+     */
+    static Optional<ServerSocket> claim(int portBase) throws IOException {
+        ServerSocket socket = new ServerSocket();
         try {
-            claim.bind(local(base + CLAIM));
-            return Optional.of(claim);
-        } catch (BindException taken) {
-            claim.close();
+            socket.bind(loopback(portBase + CLAIM_PORT_OFFSET));
+            return Optional.of(socket);
+        } catch (BindException inUse) {
+            socket.close();
             return Optional.empty();
         }
     }
 
-    /** Refuses nodes whose ports are taken. @param remedy what to do; free ports stand where %d is */
-    static void requireFree(Collection<NodeSpec> nodes, String remedy) {
-        whoHas(nodes).ifPresent(why -> {
-            throw new Cli.Exit(1, why + "; " + String.format(Locale.ROOT, remedy, freeBase(ids(nodes))) + ".");
-        });
+    /**
+     * Throws if a port of these nodes is in use.
+     *
+     * @param advice the end of the error message, in which {@code %d} is replaced with a free port base
+     */
+    static void requireFree(Collection<NodeSpec> nodes, String advice) {
+        Optional<String> conflict = describeConflict(nodes);
+        if (conflict.isPresent()) {
+            String remedy = String.format(Locale.ROOT, advice, freeBase(ids(nodes)));
+            throw new Cli.Exit(Cli.FAILED, conflict.get() + "; " + remedy + ".");
+        }
     }
 
-    /** Returns who has a port of these nodes, if somebody does. */
-    private static Optional<String> whoHas(Collection<NodeSpec> nodes) {
+    /** Names the first port of these nodes that is in use, and the process that uses it. */
+    private static Optional<String> describeConflict(Collection<NodeSpec> nodes) {
         return nodes.stream()
                 .flatMap(node -> node.ports().stream())
                 .filter(port -> !isFree(port))
@@ -59,49 +75,55 @@ public final class NodePorts {
         return nodes.stream().map(NodeSpec::id).toList();
     }
 
-    /** Returns the port of kafka01 for a new cluster, if the usual ones are taken, and says by whom they are. */
+    /**
+     * Chooses another port base for a new cluster if the default ports are in use, and logs the reason.
+     *
+     * @return empty if the default ports are free, or if no other port base is free either
+     */
     static Optional<Integer> chooseOthers(Collection<NodeSpec> nodes, Cli.Common common) {
-        boolean isClaimed = !isFree(NodeSpec.PORT_BASE + CLAIM);
-        Optional<String> why = isClaimed ? Optional.of("Another cluster is being started") : whoHas(nodes);
-        int base = freeBase(ids(nodes));
-        if (why.isEmpty() || base == NodeSpec.PORT_BASE) {
+        boolean isClaimed = !isFree(NodeSpec.PORT_BASE + CLAIM_PORT_OFFSET);
+        Optional<String> conflict =
+                isClaimed ? Optional.of("Another cluster is being started") : describeConflict(nodes);
+        int portBase = freeBase(ids(nodes));
+        if (conflict.isEmpty() || portBase == NodeSpec.PORT_BASE) {
             return Optional.empty();
         }
-        common.say("%s. This cluster has other ports, from %d on.", why.get(), base);
-        return Optional.of(base);
+
+        common.say("%s. This cluster has other ports, from %d on.", conflict.get(), portBase);
+        return Optional.of(portBase);
     }
 
     /**
-     * Returns a port of kafka01 with which three nodes find all their ports free: the usual one or a lower one, since
-     * those above may be given to clients.
+     * Returns a port base at which all ports of three nodes are free, or the default if there is none. The search goes
+     * down from the default, because the operating system may assign higher ports to outgoing connections.
      */
     public static int freeBase() {
         return freeBase(NodeSpec.IDS);
     }
 
-    private static int freeBase(Collection<Integer> ids) {
-        return IntStream.iterate(NodeSpec.PORT_BASE, base -> base > LOWEST_BASE, base -> base - 1000)
-                .filter(base -> isFree(base + CLAIM))
-                .filter(base -> ids.stream().allMatch(id -> hasFreePorts(NodeSpec.firstPort(base, id))))
+    private static int freeBase(Collection<Integer> nodeIds) {
+        return IntStream.iterate(NodeSpec.PORT_BASE, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
+                .filter(base -> isFree(base + CLAIM_PORT_OFFSET))
+                .filter(base -> nodeIds.stream().allMatch(id -> areNodePortsFree(NodeSpec.firstPort(base, id))))
                 .findFirst()
                 .orElse(NodeSpec.PORT_BASE);
     }
 
-    private static boolean hasFreePorts(int first) {
-        return isFree(first) && isFree(first + 1) && isFree(first + 2);
+    private static boolean areNodePortsFree(int firstPort) {
+        return IntStream.range(firstPort, firstPort + PORTS_PER_NODE).allMatch(NodePorts::isFree);
     }
 
     private static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            socket.bind(local(port));
+            socket.bind(loopback(port));
             return true;
-        } catch (IOException taken) {
+        } catch (IOException inUse) {
             return false;
         }
     }
 
-    private static InetSocketAddress local(int port) throws UnknownHostException {
+    private static InetSocketAddress loopback(int port) throws UnknownHostException {
         return new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port);
     }
 }

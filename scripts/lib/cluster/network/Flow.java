@@ -4,92 +4,104 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.*;
+import java.util.concurrent.TimeUnit;
 
-/** One direction of a connection. */
+/** Copies bytes in one direction of a forwarded connection, optionally with a delay. It never blocks. */
 final class Flow {
-    /** How much is held back at most, before the sender has to wait. */
-    private static final int MOST = 4 << 20;
-    /** Serves all connections in turn, as one thread does. */
-    private static final ByteBuffer SHARED = ByteBuffer.allocateDirect(256 << 10);
+    /** When this much is queued, the flow stops reading, so the sender has to wait. */
+    private static final int MAX_QUEUED_BYTES = 4 << 20;
 
-    /** @param due when it is to be sent on, by System.nanoTime() */
-    private record Held(ByteBuffer bytes, long due) {}
+    /** All flows can share one buffer, because the forwarder has only one thread. */
+    private static final ByteBuffer READ_BUFFER = ByteBuffer.allocateDirect(256 << 10);
+
+    /** Bytes that must not be written before {@link System#nanoTime()} reaches {@code dueNanos}. */
+    private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
     private final SocketChannel source;
     private final SocketChannel sink;
-    private final Deque<Held> held = new ArrayDeque<>();
-    private int size;
-    private boolean isEnded;
-    private boolean isDone;
+    private final Deque<Chunk> queue = new ArrayDeque<>();
+    private int queuedBytes;
+    private boolean sourceEnded;
+    private boolean finished;
 
     Flow(SocketChannel source, SocketChannel sink) {
         this.source = source;
         this.sink = sink;
     }
 
-    /** Reads what there is, and sends on what is due; the end of the source, too. */
-    void move(int delayMs) throws IOException {
+    /** Reads the available bytes and writes those that are due. The end of the stream is forwarded last. */
+    void transfer(int delayMs) throws IOException {
         if (canRead()) {
             read(delayMs);
         }
-        while (isFull()) {
-            ByteBuffer bytes = held.peek().bytes;
-            size -= sink.write(bytes);
+
+        while (hasDueBytes()) {
+            ByteBuffer bytes = queue.peek().bytes;
+            queuedBytes -= sink.write(bytes);
             if (bytes.hasRemaining()) {
                 return;
             }
-            held.remove();
+            queue.remove();
         }
-        if (isEnded && held.isEmpty() && !isDone) {
-            isDone = true;
+
+        if (sourceEnded && queue.isEmpty() && !finished) {
+            finished = true;
             sink.shutdownOutput();
         }
     }
 
     private void read(int delayMs) throws IOException {
-        SHARED.clear();
-        isEnded = source.read(SHARED) < 0;
-        SHARED.flip();
-        if (delayMs == 0 && held.isEmpty()) {
-            sink.write(SHARED);
+        READ_BUFFER.clear();
+        sourceEnded = source.read(READ_BUFFER) < 0;
+        READ_BUFFER.flip();
+
+        if (delayMs == 0 && queue.isEmpty()) {
+            sink.write(READ_BUFFER);
         }
-        if (SHARED.hasRemaining()) {
-            size += SHARED.remaining();
-            ByteBuffer rest =
-                    ByteBuffer.allocate(SHARED.remaining()).put(SHARED).flip();
-            held.add(new Held(rest, System.nanoTime() + delayMs * 1_000_000L));
+
+        if (READ_BUFFER.hasRemaining()) {
+            queuedBytes += READ_BUFFER.remaining();
+            ByteBuffer unwritten = ByteBuffer.allocate(READ_BUFFER.remaining());
+            unwritten.put(READ_BUFFER).flip();
+            queue.add(new Chunk(unwritten, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMs)));
         }
     }
 
-    /** Reads what there is and drops it, with what was held back. Returns whether that was anything. */
-    boolean lose() throws IOException {
-        boolean hasLost = !held.isEmpty();
-        held.clear();
-        size = 0;
-        if (isEnded) {
-            return hasLost;
+    /**
+     * Discards the queued bytes and the bytes that are available from the source.
+     *
+     * @return true if this call discarded any bytes or reached the end of the stream
+     */
+    boolean discard() throws IOException {
+        boolean hadQueuedBytes = !queue.isEmpty();
+        queue.clear();
+        queuedBytes = 0;
+        if (sourceEnded) {
+            return hadQueuedBytes;
         }
-        SHARED.clear();
-        int count = source.read(SHARED);
-        isEnded = count < 0;
-        return hasLost || count != 0;
+
+        READ_BUFFER.clear();
+        int bytesRead = source.read(READ_BUFFER);
+        sourceEnded = bytesRead < 0;
+        return hadQueuedBytes || bytesRead != 0;
     }
 
     boolean canRead() {
-        return !isEnded && size < MOST;
+        return !sourceEnded && queuedBytes < MAX_QUEUED_BYTES;
     }
 
-    /** Returns whether the receiver has to take something before more can be sent. */
-    boolean isFull() {
-        return !held.isEmpty() && held.peek().due <= System.nanoTime();
+    /** Returns true if the next bytes are due. After a transfer, this means that the sink's buffer is full. */
+    boolean hasDueBytes() {
+        return !queue.isEmpty() && queue.peek().dueNanos <= System.nanoTime();
     }
 
-    boolean isLate() {
-        return !held.isEmpty() && held.peek().due > System.nanoTime();
+    /** Returns true if the next bytes are still waiting for their delay to pass. */
+    boolean isDelaying() {
+        return !queue.isEmpty() && queue.peek().dueNanos > System.nanoTime();
     }
 
-    /** Returns whether the receiver has got everything, and the end. */
-    boolean isDone() {
-        return isDone;
+    /** Returns true if all bytes and the end of the stream have been forwarded. */
+    boolean isFinished() {
+        return finished;
     }
 }

@@ -8,31 +8,33 @@ import java.nio.channels.*;
 import java.util.Collection;
 
 /**
- * A connection that one node has opened to another. While their link is cut, nothing passes, not even the end of the
- * connection: neither side hears of the other.
+ * Forwards one TCP connection from a caller, which is a node or a client, to a node. While the link is cut, all traffic
+ * is discarded, and neither side notices if the other one closes the connection.
  */
 final class ForwardedConnection implements Runnable {
     private final LinkState link;
-    private final Collection<ForwardedConnection> late;
+    private final Collection<ForwardedConnection> delayedConnections;
     private final SocketChannel caller;
     private final SocketChannel node;
     private final SelectionKey callerKey;
     private final SelectionKey nodeKey;
     private final Flow requests;
-    private final Flow answers;
-    private boolean hasLost;
+    private final Flow responses;
+    private boolean lostTraffic;
 
-    /** @param late gets it while it holds something back */
-    ForwardedConnection(SocketChannel caller, LinkState link, Selector selector, Collection<ForwardedConnection> late)
+    /** @param delayedConnections this connection stays in that collection for as long as it delays a request */
+    ForwardedConnection(
+            SocketChannel caller, LinkState link, Selector selector, Collection<ForwardedConnection> delayedConnections)
             throws IOException {
         this.caller = caller;
         this.link = link;
-        this.late = late;
+        this.delayedConnections = delayedConnections;
+
         node = SocketChannel.open();
         callerKey = register(caller, selector);
         nodeKey = register(node, selector);
         requests = new Flow(caller, node);
-        answers = new Flow(node, caller);
+        responses = new Flow(node, caller);
     }
 
     private SelectionKey register(SocketChannel channel, Selector selector) throws IOException {
@@ -41,12 +43,12 @@ final class ForwardedConnection implements Runnable {
         return channel.register(selector, 0, this);
     }
 
-    /** Connects to the node, or to nobody where the link is cut. */
-    void open(SocketAddress address) {
+    /** Connects to the node. If the link is cut, the node never sees this connection. */
+    void connect(SocketAddress nodeAddress) {
         try {
-            hasLost = link.isCut();
-            if (!hasLost) {
-                node.connect(address);
+            lostTraffic = link.isCut();
+            if (!lostTraffic) {
+                node.connect(nodeAddress);
             }
             run();
         } catch (IOException refused) {
@@ -54,92 +56,105 @@ final class ForwardedConnection implements Runnable {
         }
     }
 
-    /** Does what can be done now. */
+    /** Forwards or discards as much traffic as is possible without blocking. */
     @Override
     public void run() {
         if (link.isCut()) {
-            late.remove(this);
-            lose(requests, caller, callerKey);
-            if (node.isConnected()) {
-                lose(answers, node, nodeKey);
-            } else if (nodeKey.isValid()) {
-                nodeKey.interestOps(0);
-            }
+            discardTraffic();
             return;
         }
+
         try {
-            pass();
-        } catch (IOException | CancelledKeyException ended) {
+            forwardTraffic();
+        } catch (IOException | CancelledKeyException disconnected) {
             reset();
         }
     }
 
-    private void pass() throws IOException {
+    private void forwardTraffic() throws IOException {
         if (node.isConnectionPending() && !node.finishConnect()) {
             nodeKey.interestOps(OP_CONNECT);
             return;
         }
-        requests.move(link.delayMs());
-        answers.move(0);
-        if (requests.isDone() && answers.isDone()) {
+
+        requests.transfer(link.delayMs());
+        responses.transfer(0);
+        if (requests.isFinished() && responses.isFinished()) {
             close();
             return;
         }
-        if (requests.isLate()) {
-            late.add(this);
+
+        if (requests.isDelaying()) {
+            delayedConnections.add(this);
         } else {
-            late.remove(this);
+            delayedConnections.remove(this);
         }
-        callerKey.interestOps((requests.canRead() ? OP_READ : 0) | (answers.isFull() ? OP_WRITE : 0));
-        nodeKey.interestOps((answers.canRead() ? OP_READ : 0) | (requests.isFull() ? OP_WRITE : 0));
+        callerKey.interestOps(interestOps(requests, responses));
+        nodeKey.interestOps(interestOps(responses, requests));
     }
 
-    /** Takes what one side sends, be it the end, without a word to the other. */
-    private void lose(Flow flow, SocketChannel source, SelectionKey key) {
+    private static int interestOps(Flow fromSocket, Flow toSocket) {
+        return (fromSocket.canRead() ? OP_READ : 0) | (toSocket.hasDueBytes() ? OP_WRITE : 0);
+    }
+
+    private void discardTraffic() {
+        delayedConnections.remove(this);
+
+        discard(requests, caller, callerKey);
+        if (node.isConnected()) {
+            discard(responses, node, nodeKey);
+        } else if (nodeKey.isValid()) {
+            nodeKey.interestOps(0);
+        }
+    }
+
+    /** Discards the traffic from one side. If that side disconnects, the other side's socket stays open. */
+    private void discard(Flow flow, SocketChannel source, SelectionKey sourceKey) {
+        if (!sourceKey.isValid()) {
+            return;
+        }
+
         try {
-            if (!key.isValid()) {
-                return;
-            }
-            hasLost |= flow.lose();
-            key.interestOps(flow.canRead() ? OP_READ : 0);
-        } catch (IOException ended) {
-            hasLost = true;
-            close(source);
+            lostTraffic |= flow.discard();
+            sourceKey.interestOps(flow.canRead() ? OP_READ : 0);
+        } catch (IOException disconnected) {
+            lostTraffic = true;
+            closeQuietly(source);
         }
     }
 
-    /** Returns whether something was lost, so that neither side can go on. */
-    boolean hasLost() {
-        return hasLost;
+    /** Returns true if traffic was discarded, so the connection can't be used after the link is healed. */
+    boolean hasLostTraffic() {
+        return lostTraffic;
     }
 
     boolean isOpen() {
         return caller.isOpen() || node.isOpen();
     }
 
-    /** Ends it as if the network had: both sides get an error. */
+    /** Closes both sockets with a TCP reset, so that both sides get an error, as after a network failure. */
     void reset() {
-        for (SocketChannel each : new SocketChannel[] {caller, node}) {
+        for (SocketChannel channel : new SocketChannel[] {caller, node}) {
             try {
-                each.setOption(StandardSocketOptions.SO_LINGER, 0);
-            } catch (IOException closed) {
-                // then its side has ended it already
+                channel.setOption(StandardSocketOptions.SO_LINGER, 0);
+            } catch (IOException alreadyClosed) {
+                // This side has already disconnected, so it doesn't need a reset.
             }
         }
         close();
     }
 
     private void close() {
-        late.remove(this);
-        close(caller);
-        close(node);
+        delayedConnections.remove(this);
+        closeQuietly(caller);
+        closeQuietly(node);
     }
 
-    private static void close(SocketChannel channel) {
+    private static void closeQuietly(SocketChannel channel) {
         try {
             channel.close();
-        } catch (IOException ended) {
-            // it is closed all the same
+        } catch (IOException ignored) {
+            // The channel is closed even if close() fails.
         }
     }
 }

@@ -4,30 +4,36 @@ import java.util.*;
 import java.util.stream.Collectors;
 
 /**
- * What one node opens to another: the requests that it sends there, and their answers. What the other opens is a link
- * of its own.
+ * The connections that node {@code from} opens to node {@code to}, with both their requests and their responses. The
+ * connections that {@code to} opens to {@code from} are a separate link.
  *
- * <p>All are known as localhost, and each by ports of its own. To every node, that name means another address, which
- * tells who calls: 127.0.1.1 for node 1, and 127.0.3.3 for node 3. A node listens there itself, at its own ports.
+ * <p>All nodes advertise localhost, with different ports. Each node resolves localhost to a different loopback address:
+ * node 1 to 127.0.1.1, node 3 to 127.0.3.3, and so on. The destination address of a connection therefore identifies the
+ * caller, and the port identifies the target. A node also binds its own ports to its address.
  */
 public record Link(int from, int to) implements Comparable<Link> {
-    /** Stands for the clients, to which localhost is 127.0.0.1. */
+    /** The value of {@code from} for clients, which resolve localhost to 127.0.0.1. */
     public static final int CLIENTS = 0;
 
-    /** Returns the address at which the one finds the other. */
+    /** Returns the loopback address that the caller connects to. */
     public String address() {
-        return from == CLIENTS ? "127.0.0.1" : String.format(Locale.ROOT, "127.0.%d.%<d", from);
+        return from == CLIENTS ? "127.0.0.1" : nodeAddress(from);
     }
 
-    /** Returns links as scenarios name them: 1-3 for both directions. */
+    /** Returns the loopback address that a node listens on. */
+    static String nodeAddress(int nodeId) {
+        return String.format(Locale.ROOT, "127.0.%d.%<d", nodeId);
+    }
+
+    /** Formats links in scenario syntax: {@code 1->3} for one direction, and {@code 1-3} for both. */
     public static String names(Set<Link> links) {
         return links.stream()
-                .filter(link -> link.from < link.to || !links.contains(link.back()))
-                .map(link -> links.contains(link.back()) ? link.from + "-" + link.to : link.toString())
+                .filter(link -> link.from < link.to || !links.contains(link.reversed()))
+                .map(link -> links.contains(link.reversed()) ? link.from + "-" + link.to : link.toString())
                 .collect(Collectors.joining(", "));
     }
 
-    private Link back() {
+    private Link reversed() {
         return new Link(to, from);
     }
 

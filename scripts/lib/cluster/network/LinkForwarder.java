@@ -4,101 +4,121 @@ import java.io.IOException;
 import java.nio.channels.*;
 import java.nio.file.*;
 import java.util.*;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Forwards what nodes send each other, without reading it, and does to their links what a file says that is looked at
- * all the time. Ends when that is gone. One thread does it all.
+ * A single-threaded TCP forwarder for the traffic to a cluster's nodes. It doesn't parse the traffic. It polls a file
+ * of {@link LinkRules} to learn which links to cut or delay, and it exits when that file is deleted.
  */
 public final class LinkForwarder {
-    /** What it consists of. */
+    /** The forwarder runs from a copy of these class files, so every class in this package must be listed. */
     public static final List<String> CLASSES = List.of(
-            "ForwardedConnection",
-            "LinkListener",
             "Flow",
-            "Flow$Held",
+            "Flow$Chunk",
+            "ForwardedConnection",
             "Link",
             "LinkForwarder",
+            "LinkListener",
             "LinkRules",
             "LinkState",
             "NodePort");
 
-    private static final int LOOK_MS = 20;
+    private static final int POLL_INTERVAL_MS = 20;
+    private static final int DELAY_RESOLUTION_MS = 1;
 
-    private final Path folder;
+    private final Path directory;
     private final Selector selector;
-    private final Map<Link, LinkState> links = new HashMap<>();
-    /** By their numbers, which no two nodes have in common. */
-    private final Map<Integer, NodePort> ports = new TreeMap<>();
-    /** Connections that hold something back until it is due. */
-    private final Set<ForwardedConnection> late = new HashSet<>();
+    private final Map<Link, LinkState> linkStates = new HashMap<>();
 
-    private String done = "";
+    /** The port number is a sufficient key, because no two nodes use the same port. */
+    private final Map<Integer, NodePort> nodePorts = new TreeMap<>();
 
-    private LinkForwarder(Path folder) throws IOException {
-        this.folder = folder;
+    /** The selector doesn't report that a delay has passed, so these connections have to be polled. */
+    private final Set<ForwardedConnection> delayedConnections = new HashSet<>();
+
+    private String appliedText = "";
+
+    private LinkForwarder(Path directory) throws IOException {
+        this.directory = directory;
         selector = Selector.open();
     }
 
+    /** The only argument is the directory that contains the rules file. */
     public static void main(String... args) throws Exception {
         new LinkForwarder(Path.of(args[0])).run();
     }
 
     private void run() throws IOException {
-        long look = System.nanoTime();
+        long nextPollNanos = System.nanoTime();
         while (true) {
-            if (System.nanoTime() >= look) {
-                if (!follow()) {
+            if (System.nanoTime() >= nextPollNanos) {
+                if (!reloadRules()) {
                     return;
                 }
-                ports.values().forEach(NodePort::look);
-                look = System.nanoTime() + LOOK_MS * 1_000_000;
+                nodePorts.values().forEach(NodePort::poll);
+                nextPollNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MS);
             }
-            List.copyOf(late).forEach(ForwardedConnection::run);
-            selector.select(late.isEmpty() ? LOOK_MS : 1);
-            for (SelectionKey key : List.copyOf(selector.selectedKeys())) {
-                if (key.isValid()) {
-                    ((Runnable) key.attachment()).run();
-                }
-            }
-            selector.selectedKeys().clear();
+
+            List.copyOf(delayedConnections).forEach(ForwardedConnection::run);
+            handleReadyChannels();
         }
     }
 
-    /** Does what the file says, if that is new. Returns whether there is one. */
-    private boolean follow() throws IOException {
+    /** Every channel is registered with a {@link Runnable} that handles its events. */
+    private void handleReadyChannels() throws IOException {
+        selector.select(delayedConnections.isEmpty() ? POLL_INTERVAL_MS : DELAY_RESOLUTION_MS);
+
+        for (SelectionKey key : List.copyOf(selector.selectedKeys())) {
+            if (key.isValid()) {
+                ((Runnable) key.attachment()).run();
+            }
+        }
+        selector.selectedKeys().clear();
+    }
+
+    /** Applies the rules file if it has changed. Returns false if the file no longer exists. */
+    private boolean reloadRules() throws IOException {
         String text;
         try {
-            text = Files.readString(folder.resolve(LinkRules.FILE));
+            text = Files.readString(directory.resolve(LinkRules.RULES_FILE));
         } catch (NoSuchFileException clusterIsDown) {
             return false;
         }
-        if (text.equals(done)) {
-            return true;
+
+        if (!text.equals(appliedText)) {
+            apply(LinkRules.parse(text));
+            confirmApplied(text);
         }
-        LinkRules rules = LinkRules.parse(text);
-        for (int node : rules.ports().keySet()) {
-            addEntrances(rules, node);
-        }
-        links.forEach((link, state) -> state.set(rules.isCut(link), rules.delay(link)));
-        ports.values().forEach(NodePort::update);
-        Path fresh = folder.resolve(LinkRules.DONE + ".new");
-        Files.writeString(fresh, text);
-        Files.move(fresh, folder.resolve(LinkRules.DONE), StandardCopyOption.ATOMIC_MOVE);
-        done = text;
         return true;
     }
 
-    /** Lets clients and the other nodes find a node, where they do not yet. */
-    private void addEntrances(LinkRules rules, int to) {
-        for (int port : rules.ports().get(to)) {
-            NodePort known = ports.computeIfAbsent(port, added -> new NodePort(to, port, selector));
-            for (int from : rules.callers(to)) {
-                Link link = new Link(from, to);
-                LinkState state = links.computeIfAbsent(link, added -> new LinkState());
-                if (!known.has(link)) {
-                    known.add(link, new LinkListener(link, port, state, selector, late));
+    private void apply(LinkRules rules) {
+        for (int nodeId : rules.ports().keySet()) {
+            addMissingListeners(rules, nodeId);
+        }
+
+        linkStates.forEach((link, state) -> state.set(rules.isCut(link), rules.delayMs(link)));
+        nodePorts.values().forEach(NodePort::updateListeners);
+    }
+
+    /** Each port of a node needs one listener for the clients and one for each other node. */
+    private void addMissingListeners(LinkRules rules, int nodeId) {
+        for (int port : rules.ports().get(nodeId)) {
+            NodePort nodePort = nodePorts.computeIfAbsent(port, key -> new NodePort(nodeId, port, selector));
+            for (int caller : rules.callers(nodeId)) {
+                Link link = new Link(caller, nodeId);
+                LinkState state = linkStates.computeIfAbsent(link, key -> new LinkState());
+                if (!nodePort.hasListener(link)) {
+                    nodePort.addListener(link, new LinkListener(link, port, state, selector, delayedConnections));
                 }
             }
         }
+    }
+
+    private void confirmApplied(String text) throws IOException {
+        Path temporary = directory.resolve(LinkRules.APPLIED_FILE + ".new");
+        Files.writeString(temporary, text);
+        Files.move(temporary, directory.resolve(LinkRules.APPLIED_FILE), StandardCopyOption.ATOMIC_MOVE);
+        appliedText = text;
     }
 }

@@ -6,58 +6,70 @@ import java.nio.channels.*;
 import java.util.*;
 
 /**
- * Where one node finds a port of another. It is open as long as the port is, so that a dead node refuses connections as
- * it does without links; and while the link is cut, which hides whether the node is dead.
+ * Accepts one link's connections to one port of a node.
+ *
+ * <p>It listens only while the node does, so connections to a dead node are refused, as they are without the forwarder.
+ * A cut link is the exception: it keeps listening, because a network partition hides whether the node is alive.
  */
 final class LinkListener implements Runnable {
-    private final InetSocketAddress address;
-    private final InetSocketAddress node;
-    private final LinkState link;
-    private final Selector selector;
-    private final Collection<ForwardedConnection> late;
-    private final Set<ForwardedConnection> connections = new HashSet<>();
-    private ServerSocketChannel server;
-    private boolean isTaken;
+    private static final int ACCEPT_BACKLOG = 1024;
 
-    LinkListener(Link link, int port, LinkState state, Selector selector, Collection<ForwardedConnection> late) {
-        address = new InetSocketAddress(link.address(), port);
-        node = new InetSocketAddress(new Link(link.to(), link.to()).address(), port);
-        this.link = state;
+    private final InetSocketAddress listenAddress;
+    private final InetSocketAddress nodeAddress;
+    private final LinkState state;
+    private final Selector selector;
+    private final Collection<ForwardedConnection> delayedConnections;
+    private final Set<ForwardedConnection> connections = new HashSet<>();
+
+    private ServerSocketChannel server;
+    private boolean bindFailureLogged;
+
+    LinkListener(
+            Link link,
+            int port,
+            LinkState state,
+            Selector selector,
+            Collection<ForwardedConnection> delayedConnections) {
+        listenAddress = new InetSocketAddress(link.address(), port);
+        nodeAddress = new InetSocketAddress(Link.nodeAddress(link.to()), port);
+        this.state = state;
         this.selector = selector;
-        this.late = late;
+        this.delayedConnections = delayedConnections;
     }
 
-    /** Opens or closes it. Connections that have lost something end when their link is whole again. */
-    void update(boolean isNodeOpen) {
+    /** Starts or stops listening. If the link has been healed, this also resets the connections that lost traffic. */
+    void update(boolean isNodeListening) {
         connections.removeIf(connection -> !connection.isOpen());
-        if (!link.isCut()) {
-            connections.stream().filter(ForwardedConnection::hasLost).forEach(ForwardedConnection::reset);
+        if (!state.isCut()) {
+            connections.stream().filter(ForwardedConnection::hasLostTraffic).forEach(ForwardedConnection::reset);
         }
-        boolean isWanted = isNodeOpen || link.isCut();
+
+        boolean shouldListen = isNodeListening || state.isCut();
         try {
-            if (isWanted && server == null) {
+            if (shouldListen && server == null) {
                 open();
-            } else if (!isWanted && server != null) {
+            } else if (!shouldListen && server != null) {
                 close();
             }
-        } catch (IOException taken) { // it is tried again
-            if (!isTaken) {
-                System.out.println(address + ": " + taken.getMessage());
+        } catch (IOException e) {
+            // The address is probably in use. The next update retries.
+            if (!bindFailureLogged) {
+                log(e);
             }
-            isTaken = true;
+            bindFailureLogged = true;
         }
     }
 
     private void open() throws IOException {
-        ServerSocketChannel opened = ServerSocketChannel.open();
+        ServerSocketChannel channel = ServerSocketChannel.open();
         try {
-            opened.bind(address, 1024);
-            opened.configureBlocking(false);
-            opened.register(selector, SelectionKey.OP_ACCEPT, this);
-            server = opened;
+            channel.bind(listenAddress, ACCEPT_BACKLOG);
+            channel.configureBlocking(false);
+            channel.register(selector, SelectionKey.OP_ACCEPT, this);
+            server = channel;
         } finally {
             if (server == null) {
-                opened.close();
+                channel.close();
             }
         }
     }
@@ -67,16 +79,22 @@ final class LinkListener implements Runnable {
         server = null;
     }
 
+    /** Accepts all pending connections. */
     @Override
     public void run() {
         try {
             for (SocketChannel caller = server.accept(); caller != null; caller = server.accept()) {
-                ForwardedConnection connection = new ForwardedConnection(caller, link, selector, late);
+                ForwardedConnection connection = new ForwardedConnection(caller, state, selector, delayedConnections);
                 connections.add(connection);
-                connection.open(node);
+                connection.connect(nodeAddress);
             }
-        } catch (IOException ended) { // as when there are too many open files
-            System.out.println(address + ": " + ended.getMessage());
+        } catch (IOException e) {
+            // For example, the process may have too many open files.
+            log(e);
         }
+    }
+
+    private void log(IOException failure) {
+        System.out.println(listenAddress + ": " + failure.getMessage());
     }
 }

@@ -5,135 +5,149 @@ import java.nio.file.*;
 import java.util.*;
 
 /**
- * What the links' process is to do, a line each: "node 1 29192 29193" names a node and its ports, "cut 1 3" and "slow 2
- * 3 200" what happens to a link. kill-node writes "off 2" for a node that is cut off from everybody, and "alone 2" for
- * one that clients still reach. The process copies the file when it has done what is in it.
+ * The configuration of the {@link LinkForwarder}. Its file contains one rule per line:
  *
- * @param delays of the links that are slow, in milliseconds
- * @param off nodes that nobody reaches, clients included, and that reach nobody
- * @param alone nodes that only clients reach
+ * <pre>
+ * node 1 29192 29193   Node 1 listens on these ports.
+ * cut 1 3              The link from node 1 to node 3 is cut.
+ * slow 2 3 200         Requests from node 2 to node 3 are delayed by 200 ms.
+ * off 2                Node 2 is disconnected.
+ * alone 2              Node 2 is isolated.
+ * </pre>
+ *
+ * <p>The {@code off} and {@code alone} rules are written by {@code kill-node}.
+ *
+ * @param ports the ports of each node, by node ID
+ * @param delaysMs the delay of each slow link
+ * @param disconnectedNodes nodes that can't communicate with other nodes or with clients
+ * @param isolatedNodes nodes that can't communicate with other nodes, but that clients can still reach
  */
 public record LinkRules(
         SortedMap<Integer, List<Integer>> ports,
         SortedSet<Link> cuts,
-        SortedMap<Link, Integer> delays,
-        Set<Integer> off,
-        Set<Integer> alone) {
-    /** Is in the cluster's folder, and has the files. */
-    public static final String FOLDER = "links";
+        SortedMap<Link, Integer> delaysMs,
+        Set<Integer> disconnectedNodes,
+        Set<Integer> isolatedNodes) {
+    /** The subdirectory of the cluster's data directory that contains the forwarder's files. */
+    public static final String DIRECTORY = "links";
 
-    public static final String FILE = "rules";
-    public static final String DONE = "applied";
+    public static final String RULES_FILE = "rules";
 
-    /** Returns what leaves all links whole. */
-    public static LinkRules of(SortedMap<Integer, List<Integer>> ports) {
+    /** The forwarder copies the rules to this file after it has applied them. */
+    public static final String APPLIED_FILE = "applied";
+
+    public static LinkRules withoutFaults(SortedMap<Integer, List<Integer>> ports) {
         return new LinkRules(ports, new TreeSet<>(), new TreeMap<>(), new TreeSet<>(), new TreeSet<>());
     }
 
-    /** Reads what happens to the links of the cluster in a folder now; nothing if it has none. */
+    /** Reads a cluster's current rules. The result is empty unless the cluster was started with {@code --links}. */
     public static Optional<LinkRules> ofCluster(Path dataDir) throws IOException {
-        Path file = dataDir.resolve(FOLDER).resolve(FILE);
+        Path file = dataDir.resolve(DIRECTORY).resolve(RULES_FILE);
         return Files.isRegularFile(file) ? Optional.of(parse(Files.readString(file))) : Optional.empty();
     }
 
     public static LinkRules parse(String text) {
-        LinkRules rules = of(new TreeMap<>());
+        LinkRules rules = withoutFaults(new TreeMap<>());
         for (String line : text.lines().toList()) {
-            String[] words = line.split(" ");
+            String[] tokens = line.split(" ");
             List<Integer> numbers =
-                    Arrays.stream(words).skip(1).map(Integer::valueOf).toList();
-            switch (words[0]) {
+                    Arrays.stream(tokens).skip(1).map(Integer::valueOf).toList();
+
+            switch (tokens[0]) {
                 case "node" -> rules.ports.put(numbers.get(0), numbers.subList(1, numbers.size()));
                 case "cut" -> rules.cuts.add(new Link(numbers.get(0), numbers.get(1)));
-                case "slow" -> rules.delays.put(new Link(numbers.get(0), numbers.get(1)), numbers.get(2));
-                case "off" -> rules.off.add(numbers.get(0));
-                case "alone" -> rules.alone.add(numbers.get(0));
+                case "slow" -> rules.delaysMs.put(new Link(numbers.get(0), numbers.get(1)), numbers.get(2));
+                case "off" -> rules.disconnectedNodes.add(numbers.get(0));
+                case "alone" -> rules.isolatedNodes.add(numbers.get(0));
                 default -> throw new IllegalArgumentException(line);
             }
         }
         return rules;
     }
 
-    /** Returns these rules with links cut that were whole or slow. */
+    /** Returns a copy in which the given links are cut. A cut replaces a delay. */
     public LinkRules cut(Collection<Link> links) {
-        LinkRules changed = heal(links);
-        changed.cuts.addAll(links);
-        return changed;
+        LinkRules copy = heal(links);
+        copy.cuts.addAll(links);
+        return copy;
     }
 
-    /** Returns these rules with links that are slow, and not cut. */
+    /** Returns a copy in which the given links are slow. A delay replaces a cut. */
     public LinkRules slow(Collection<Link> links, int delayMs) {
-        LinkRules changed = heal(links);
-        links.forEach(link -> changed.delays.put(link, delayMs));
-        return changed;
+        LinkRules copy = heal(links);
+        links.forEach(link -> copy.delaysMs.put(link, delayMs));
+        return copy;
     }
 
-    /** Returns these rules with links that are neither. */
+    /** Returns a copy in which the given links are neither cut nor slow. */
     public LinkRules heal(Collection<Link> links) {
-        LinkRules changed = parse(text());
-        changed.cuts.removeAll(links);
-        changed.delays.keySet().removeAll(links);
-        return changed;
+        LinkRules copy = parse(text());
+        copy.cuts.removeAll(links);
+        copy.delaysMs.keySet().removeAll(links);
+        return copy;
     }
 
-    /** Returns these rules with the ports of other nodes. */
-    public LinkRules with(SortedMap<Integer, List<Integer>> newPorts) {
-        return new LinkRules(newPorts, cuts, delays, off, alone);
+    /** Returns the same faults for a different set of nodes and ports. */
+    public LinkRules withPorts(SortedMap<Integer, List<Integer>> newPorts) {
+        return new LinkRules(newPorts, cuts, delaysMs, disconnectedNodes, isolatedNodes);
     }
 
-    /** Returns the text that stands for it. */
+    /** Returns the contents of the rules file. */
     public String text() {
         StringJoiner text = new StringJoiner("\n", "", "\n");
-        ports.forEach((node, all) -> text.add("node " + node + " " + words(all)));
+        ports.forEach((node, nodePorts) -> text.add("node " + node + " " + joinWithSpaces(nodePorts)));
         cuts.forEach(link -> text.add("cut " + link.from() + " " + link.to()));
-        delays.forEach((link, ms) -> text.add("slow " + link.from() + " " + link.to() + " " + ms));
-        off.forEach(node -> text.add("off " + node));
-        alone.forEach(node -> text.add("alone " + node));
+        delaysMs.forEach((link, delayMs) -> text.add("slow " + link.from() + " " + link.to() + " " + delayMs));
+        disconnectedNodes.forEach(node -> text.add("off " + node));
+        isolatedNodes.forEach(node -> text.add("alone " + node));
         return text.toString();
     }
 
-    private static String words(List<Integer> numbers) {
+    private static String joinWithSpaces(List<Integer> numbers) {
         return String.join(" ", numbers.stream().map(String::valueOf).toList());
     }
 
-    /** Returns whether nothing passes. */
+    /** Returns true if the link's traffic is discarded, because of a rule for either the link or one of its nodes. */
     public boolean isCut(Link link) {
+        boolean isDisconnected = disconnectedNodes.contains(link.from()) || disconnectedNodes.contains(link.to());
+        boolean isIsolated = isolatedNodes.contains(link.from()) || isolatedNodes.contains(link.to());
         boolean isBetweenNodes = link.from() != Link.CLIENTS;
-        return cuts.contains(link)
-                || off.contains(link.from())
-                || off.contains(link.to())
-                || isBetweenNodes && (alone.contains(link.from()) || alone.contains(link.to()));
+        return cuts.contains(link) || isDisconnected || (isIsolated && isBetweenNodes);
     }
 
-    /** Returns by how much a request is late, in milliseconds. */
-    int delay(Link link) {
-        return delays.getOrDefault(link, 0);
+    int delayMs(Link link) {
+        return delaysMs.getOrDefault(link, 0);
     }
 
-    /** Returns what an event of a link says; a node that is cut off has events of its own. */
+    /** Returns the fields of a {@code link} event. Disconnected and isolated nodes are reported by other events. */
     public Object[] event(Link link) {
-        String state = delays.containsKey(link) ? "slow" : "up";
+        String state = "up";
+        Integer delayMs = null;
         if (cuts.contains(link)) {
             state = "cut";
+        } else if (delaysMs.containsKey(link)) {
+            state = "slow";
+            delayMs = delaysMs.get(link);
         }
-        Integer delay = state.equals("slow") ? delays.get(link) : null;
-        return new Object[] {"from", link.from(), "to", link.to(), "state", state, "delayMs", delay};
+
+        return new Object[] {"from", link.from(), "to", link.to(), "state", state, "delayMs", delayMs};
     }
 
-    /** Returns the rows of a table of the links that are cut or slow; none if all are whole. */
+    /** Returns a header and one row for each cut or slow link. If there are no such links, the result is empty. */
     public List<List<String>> table() {
         List<List<String>> rows = new ArrayList<>();
         if (!broken().isEmpty()) {
             rows.add(List.of("LINK", "STATE"));
         }
+
         for (Link link : broken()) {
-            String state = cuts.contains(link) ? "cut" : "slow by " + delay(link) + " ms";
+            String state = cuts.contains(link) ? "cut" : "slow by " + delayMs(link) + " ms";
             rows.add(List.of(link.toString(), state));
         }
         return rows;
     }
 
-    /** Returns who opens connections to a node: the clients, and the other nodes. */
+    /** Returns the IDs of all other nodes, and {@link Link#CLIENTS}. */
     Set<Integer> callers(int node) {
         Set<Integer> callers = new TreeSet<>(ports.keySet());
         callers.remove(node);
@@ -141,10 +155,10 @@ public record LinkRules(
         return callers;
     }
 
-    /** Returns the links between nodes that are cut or slow. */
+    /** Returns the links that have a {@code cut} or {@code slow} rule. */
     public SortedSet<Link> broken() {
-        SortedSet<Link> broken = new TreeSet<>(cuts);
-        broken.addAll(delays.keySet());
-        return broken;
+        SortedSet<Link> links = new TreeSet<>(cuts);
+        links.addAll(delaysMs.keySet());
+        return links;
     }
 }

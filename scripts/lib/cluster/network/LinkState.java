@@ -1,20 +1,20 @@
 package scripts.lib.cluster.network;
 
-/** What happens to a link now. */
+/** The current faults of one link. All listeners and connections of the link share one instance. */
 final class LinkState {
-    private boolean isCut;
+    private boolean cut;
     private int delayMs;
 
-    void set(boolean nowCut, int nowDelayMs) {
-        isCut = nowCut;
-        delayMs = nowDelayMs;
+    void set(boolean cut, int delayMs) {
+        this.cut = cut;
+        this.delayMs = delayMs;
     }
 
     boolean isCut() {
-        return isCut;
+        return cut;
     }
 
-    /** Returns by how much requests are late. */
+    /** Returns the delay for requests. Responses aren't delayed. */
     int delayMs() {
         return delayMs;
     }

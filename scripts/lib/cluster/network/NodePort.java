@@ -6,83 +6,92 @@ import java.nio.ByteBuffer;
 import java.nio.channels.*;
 import java.util.*;
 
-/** A port of a node. A connection of its own shows whether the node listens there: it ends when that does. */
+/**
+ * Tracks whether a node is listening on one of its ports, and updates the {@link LinkListener}s for that port. It keeps
+ * an idle probe connection to the port, because that connection is closed as soon as the node stops.
+ */
 final class NodePort implements Runnable {
+    private static final int PROBE_BUFFER_BYTES = 64;
+
     private final Selector selector;
     private final InetSocketAddress address;
-    private final Map<Link, LinkListener> entrances = new HashMap<>();
-    private SocketChannel watch;
-    private boolean isOpen;
+    private final Map<Link, LinkListener> listeners = new HashMap<>();
 
-    NodePort(int node, int port, Selector selector) {
+    private SocketChannel probe;
+    private boolean nodeListening;
+
+    NodePort(int nodeId, int port, Selector selector) {
         this.selector = selector;
-        address = new InetSocketAddress(new Link(node, node).address(), port);
+        address = new InetSocketAddress(Link.nodeAddress(nodeId), port);
     }
 
-    boolean has(Link link) {
-        return entrances.containsKey(link);
+    boolean hasListener(Link link) {
+        return listeners.containsKey(link);
     }
 
-    void add(Link link, LinkListener entrance) {
-        entrances.put(link, entrance);
+    void addListener(Link link, LinkListener listener) {
+        listeners.put(link, listener);
     }
 
-    /** Opens and closes the entrances, as the node and the links are now. */
-    void update() {
-        entrances.values().forEach(entrance -> entrance.update(isOpen));
+    /** Opens or closes each listener to match the current state of the node and of its link. */
+    void updateListeners() {
+        listeners.values().forEach(listener -> listener.update(nodeListening));
     }
 
-    /** Tries whether the node listens by now. */
-    void look() {
-        if (watch != null) {
+    /** Tries to open the probe connection, unless it is already open or connecting. */
+    void poll() {
+        if (probe != null) {
             return;
         }
+
         try {
-            watch = SocketChannel.open();
-            watch.configureBlocking(false);
-            boolean isConnected = watch.connect(address);
-            watch.register(selector, isConnected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
+            probe = SocketChannel.open();
+            probe.configureBlocking(false);
+            boolean isConnected = probe.connect(address);
+            probe.register(selector, isConnected ? SelectionKey.OP_READ : SelectionKey.OP_CONNECT, this);
             if (isConnected) {
-                found(true);
+                setNodeListening(true);
             }
         } catch (IOException refused) {
-            forget();
-            found(false);
+            closeProbe();
+            setNodeListening(false);
         }
     }
 
+    /** Handles an event on the probe connection. */
     @Override
     public void run() {
         try {
-            if (watch.isConnectionPending()) {
-                watch.finishConnect();
-                watch.keyFor(selector).interestOps(SelectionKey.OP_READ);
-                found(true);
-            } else if (watch.read(ByteBuffer.allocate(64)) < 0) {
-                forget();
-                look(); // a node also ends what is idle for long
+            if (probe.isConnectionPending()) {
+                probe.finishConnect();
+                probe.keyFor(selector).interestOps(SelectionKey.OP_READ);
+                setNodeListening(true);
+            } else if (probe.read(ByteBuffer.allocate(PROBE_BUFFER_BYTES)) < 0) {
+                // A live node also closes idle connections, so reconnect to find out whether it has stopped.
+                closeProbe();
+                poll();
             }
         } catch (IOException refused) {
-            forget();
-            found(false);
+            closeProbe();
+            setNodeListening(false);
         }
     }
 
-    private void found(boolean nowOpen) {
-        if (isOpen != nowOpen) {
-            isOpen = nowOpen;
-            update();
+    private void setNodeListening(boolean listening) {
+        if (nodeListening != listening) {
+            nodeListening = listening;
+            updateListeners();
         }
     }
 
-    private void forget() {
+    private void closeProbe() {
         try {
-            if (watch != null) {
-                watch.close();
+            if (probe != null) {
+                probe.close();
             }
-        } catch (IOException ended) {
-            // it is closed all the same
+        } catch (IOException ignored) {
+            // The channel is closed even if close() fails.
         }
-        watch = null;
+        probe = null;
     }
 }

@@ -10,66 +10,69 @@ import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 
-/** Cuts and slows links between the nodes of an experiment's cluster, and makes them whole again. */
+/** Cuts, delays and heals the links between the nodes of an experiment's cluster, and tracks the faulted links. */
 public final class LinkFaultInjector {
     private final ExperimentCluster cluster;
-    private final Set<Link> cuts = Collections.synchronizedSet(new TreeSet<>());
-    private final Set<Link> slow = Collections.synchronizedSet(new TreeSet<>());
+    private final Set<Link> cutLinks = Collections.synchronizedSet(new TreeSet<>());
+    private final Set<Link> slowLinks = Collections.synchronizedSet(new TreeSet<>());
 
     LinkFaultInjector(ExperimentCluster cluster) {
         this.cluster = cluster;
     }
 
     public void cut(Set<Link> links) throws Exception {
-        cuts.addAll(links);
-        slow.removeAll(links);
-        change(rules -> rules.cut(links));
+        cutLinks.addAll(links);
+        slowLinks.removeAll(links);
+        changeRules(rules -> rules.cut(links));
     }
 
-    /** Has the answers to all requests come later. */
+    /** Delays every request on these links, which adds {@code delayMs} to each round trip. */
     public void slow(Set<Link> links, int delayMs) throws Exception {
-        slow.addAll(links);
-        change(rules -> rules.slow(links, delayMs));
-        cuts.removeAll(links);
+        slowLinks.addAll(links);
+        changeRules(rules -> rules.slow(links, delayMs));
+        cutLinks.removeAll(links);
     }
 
-    /** Makes links whole again. */
     public void heal(Set<Link> links) throws Exception {
         if (links.isEmpty()) {
             return;
         }
-        change(rules -> rules.heal(links));
-        cuts.removeAll(links);
-        slow.removeAll(links);
+
+        changeRules(rules -> rules.heal(links));
+        cutLinks.removeAll(links);
+        slowLinks.removeAll(links);
     }
 
-    private void change(UnaryOperator<LinkRules> change) throws Exception {
-        Path dataDir = cluster.dataDir().orElseThrow(); // a scenario with links runs on no other cluster
+    private void changeRules(UnaryOperator<LinkRules> change) throws Exception {
+        // Scenarios with link faults run only on an embedded cluster, which always has a data directory.
+        Path dataDir = cluster.dataDir().orElseThrow();
         Cli.Common common = cluster.connection("cluster", cluster.err(), cluster.common.listener);
         new ClusterLinks(dataDir).change(change, common);
     }
 
     /** Returns the links that are cut or slow. */
     public Set<Link> broken() {
-        Set<Link> broken = new TreeSet<>(List.of(cuts.toArray(Link[]::new)));
-        broken.addAll(List.of(slow.toArray(Link[]::new)));
-        return broken;
+        // Unlike iteration, toArray() holds the lock of a synchronized set.
+        Set<Link> links = new TreeSet<>(List.of(cutLinks.toArray(Link[]::new)));
+        links.addAll(List.of(slowLinks.toArray(Link[]::new)));
+        return links;
     }
 
-    /** Returns the nodes that are cut off from all others, which go on without them as if they were dead. */
+    /** Returns the nodes whose links are all cut. The rest of the cluster treats these nodes as dead. */
     Set<Integer> isolated() {
         List<Integer> nodes = cluster.roles().nodes();
         return nodes.stream()
-                .filter(node -> nodes.size() > 1 && cuts.containsAll(between(node, nodes)))
+                .filter(node -> nodes.size() > 1 && cutLinks.containsAll(between(node, nodes)))
                 .collect(Collectors.toSet());
     }
 
-    /** Returns the links between a node and others, in both directions. */
-    public static Set<Link> between(int node, Collection<Integer> others) {
+    /** Returns the links in both directions between a node and each of its peers. */
+    public static Set<Link> between(int node, Collection<Integer> peers) {
         Set<Link> links = new TreeSet<>();
-        for (int other : others) {
-            if (other != node) {
-                links.addAll(List.of(new Link(node, other), new Link(other, node)));
+        for (int peer : peers) {
+            if (peer != node) {
+                links.add(new Link(node, peer));
+                links.add(new Link(peer, node));
             }
         }
         return links;

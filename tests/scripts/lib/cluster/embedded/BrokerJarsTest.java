@@ -7,21 +7,27 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests where nodes find the broker's classes. */
+/** Tests the class path from which nodes load the broker's classes. */
 class BrokerJarsTest {
-    /** An exported jar has them, or names their jars. It may be called as ./lab.jar, and its nodes be started later. */
+    /**
+     * An exported jar contains the broker's classes or refers to their jars. The user may run it by a relative path,
+     * but its nodes may be started later from another directory.
+     */
     @Test
-    void anExportedScriptIsFoundFromEachFolder() {
+    void resolvesTheClassPathOfAnExportedJarToAbsolutePaths() {
         Path script = Path.of("lab.jar").toAbsolutePath();
-        for (String typed :
+        for (String argument :
                 List.of("lab.jar", "./lab.jar", "../" + script.getParent().getFileName() + "/lab.jar")) {
             assertEquals(
-                    List.of(script.toString()), BrokerJars.beside(script, typed).toList(), typed);
+                    List.of(script.toString()),
+                    BrokerJars.beside(script, argument).toList(),
+                    argument);
         }
-        String libraries = "lab.jar" + File.pathSeparator + "lib/kafka.jar" + File.pathSeparator + "classes";
+
+        String classPath = "lab.jar" + File.pathSeparator + "lib/kafka.jar" + File.pathSeparator + "classes";
         Path library = Path.of("lib/kafka.jar").toAbsolutePath();
         assertEquals(
                 List.of(library.toString()),
-                BrokerJars.beside(script, libraries).toList());
+                BrokerJars.beside(script, classPath).toList());
     }
 }

@@ -7,18 +7,20 @@ import java.util.List;
 import scripts.lib.core.cli.Jvm;
 import support.TestCluster;
 
-/** Lets nodes outside the lab's cluster start from the lab's CDS archive, if there is one. */
+/** Builds the JVM command for Kafka nodes that tests start directly. It uses the lab's CDS archive if one exists. */
 public final class KafkaJvm {
     private KafkaJvm() {}
 
-    /** Returns the command of a node up to its file of settings. */
+    /** Returns the command without its last argument, which is the node's properties file. */
     public static List<String> command() throws IOException {
-        Path unused = TestCluster.HOME.resolve("none");
-        ClassArchive archive = new ClassArchive(unused, BrokerJars.OWN);
+        Path unusedDataDir = TestCluster.HOME.resolve("none");
+        ClassArchive archive = new ClassArchive(unusedDataDir, BrokerJars.OWN);
         archive.settleClassPath();
+
         List<String> command = new ArrayList<>(List.of(ClassArchive.java(), "-Xmx256m"));
         command.addAll(Jvm.LIGHT);
-        command.addAll(archive.options(new LocalCluster(unused).node(2))); // node 1 would list its classes
+        // The options of node 1 would also record the class list for a new archive.
+        command.addAll(archive.options(new LocalCluster(unusedDataDir).node(2)));
         command.add("kafka.Kafka");
         return command;
     }

@@ -14,49 +14,53 @@ import org.junit.jupiter.api.condition.*;
 import org.junit.jupiter.api.io.TempDir;
 import support.TestCluster;
 
-/** Node 1 is a server that answers what it gets; node 2 and clients reach it by the forwarder. */
+/** Tests the forwarder with an echo server as node 1. The tests connect to it as node 2 or as a client. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have no loopback address for each link")
 class LinkForwarderTest {
     private static final Link LINK = new Link(2, 1);
+    private static final int TIMEOUT_MS = 10_000;
+    private static final int NO_RESPONSE_TIMEOUT_MS = 100;
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private final List<Socket> opened = new CopyOnWriteArrayList<>();
+    private final List<Socket> acceptedSockets = new CopyOnWriteArrayList<>();
     private ServerSocket node;
     private Thread forwarder;
     private LinkRules rules;
 
     @BeforeEach
-    void start() throws Exception {
-        node = listen(0);
-        rules = LinkRules.of(new TreeMap<>(Map.of(1, List.of(node.getLocalPort()), 2, List.of())));
-        Files.writeString(folder.resolve(LinkRules.FILE), rules.text());
-        forwarder = new Thread(() -> assertDoesNotThrow(() -> LinkForwarder.main(folder.toString())));
+    void startNodeAndForwarder() throws Exception {
+        node = startEchoServer(0);
+        rules = LinkRules.withoutFaults(new TreeMap<>(Map.of(1, List.of(node.getLocalPort()), 2, List.of())));
+        Files.writeString(directory.resolve(LinkRules.RULES_FILE), rules.text());
+
+        forwarder = new Thread(() -> assertDoesNotThrow(() -> LinkForwarder.main(directory.toString())));
         forwarder.start();
-        awaitOpen(true);
+        awaitListening(true);
     }
 
     @AfterEach
-    void end() throws Exception {
-        Files.deleteIfExists(folder.resolve(LinkRules.FILE));
-        forwarder.join(10_000);
-        assertFalse(forwarder.isAlive(), "it ends with the file");
-        die();
+    void stopForwarderAndNode() throws Exception {
+        Files.deleteIfExists(directory.resolve(LinkRules.RULES_FILE));
+        forwarder.join(TIMEOUT_MS);
+        assertFalse(forwarder.isAlive(), "the forwarder should exit when the rules file is deleted");
+        killNode();
     }
 
-    /** Closes everything, as the end of a process does. */
-    private void die() throws IOException {
+    /** Closes all of the node's sockets, as if its process had died. */
+    private void killNode() throws IOException {
         node.close();
-        for (Socket socket : opened) {
+        for (Socket socket : acceptedSockets) {
             socket.close();
         }
     }
 
-    private ServerSocket listen(int port) throws IOException {
+    private ServerSocket startEchoServer(int port) throws IOException {
         ServerSocket server = new ServerSocket();
         server.setReuseAddress(true);
         server.bind(new InetSocketAddress("127.0.1.1", port));
+
         Thread thread = new Thread(() -> serve(server));
         thread.setDaemon(true);
         thread.start();
@@ -67,9 +71,10 @@ class LinkForwarderTest {
         while (!server.isClosed()) {
             try {
                 Socket socket = server.accept();
-                opened.add(socket);
+                acceptedSockets.add(socket);
                 if (server.isClosed()) {
-                    socket.close(); // it may have died in between
+                    // The node was killed while it was accepting this connection.
+                    socket.close();
                 }
                 new Thread(() -> echo(socket)).start();
             } catch (IOException closed) {
@@ -81,146 +86,171 @@ class LinkForwarderTest {
     private static void echo(Socket socket) {
         try (socket) {
             socket.getInputStream().transferTo(socket.getOutputStream());
-        } catch (IOException ended) {
-            // as a test does it
+        } catch (IOException ignored) {
+            // The tests break connections on purpose.
         }
     }
 
-    private void change(UnaryOperator<LinkRules> change) throws Exception {
+    private void changeRules(UnaryOperator<LinkRules> change) throws Exception {
         rules = change.apply(rules);
-        Path fresh = Files.writeString(folder.resolve("fresh"), rules.text());
-        Files.move(fresh, folder.resolve(LinkRules.FILE), StandardCopyOption.ATOMIC_MOVE);
-        Path done = folder.resolve(LinkRules.DONE);
-        TestCluster.await("the change", () -> Files.readString(done).equals(rules.text()));
+        Path temporary = Files.writeString(directory.resolve("fresh"), rules.text());
+        Files.move(temporary, directory.resolve(LinkRules.RULES_FILE), StandardCopyOption.ATOMIC_MOVE);
+
+        Path appliedFile = directory.resolve(LinkRules.APPLIED_FILE);
+        TestCluster.await(
+                "the rules to be applied", () -> Files.readString(appliedFile).equals(rules.text()));
     }
 
     private void cut(Link link) throws Exception {
-        change(now -> now.cut(List.of(link)));
+        changeRules(current -> current.cut(List.of(link)));
     }
 
     private void heal() throws Exception {
-        change(now -> now.heal(now.broken()));
+        changeRules(current -> current.heal(current.broken()));
     }
 
     private Socket connect(Link link) throws IOException {
         Socket socket = new Socket(link.address(), node.getLocalPort());
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TIMEOUT_MS);
         return socket;
     }
 
-    private void awaitOpen(boolean isOpen) throws Exception {
-        TestCluster.await("open: " + isOpen, () -> {
+    private void awaitListening(boolean shouldListen) throws Exception {
+        TestCluster.await(shouldListen ? "the link to accept connections" : "the link to refuse connections", () -> {
             try (Socket socket = connect(LINK)) {
-                return isOpen;
+                return shouldListen;
             } catch (ConnectException refused) {
-                return !isOpen;
+                return !shouldListen;
             }
         });
     }
 
-    private static void say(Socket socket, String text) throws IOException {
+    private static void send(Socket socket, String text) throws IOException {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String hear(Socket socket, int length) throws IOException {
+    private static String receive(Socket socket, int length) throws IOException {
         return new String(socket.getInputStream().readNBytes(length), StandardCharsets.UTF_8);
     }
 
-    private static void assertSilent(Socket socket) throws IOException {
-        socket.setSoTimeout(100);
+    private static void assertNoResponse(Socket socket) throws IOException {
+        socket.setSoTimeout(NO_RESPONSE_TIMEOUT_MS);
         assertThrows(SocketTimeoutException.class, () -> socket.getInputStream().read());
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(TIMEOUT_MS);
     }
 
     @Test
-    void everythingPassesWholeAndSoDoesTheEnd() throws Exception {
-        byte[] much = new byte[20_000_000];
-        new Random(1).nextBytes(much);
+    void forwardsAllBytesAndTheEndOfTheStream() throws Exception {
+        byte[] payload = new byte[20_000_000];
+        new Random(1).nextBytes(payload);
+
         try (Socket socket = connect(LINK)) {
             Thread writer = new Thread(() -> assertDoesNotThrow(() -> {
-                socket.getOutputStream().write(much);
+                socket.getOutputStream().write(payload);
                 socket.shutdownOutput();
             }));
             writer.start();
-            assertArrayEquals(much, socket.getInputStream().readAllBytes());
+
+            assertArrayEquals(payload, socket.getInputStream().readAllBytes());
         }
     }
 
     @Test
-    void aCutLinkIsSilentAndOthersAreNot() throws Exception {
-        try (Socket before = connect(LINK);
+    void cutDiscardsTrafficOnlyOnThatLink() throws Exception {
+        try (Socket openedBeforeCut = connect(LINK);
                 Socket idle = connect(LINK);
                 Socket client = connect(new Link(Link.CLIENTS, 1))) {
-            say(idle, "a");
-            assertEquals("a", hear(idle, 1));
+            send(idle, "a");
+            assertEquals("a", receive(idle, 1));
+
             cut(LINK);
-            say(before, "lost");
-            assertSilent(before);
-            try (Socket meanwhile = connect(LINK)) {
-                say(meanwhile, "lost");
-                assertSilent(meanwhile);
-                say(client, "heard");
-                assertEquals("heard", hear(client, 5));
+            send(openedBeforeCut, "lost");
+            assertNoResponse(openedBeforeCut);
+
+            try (Socket openedDuringCut = connect(LINK)) {
+                send(openedDuringCut, "lost");
+                assertNoResponse(openedDuringCut);
+                send(client, "heard");
+                assertEquals("heard", receive(client, 5));
+
                 heal();
-                assertThrows(IOException.class, () -> hear(meanwhile, 1), "it ends with an error");
-                assertThrows(IOException.class, () -> hear(before, 1), "it ends with an error");
+                assertThrows(
+                        IOException.class,
+                        () -> receive(openedDuringCut, 1),
+                        "healing should reset a connection that lost traffic");
+                assertThrows(
+                        IOException.class,
+                        () -> receive(openedBeforeCut, 1),
+                        "healing should reset a connection that lost traffic");
             }
-            say(idle, "nothing was lost here");
-            assertEquals("nothing was lost here", hear(idle, 21));
+
+            send(idle, "nothing was lost here");
+            assertEquals("nothing was lost here", receive(idle, 21));
         }
-        try (Socket after = connect(LINK)) {
-            say(after, "again");
-            assertEquals("again", hear(after, 5));
+
+        try (Socket openedAfterHeal = connect(LINK)) {
+            send(openedAfterHeal, "again");
+            assertEquals("again", receive(openedAfterHeal, 5));
         }
     }
 
     @Test
-    void requestsOnASlowLinkComeLaterButNotOneAfterAnother() throws Exception {
-        change(now -> now.slow(List.of(LINK), 300));
+    void delaysOnASlowLinkDoNotAccumulate() throws Exception {
+        changeRules(current -> current.slow(List.of(LINK), 300));
+
         try (Socket socket = connect(LINK)) {
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             for (int i = 0; i < 5; i++) {
-                say(socket, "request");
-                Thread.sleep(20); // they are sent at different times
+                send(socket, "request");
+                // The pause keeps the requests from being forwarded as one chunk.
+                Thread.sleep(20);
             }
-            assertEquals("request", hear(socket, 7));
-            assertTrue(System.nanoTime() - began >= 300_000_000, "the first came too early");
-            assertEquals("request".repeat(4), hear(socket, 28));
-            assertTrue(System.nanoTime() - began < 1_400_000_000, "each waited for the one before");
+
+            assertEquals("request", receive(socket, 7));
+            assertTrue(System.nanoTime() - startNanos >= 300_000_000, "the first request should be delayed");
+            assertEquals("request".repeat(4), receive(socket, 28));
+            assertTrue(System.nanoTime() - startNanos < 1_400_000_000, "the delays should overlap");
         }
     }
 
-    /** Clients and the lab's own commands go by whether a port is open. */
+    /** Clients and the lab's commands treat a closed port as a sign that the node is down. */
     @Test
-    void theLinksToADeadNodeRefuseUnlessTheyAreCut() throws Exception {
+    void linkToADeadNodeRefusesConnectionsUnlessItIsCut() throws Exception {
         int port = node.getLocalPort();
         try (Socket open = connect(LINK)) {
             cut(LINK);
-            die();
+            killNode();
             connect(LINK).close();
+
             heal();
-            awaitOpen(false);
+            awaitListening(false);
         }
-        node = listen(port);
-        awaitOpen(true);
+
+        node = startEchoServer(port);
+        awaitListening(true);
     }
 
     @Test
-    void aNodeThatIsOffReachesNobody() {
-        LinkRules off = LinkRules.parse("node 1 29192\nnode 2 29292\nnode 3 29392\noff 2\n");
-        assertTrue(off.isCut(new Link(2, 1)) && off.isCut(new Link(1, 2)) && off.isCut(new Link(Link.CLIENTS, 2)));
-        assertFalse(off.isCut(new Link(1, 3)) || off.isCut(new Link(Link.CLIENTS, 3)));
-        assertEquals(List.of(), off.table());
+    void disconnectingANodeCutsAllOfItsLinks() {
+        LinkRules disconnected = LinkRules.parse("node 1 29192\nnode 2 29292\nnode 3 29392\noff 2\n");
+
+        assertTrue(disconnected.isCut(new Link(2, 1))
+                && disconnected.isCut(new Link(1, 2))
+                && disconnected.isCut(new Link(Link.CLIENTS, 2)));
+        assertFalse(disconnected.isCut(new Link(1, 3)) || disconnected.isCut(new Link(Link.CLIENTS, 3)));
+        assertEquals(List.of(), disconnected.table());
     }
 
     @Test
-    void rulesAreReadAsTheyAreWritten() {
+    void parsesAndFormatsRules() {
         String text = "node 1 29192 29193\nnode 11 30193\ncut 1 11\nslow 11 1 200\noff 11\n";
-        LinkRules read = LinkRules.parse(text);
-        assertEquals(text, read.text());
+
+        LinkRules parsed = LinkRules.parse(text);
+
+        assertEquals(text, parsed.text());
         assertEquals(
                 List.of(List.of("LINK", "STATE"), List.of("1->11", "cut"), List.of("11->1", "slow by 200 ms")),
-                read.table());
+                parsed.table());
         assertEquals("127.0.1.1", new Link(1, 11).address());
         assertEquals("127.0.0.1", new Link(Link.CLIENTS, 11).address());
     }

@@ -3,89 +3,98 @@ package scripts.lib.cluster.logs;
 import java.time.*;
 
 /**
- * Goes with a log from line to line. Whether a log has its newest line first is known only at its end, and without
- * dates, midnight depends on it. So each line has a time for either order.
+ * Tracks the current time while a log is read line by line.
+ *
+ * <p>A log may list its newest line first, and its order is known only after the last line. If the timestamps have no
+ * date, the order determines whether crossing midnight leads to the next day or to the previous one. The clock
+ * therefore calculates each line's time for both orders.
  */
 final class LogClock {
-    /** When a line was written, if the log has its oldest line first, and if it has its newest line first. */
-    record Moment(Instant inOrder, Instant inReverse) {}
+    /** The time of a line under each of the two possible orders of the log. */
+    record Moment(Instant ifOldestFirst, Instant ifNewestFirst) {}
 
-    private static final Duration HALF_A_DAY = Duration.ofHours(12);
+    /** A larger jump between two timestamps without a date means that the log has crossed midnight. */
+    private static final Duration HALF_DAY = Duration.ofHours(12);
 
-    private Moment now = new Moment(Instant.EPOCH, Instant.EPOCH);
+    private Moment current = new Moment(Instant.EPOCH, Instant.EPOCH);
     private Moment first;
     private boolean hasDate;
-    private int later;
-    private int earlier;
+    private int forwardSteps;
+    private int backwardSteps;
 
-    void set(Instant at) {
+    void set(Instant time) {
         hasDate = true;
-        count(Duration.between(now.inOrder, at));
-        now = new Moment(at, at);
-        if (first == null) {
-            first = now;
-        }
+        advance(new Moment(time, time), Duration.between(current.ifOldestFirst, time));
     }
 
     /**
-     * Takes a time without a date: it is of the day of the line before, or of the one that midnight separates. Where
-     * other lines have a date, it says nothing.
+     * Sets a time without a date. It belongs to the same day as the previous line, unless the log has crossed midnight.
+     * Once a line with a date has been read, times without a date are ignored.
      */
-    void set(LocalTime clock) {
+    void set(LocalTime timeOfDay) {
         if (hasDate) {
             return;
         }
-        Instant inOrder = clock.atDate(day(now.inOrder)).toInstant(ZoneOffset.UTC);
-        Instant inReverse = clock.atDate(day(now.inReverse)).toInstant(ZoneOffset.UTC);
-        if (inOrder.isBefore(now.inOrder.minus(HALF_A_DAY))) {
-            inOrder = inOrder.plus(Duration.ofDays(1));
+
+        Instant ifOldestFirst = onSameDay(current.ifOldestFirst, timeOfDay);
+        if (ifOldestFirst.isBefore(current.ifOldestFirst.minus(HALF_DAY))) {
+            ifOldestFirst = ifOldestFirst.plus(Duration.ofDays(1));
         }
-        if (inReverse.isAfter(now.inReverse.plus(HALF_A_DAY)) && first != null) {
-            inReverse = inReverse.minus(Duration.ofDays(1));
+
+        Instant ifNewestFirst = onSameDay(current.ifNewestFirst, timeOfDay);
+        if (first != null && ifNewestFirst.isAfter(current.ifNewestFirst.plus(HALF_DAY))) {
+            ifNewestFirst = ifNewestFirst.minus(Duration.ofDays(1));
         }
-        Duration step = Duration.between(now.inOrder, inOrder);
-        count(step.compareTo(HALF_A_DAY) > 0 ? step.negated() : step);
-        now = new Moment(inOrder, inReverse);
+
+        Duration step = Duration.between(current.ifOldestFirst, ifOldestFirst);
+        boolean crossedMidnightBackward = step.compareTo(HALF_DAY) > 0;
+        advance(new Moment(ifOldestFirst, ifNewestFirst), crossedMidnightBackward ? step.negated() : step);
+    }
+
+    /** Only the sign of {@code step} matters. It counts as evidence for the order of the log. */
+    private void advance(Moment next, Duration step) {
         if (first == null) {
-            first = now;
+            first = next;
+        } else if (step.isNegative()) {
+            backwardSteps++;
+        } else if (!step.isZero()) {
+            forwardSteps++;
         }
+        current = next;
     }
 
-    private void count(Duration step) {
-        if (first == null || step.isZero()) {
-            return;
-        }
-        if (step.isNegative()) {
-            earlier++;
-        } else {
-            later++;
-        }
+    private static Instant onSameDay(Instant reference, LocalTime timeOfDay) {
+        return timeOfDay.atDate(utcDate(reference)).toInstant(ZoneOffset.UTC);
     }
 
-    static LocalDate day(Instant at) {
-        return LocalDate.ofInstant(at, ZoneOffset.UTC);
+    static LocalDate utcDate(Instant time) {
+        return LocalDate.ofInstant(time, ZoneOffset.UTC);
     }
 
-    /** Returns when the last line was written. */
-    Moment now() {
-        return now;
+    /** Returns the time of the line that was read last. */
+    Moment current() {
+        return current;
     }
 
-    /** Returns the time that a line has now that the log was read. @param moment null: before the first time */
-    Instant at(Moment moment) {
+    /**
+     * Returns the time that matches the log's order. Call this after the last line has been read.
+     *
+     * @param moment null for a line that precedes the first timestamp; such a line gets that timestamp
+     */
+    Instant resolve(Moment moment) {
         if (first == null) {
             return Instant.EPOCH;
         }
+
         Moment known = moment == null ? first : moment;
-        return isNewestFirst() ? known.inReverse : known.inOrder;
+        return isNewestFirst() ? known.ifNewestFirst : known.ifOldestFirst;
     }
 
     boolean isNewestFirst() {
-        return earlier > later;
+        return backwardSteps > forwardSteps;
     }
 
-    /** Returns whether any line had a time. */
-    boolean isKnown() {
+    boolean hasTimestamps() {
         return first != null;
     }
 

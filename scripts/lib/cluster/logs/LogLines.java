@@ -6,41 +6,49 @@ import java.util.function.Consumer;
 import java.util.regex.*;
 
 /**
- * The lines of a log that say something, each with its time and its node, in the order in which they were written: the
- * logs of several nodes, or several files of one, may have been joined in any way, also with the newest line first.
+ * Collects the log lines that match a rule, works out the time and node of each line, and sorts them by time. The input
+ * may combine several nodes or several files in any order, and it may list the newest line first.
  */
 final class LogLines {
-    /** What a line says of whether its node replays records of what happened before it started. */
+    /** Classifies a line for {@link LogReplay}, which detects the metadata replay during a node's startup. */
     enum ReplayMarker {
+        /** The node is starting, so it is about to replay the metadata log. */
         STARTS,
+        /** The node has caught up with the metadata log. */
         HAS_CAUGHT_UP,
+        /** The node has become the active controller, so all later records are new. */
         LEADS_QUORUM,
+        /** The line describes a metadata record, which may be either old or new. */
         IS_RECORD,
         NONE
     }
 
     /**
-     * A line that says something.
+     * A log line that matched a rule.
      *
-     * @param node the id of the node that wrote it; empty: not known
-     * @param values what the line's rule found in it
-     * @param offset where the metadata log is at least, after this line; -1: not said
-     * @param run the lines of the same node among which its time never goes back
+     * @param number the position among the matching lines, in input order and starting at 0
+     * @param node the ID of the node that wrote the line, or an empty string if it is unknown
+     * @param groups the capturing groups of the rule's pattern
+     * @param offset a lower bound for the metadata log's offset after this line, or {@link #UNKNOWN_OFFSET}
      */
-    record Line(int number, Instant at, String node, Rule rule, List<String> values, long offset, Run run) {
+    record Line(int number, Instant at, String node, Rule rule, List<String> groups, long offset, Run run) {
+        /** Returns a capturing group. As in {@link Matcher}, the first group has index 1. */
         String value(int index) {
-            return values.get(index - 1);
+            return groups.get(index - 1);
         }
     }
 
-    record Rule(Pattern pattern, ReplayMarker sign, Consumer<Line> action) {}
+    record Rule(Pattern pattern, ReplayMarker marker, Consumer<Line> action) {}
 
-    /** A node's lines up to where its clock was set back, or another of its files begins. */
+    /**
+     * A stretch of one node's lines in which time doesn't go backward. A new stretch starts if the node's clock was set
+     * back, or if an older log file follows a newer one.
+     */
     static final class Run {
         private Instant end;
 
-        Run(Instant begin) {
-            end = begin;
+        Run(Instant start) {
+            end = start;
         }
 
         boolean hasEndedBy(Instant time) {
@@ -48,72 +56,99 @@ final class LogLines {
         }
     }
 
-    private record Found(
-            int number, LogTime.Moment moment, String id, String source, Rule rule, List<String> values, long offset) {}
+    /** A matching line whose time and node can't be determined until the whole log has been read. */
+    private record UnresolvedLine(
+            int number,
+            LogTime.Moment moment,
+            String nodeId,
+            String source,
+            Rule rule,
+            List<String> groups,
+            long offset) {}
 
-    /** Threads of one node write their lines not quite in order. */
-    private static final Duration JITTER = Duration.ofMillis(500);
+    static final long UNKNOWN_OFFSET = -1;
 
-    private static final Pattern ID = Pattern.compile("\\[(?:[A-Za-z]+ (?:id|nodeId)=|Controller )(\\d+)\\b");
-    /** A broker's epoch is the offset at which it registered. */
+    /** A node's threads can write their lines slightly out of order. */
+    private static final Duration MAX_JITTER = Duration.ofMillis(500);
+
+    private static final Pattern NODE_ID = Pattern.compile("\\[(?:[A-Za-z]+ (?:id|nodeId)=|Controller )(\\d+)\\b");
+
+    /** A broker epoch counts as an offset, because it is the offset of the broker's registration record. */
     private static final Pattern OFFSET = Pattern.compile("(?:high water mark of |brokerEpoch=)(\\d{1,18})\\b");
-    /** The container, pod, host or file that stands before a line. */
+
+    /** Matches a prefix that names the container, pod, host or file that the line came from. */
     private static final Pattern SOURCE =
             Pattern.compile("^(?:[A-Z][a-z]{2} +\\d{1,2} [\\d:.]+ )?(?!\\[?\\d+[-:/]|\\d{10})([^\\s:{\"]{1,200})");
 
+    /** The date is tomorrow's, because the log may come from a time zone that is ahead of UTC. */
     final LogTime time = new LogTime(LocalDate.now(ZoneOffset.UTC).plusDays(1));
-    private final List<Found> found = new ArrayList<>();
-    private final Map<String, Set<String>> idsOfSources = new HashMap<>();
 
+    private final List<UnresolvedLine> unresolvedLines = new ArrayList<>();
+    private final Map<String, Set<String>> nodeIdsBySource = new HashMap<>();
+
+    /** Adds a matching line. The caller must already have passed the line to {@link #time}. */
     void add(String line, Rule rule, MatchResult match) {
-        Matcher ids = ID.matcher(line);
-        Matcher sources = SOURCE.matcher(line);
-        String id = ids.find() ? ids.group(1) : "";
-        String source = sources.find() ? sources.group(1) : "";
-        if (!id.isEmpty()) {
-            idsOfSources.computeIfAbsent(source, s -> new HashSet<>()).add(id);
+        String nodeId = firstGroup(NODE_ID, line).orElse("");
+        String source = firstGroup(SOURCE, line).orElse("");
+        if (!nodeId.isEmpty()) {
+            nodeIdsBySource.computeIfAbsent(source, key -> new HashSet<>()).add(nodeId);
         }
-        List<String> values = new ArrayList<>();
+
+        List<String> groups = new ArrayList<>();
         for (int i = 1; i <= match.groupCount(); i++) {
-            values.add(match.group(i));
+            groups.add(match.group(i));
         }
-        Matcher offsets = OFFSET.matcher(line);
-        long offset = offsets.find() ? Long.parseLong(offsets.group(1)) : -1;
-        found.add(new Found(found.size(), time.moment(), id, source, rule, values, offset));
+
+        long offset = firstGroup(OFFSET, line).map(Long::parseLong).orElse(UNKNOWN_OFFSET);
+        unresolvedLines.add(new UnresolvedLine(count(), time.currentMoment(), nodeId, source, rule, groups, offset));
+    }
+
+    private static Optional<String> firstGroup(Pattern pattern, String line) {
+        Matcher matcher = pattern.matcher(line);
+        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
     }
 
     int count() {
-        return found.size();
+        return unresolvedLines.size();
     }
 
-    /** Returns the lines from the oldest to the newest. */
+    /** Returns the lines from oldest to newest. */
     List<Line> inOrder() {
-        List<Found> written = new ArrayList<>(found);
+        List<UnresolvedLine> inWriteOrder = new ArrayList<>(unresolvedLines);
         if (time.isNewestFirst()) {
-            Collections.reverse(written);
+            Collections.reverse(inWriteOrder);
         }
-        Map<String, Run> runs = new HashMap<>();
+
+        Map<String, Run> currentByNode = new HashMap<>();
         List<Line> lines = new ArrayList<>();
-        for (Found one : written) {
-            Instant at = time.at(one.moment);
-            String node = node(one);
-            Run run = runs.computeIfAbsent(node, n -> new Run(at));
-            if (at.isBefore(run.end.minus(JITTER))) {
-                run = new Run(at);
-                runs.put(node, run);
-            }
-            if (at.isAfter(run.end)) {
-                run.end = at;
-            }
-            lines.add(new Line(one.number, at, node, one.rule, one.values, one.offset, run));
+        for (UnresolvedLine line : inWriteOrder) {
+            Instant timestamp = time.resolve(line.moment);
+            String node = resolveNode(line);
+            Run stretch = currentByNode.compute(node, (key, current) -> extendOrStart(current, timestamp));
+            lines.add(new Line(line.number, timestamp, node, line.rule, line.groups, line.offset, stretch));
         }
+
         lines.sort(Comparator.comparing(Line::at));
         return lines;
     }
 
-    /** A line that does not name its node is of the one whose lines come from the same place. */
-    private String node(Found one) {
-        Set<String> ids = idsOfSources.getOrDefault(one.source, Set.of());
-        return one.id.isEmpty() && ids.size() == 1 ? ids.iterator().next() : one.id;
+    private static Run extendOrStart(Run current, Instant timestamp) {
+        if (current == null || timestamp.isBefore(current.end.minus(MAX_JITTER))) {
+            return new Run(timestamp);
+        }
+
+        if (timestamp.isAfter(current.end)) {
+            current.end = timestamp;
+        }
+        return current;
+    }
+
+    /** A line without a node ID is attributed to a node only if no other node's lines come from the same source. */
+    private String resolveNode(UnresolvedLine line) {
+        Set<String> candidates = nodeIdsBySource.getOrDefault(line.source, Set.of());
+        if (line.nodeId.isEmpty() && candidates.size() == 1) {
+            return candidates.iterator().next();
+        }
+        return line.nodeId;
     }
 }

@@ -4,103 +4,117 @@ import java.time.*;
 import java.util.*;
 
 /**
- * Finds the lines in which nodes that start repeat records of what happened before. A node goes on with that for a
- * while after it says that it has caught up, since its controller reads the same records by itself.
+ * Finds the lines that a starting node logs while it replays old metadata records. These lines look like new events.
+ *
+ * <p>The replay continues for a while after the node reports that it has caught up, because the node's controller reads
+ * the same records independently.
  */
 final class LogReplay {
-    /** Old records follow one another at once: what comes after a pause is new. */
-    private static final Duration PAUSE = Duration.ofSeconds(1);
+    /** Old records are replayed in quick succession, so a record after a gap of this length is new. */
+    private static final Duration REPLAY_GAP = Duration.ofSeconds(1);
 
     /**
-     * A start that lasts longer has ended, or waits for a quorum and repeats nothing: a log that was filtered may not
-     * say that the node has caught up.
+     * A filtered log may lack the line that reports that the node has caught up. After this time, the node has either
+     * started or is waiting for a quorum, and in both cases it isn't replaying records.
      */
-    private static final Duration LONGEST_START = Duration.ofMinutes(1);
+    private static final Duration MAX_STARTUP_TIME = Duration.ofMinutes(1);
 
-    private final boolean hasTimes;
-    private final Set<Integer> replayed = new HashSet<>();
-
-    /** What a node does, as far as its lines were read. */
-    private static final class Node {
-        private boolean isStarting;
-        private Instant start;
-        private boolean isUp;
-        /** When it wrote the latest record that may be an old one; null: from now on, all are new. */
-        private Instant latest;
-        /** Where the metadata log ended when the node had caught up. */
-        private long end = Long.MAX_VALUE;
-        /** Records since the last pause: they are old if the log begins while the node starts. */
-        private final List<Integer> first = new ArrayList<>();
+    private enum Phase {
+        /** The lines so far don't show whether the node is starting or running. */
+        UNKNOWN,
+        STARTING,
+        RUNNING
     }
 
-    private LogReplay(boolean hasTimes) {
-        this.hasTimes = hasTimes;
+    /** The state of one node after the lines that have been processed so far. */
+    private static final class NodeState {
+        private Phase phase = Phase.UNKNOWN;
+        private Instant startTime;
+
+        /** The time of the last line that may belong to the replay, or null if no replay is in progress. */
+        private Instant lastReplayTime;
+
+        /** The end of the metadata log when the node caught up. Records from this offset on are new. */
+        private long replayEndOffset = Long.MAX_VALUE;
+
+        /** The record lines since the last gap. They are old if the log turns out to begin during a startup. */
+        private final List<Integer> undecidedLines = new ArrayList<>();
     }
 
-    /** Returns the numbers of these lines. */
-    static Set<Integer> of(List<LogLines.Line> lines, boolean hasTimes) {
-        LogReplay replay = new LogReplay(hasTimes);
-        Map<String, Node> nodes = new HashMap<>();
+    private final boolean hasTimestamps;
+    private final Set<Integer> replayedLines = new HashSet<>();
+
+    private LogReplay(boolean hasTimestamps) {
+        this.hasTimestamps = hasTimestamps;
+    }
+
+    /** Returns the numbers of the lines that belong to a replay. The lines must be sorted by time. */
+    static Set<Integer> of(List<LogLines.Line> lines, boolean hasTimestamps) {
+        LogReplay replay = new LogReplay(hasTimestamps);
+        Map<String, NodeState> nodes = new HashMap<>();
         for (LogLines.Line line : lines) {
-            replay.read(line, nodes.computeIfAbsent(line.node(), n -> new Node()));
+            replay.process(line, nodes.computeIfAbsent(line.node(), key -> new NodeState()));
         }
-        return replay.replayed;
+        return replay.replayedLines;
     }
 
-    private void read(LogLines.Line line, Node node) {
-        if (node.isStarting && line.at().isAfter(node.start.plus(LONGEST_START))) {
-            node.isStarting = false;
+    private void process(LogLines.Line line, NodeState node) {
+        if (node.phase == Phase.STARTING && line.at().isAfter(node.startTime.plus(MAX_STARTUP_TIME))) {
+            node.phase = Phase.UNKNOWN;
         }
-        switch (line.rule().sign()) {
+
+        switch (line.rule().marker()) {
             case STARTS -> {
-                node.isStarting = true;
-                node.start = line.at();
-                node.isUp = false;
+                node.phase = Phase.STARTING;
+                node.startTime = line.at();
             }
             case LEADS_QUORUM -> {
-                node.isStarting = false;
-                node.isUp = true;
-                node.latest = null;
+                node.phase = Phase.RUNNING;
+                node.lastReplayTime = null;
             }
-            case HAS_CAUGHT_UP -> catchUp(line, node);
-            case IS_RECORD -> record(line, node);
+            case HAS_CAUGHT_UP -> onCaughtUp(line, node);
+            case IS_RECORD -> onRecord(line, node);
             default -> {
-                if (node.isStarting) {
-                    replayed.add(line.number());
+                if (node.phase == Phase.STARTING) {
+                    replayedLines.add(line.number());
                 }
             }
         }
     }
 
-    private void catchUp(LogLines.Line line, Node node) {
-        if (node.isUp) {
+    private void onCaughtUp(LogLines.Line line, NodeState node) {
+        if (node.phase == Phase.RUNNING) {
             return;
         }
-        if (!node.isStarting && follows(line, node)) {
-            replayed.addAll(node.first);
+
+        if (node.phase == Phase.UNKNOWN && followsWithoutGap(line, node)) {
+            replayedLines.addAll(node.undecidedLines);
         }
-        node.isStarting = false;
-        node.isUp = true;
-        node.latest = line.at();
-        node.end = line.offset() < 0 ? Long.MAX_VALUE : line.offset();
+
+        node.phase = Phase.RUNNING;
+        node.lastReplayTime = line.at();
+        node.replayEndOffset = line.offset() == LogLines.UNKNOWN_OFFSET ? Long.MAX_VALUE : line.offset();
     }
 
-    private void record(LogLines.Line line, Node node) {
-        boolean follows = follows(line, node) && line.offset() < node.end;
-        if (node.isStarting || node.isUp && follows) {
-            replayed.add(line.number());
+    private void onRecord(LogLines.Line line, NodeState node) {
+        boolean continuesReplay = followsWithoutGap(line, node) && line.offset() < node.replayEndOffset;
+        if (node.phase == Phase.RUNNING && !continuesReplay) {
+            node.lastReplayTime = null;
+            return;
         }
-        if (!node.isStarting && !node.isUp) {
-            if (!follows) {
-                node.first.clear();
+
+        node.lastReplayTime = line.at();
+        if (node.phase == Phase.UNKNOWN) {
+            if (!continuesReplay) {
+                node.undecidedLines.clear();
             }
-            node.first.add(line.number());
+            node.undecidedLines.add(line.number());
+        } else {
+            replayedLines.add(line.number());
         }
-        node.latest = node.isUp && !follows ? null : line.at();
     }
 
-    /** Returns whether a line comes without a pause after a record that may be old. */
-    private boolean follows(LogLines.Line line, Node node) {
-        return hasTimes && node.latest != null && line.at().isBefore(node.latest.plus(PAUSE));
+    private boolean followsWithoutGap(LogLines.Line line, NodeState node) {
+        return hasTimestamps && node.lastReplayTime != null && line.at().isBefore(node.lastReplayTime.plus(REPLAY_GAP));
     }
 }

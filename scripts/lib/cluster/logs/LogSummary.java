@@ -5,133 +5,147 @@ import java.util.*;
 import java.util.function.BiFunction;
 import scripts.lib.core.cli.Messages;
 
-/** Makes sentences of what the lines of a log say: what several of them say of one event is one sentence. */
+/** Merges the log lines that describe the same event, and formats one sentence for each event. */
 final class LogSummary {
-    /** What happened to several partitions within this time is one event. */
-    private static final Duration TOGETHER = Duration.ofMillis(500);
+    /** Similar lines within this time are one event, even if they refer to different partitions. */
+    private static final Duration MERGE_WINDOW = Duration.ofMillis(500);
+
+    private static final String INTERNAL_TOPIC_PREFIX = "__";
 
     /**
-     * What a line says.
+     * Marks lines that form one event no matter how far apart they are, such as repeated failures to start.
      *
-     * @param details the arguments of its text, without the partition it concerns
-     * @param partition null: none
-     * @param repeated null: what is said again later is another event
+     * @param messageKey the message to use if the event recurred; its last argument is the time of the last line
+     * @param seriesId distinguishes this series from other series with the same message
      */
-    private record Entry(LogLines.Line line, String key, List<Object> details, String partition, Repeated repeated) {
-        List<Object> kind() {
-            return Arrays.asList(key, details, partition == null, repeated);
+    record Repeated(String messageKey, Object seriesId) {}
+
+    /**
+     * The message for one line.
+     *
+     * @param arguments the message's arguments, except for the partition
+     * @param partition null if the line doesn't refer to a partition
+     * @param repeated null if a later occurrence is a separate event
+     */
+    private record Entry(LogLines.Line line, String key, List<Object> arguments, String partition, Repeated repeated) {
+        MergeKey mergeKey() {
+            return new MergeKey(key, arguments, partition != null, repeated);
         }
     }
 
-    /**
-     * What is one event however far apart its lines are.
-     *
-     * @param text the key of its text if there are several lines; the last argument is the time of the last one
-     * @param series tells it from others of its kind
-     */
-    record Repeated(String text, Object series) {}
+    /** Entries can be merged only if these values are equal. */
+    private record MergeKey(String key, List<Object> arguments, boolean hasPartition, Repeated repeated) {}
 
-    /** Something that happened. */
+    /** One or more merged entries. */
     private static final class Event {
-        private final Entry first;
+        private final Entry firstEntry;
         private final Set<String> partitions = new LinkedHashSet<>();
-        private Instant last;
+        private Instant end;
 
-        Event(Entry first) {
-            this.first = first;
+        Event(Entry firstEntry) {
+            this.firstEntry = firstEntry;
         }
 
-        Instant begin() {
-            return first.line.at();
+        void include(Entry entry) {
+            end = entry.line.at();
+            if (entry.partition != null) {
+                partitions.add(entry.partition);
+            }
+        }
+
+        Instant start() {
+            return firstEntry.line.at();
         }
     }
 
-    private final Messages words;
+    private final Messages messages;
     private final LogTime time;
     private final List<Entry> entries = new ArrayList<>();
 
-    LogSummary(Messages words, LogTime time) {
-        this.words = words;
+    LogSummary(Messages messages, LogTime time) {
+        this.messages = messages;
         this.time = time;
     }
 
-    void add(LogLines.Line line, String key, Object... details) {
-        entries.add(new Entry(line, key, List.of(details), null, null));
+    void add(LogLines.Line line, String key, Object... arguments) {
+        entries.add(new Entry(line, key, List.of(arguments), null, null));
     }
 
-    void add(LogLines.Line line, Repeated repeated, String key, Object... details) {
-        entries.add(new Entry(line, key, List.of(details), null, repeated));
+    void add(LogLines.Line line, Repeated repeated, String key, Object... arguments) {
+        entries.add(new Entry(line, key, List.of(arguments), null, repeated));
     }
 
-    /** Adds what happened to a partition, unless that is an internal one. */
-    void concern(LogLines.Line line, String key, String partition, Object... details) {
-        if (!partition.startsWith("__")) {
-            entries.add(new Entry(line, key, List.of(details), partition, null));
+    /** Adds a message about a partition. Partitions of internal topics are ignored. */
+    void concern(LogLines.Line line, String key, String partition, Object... arguments) {
+        if (!partition.startsWith(INTERNAL_TOPIC_PREFIX)) {
+            entries.add(new Entry(line, key, List.of(arguments), partition, null));
         }
     }
 
     /**
-     * Returns the sentences that begin with this line, or a later one, of those that were read.
+     * Returns one sentence per event, sorted by time.
      *
-     * @param sentence makes one of its time, which is empty if it is not known, and its text
+     * @param firstLineNumber lines with a lower number are discarded
+     * @param newSentence creates a sentence from its time and its text; the time is empty if the log has no timestamps
      */
-    <T> List<T> sentences(int from, BiFunction<String, String, T> sentence) {
-        entries.removeIf(entry -> entry.line.number() < from);
-        List<Event> events = events();
-        Instant end = events.stream()
-                .map(event -> event.last)
-                .max(Comparator.naturalOrder())
-                .orElse(null);
+    <T> List<T> sentences(int firstLineNumber, BiFunction<String, String, T> newSentence) {
+        entries.removeIf(entry -> entry.line.number() < firstLineNumber);
+        List<Event> events = mergeEntries();
+        if (events.isEmpty()) {
+            return List.of();
+        }
+
+        Instant logStart = events.get(0).start();
+        Instant logEnd = Collections.max(events.stream().map(event -> event.end).toList());
         return events.stream()
-                .map(event -> {
-                    Instant begin = events.get(0).begin();
-                    return sentence.apply(time.format(begin, end, event.begin()), text(event, begin, end));
-                })
+                .map(event -> newSentence.apply(
+                        time.format(logStart, logEnd, event.start()), describe(event, logStart, logEnd)))
                 .toList();
     }
 
-    private List<Event> events() {
+    private List<Event> mergeEntries() {
+        List<Entry> sorted = new ArrayList<>(entries);
+        sorted.sort(Comparator.comparing(entry -> entry.line.at()));
+
         List<Event> events = new ArrayList<>();
-        Map<List<Object>, Event> latest = new HashMap<>();
-        entries.stream().sorted(Comparator.comparing(entry -> entry.line.at())).forEach(entry -> {
-            Event event = latest.get(entry.kind());
-            boolean follows = event != null && event == events.get(events.size() - 1);
-            if (event == null || !isOf(event, entry, follows)) {
+        Map<MergeKey, Event> latestByKey = new HashMap<>();
+        for (Entry entry : sorted) {
+            Event event = latestByKey.get(entry.mergeKey());
+            if (event == null || !belongsTo(entry, event, events.get(events.size() - 1))) {
                 event = new Event(entry);
                 events.add(event);
-                latest.put(entry.kind(), event);
+                latestByKey.put(entry.mergeKey(), event);
             }
-            event.last = entry.line.at();
-            if (entry.partition != null) {
-                event.partitions.add(entry.partition);
-            }
-        });
+            event.include(entry);
+        }
         return events;
     }
 
-    /** Without times, only what follows directly is known to be of one event. */
-    private boolean isOf(Event event, Entry entry, boolean follows) {
+    private boolean belongsTo(Entry entry, Event candidate, Event newestEvent) {
         if (entry.repeated != null) {
             return true;
         }
         if (!time.isKnown()) {
-            return follows && entry.partition != null;
+            // Without timestamps, only consecutive lines about partitions are known to describe the same event.
+            return candidate == newestEvent && entry.partition != null;
         }
-        return Duration.between(event.begin(), entry.line.at()).compareTo(TOGETHER) < 0;
+        return Duration.between(candidate.start(), entry.line.at()).compareTo(MERGE_WINDOW) < 0;
     }
 
-    private String text(Event event, Instant first, Instant last) {
-        List<Object> arguments = new ArrayList<>(event.first.details);
+    private String describe(Event event, Instant logStart, Instant logEnd) {
+        Entry entry = event.firstEntry;
+        List<Object> arguments = new ArrayList<>(entry.arguments);
         if (!event.partitions.isEmpty()) {
-            String one = event.partitions.iterator().next();
-            int more = event.partitions.size() - 1;
-            arguments.add(more == 0 ? one : words.text("log.more", one, more));
+            String firstPartition = event.partitions.iterator().next();
+            int otherCount = event.partitions.size() - 1;
+            arguments.add(otherCount == 0 ? firstPartition : messages.text("log.more", firstPartition, otherCount));
         }
-        boolean isRepeated = event.first.repeated != null && event.last.isAfter(event.begin());
-        if (isRepeated) {
-            arguments.add(time.format(first, last, event.last));
+
+        String key = entry.key;
+        if (entry.repeated != null && event.end.isAfter(event.start())) {
+            key = entry.repeated.messageKey;
+            arguments.add(time.format(logStart, logEnd, event.end));
         }
-        String key = isRepeated ? event.first.repeated.text : event.first.key;
-        return words.text(key, arguments.toArray());
+        return messages.text(key, arguments.toArray());
     }
 }

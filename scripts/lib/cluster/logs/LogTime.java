@@ -6,216 +6,267 @@ import java.util.*;
 import java.util.regex.*;
 
 /**
- * Finds the time in each line of a log, wherever it stands: as Kafka prints it, after what Compose, kubectl or journald
- * put before the line, in JSON or CSV, also as seconds since 1970. A time without a zone is taken to be UTC. A line
- * without a time has that of the line before.
+ * Parses the timestamp of each log line. The timestamp may be anywhere in the line: in Kafka's format, after a prefix
+ * from Compose, kubectl or journald, or in a JSON or CSV field. Unix timestamps are also supported. A timestamp
+ * without a time zone is treated as UTC. A line without a timestamp gets the time of the previous line.
  *
- * <p>Dates such as {@code 12/21/2026} have the month or the day first. Only a number above 12 says which, and it may
- * come late. So there is a clock for either reading, and one that leaves such dates out.
+ * <p>A date such as {@code 01/02/2026} may start with either the month or the day. Only a number above 12 settles this,
+ * and it may appear late in the log. This class therefore keeps one clock for each interpretation, and a third clock
+ * that ignores such dates.
  */
 final class LogTime {
-    /** When a line was written, by each of the clocks. */
-    record Moment(LogClock.Moment undated, LogClock.Moment monthFirst, LogClock.Moment dayFirst) {}
+    /** The time of a line according to each of the three clocks. */
+    record Moment(LogClock.Moment fallback, LogClock.Moment monthFirst, LogClock.Moment dayFirst) {}
 
-    private static final String CLOCK =
-            "(?<clock>\\d{1,2}:\\d\\d:\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?(?:[ \\u00a0\\u202f]?(?<half>[AP])M\\b)?";
-    private static final Pattern FULL =
-            Pattern.compile("(?<date>\\d{4}[-/]\\d\\d[-/]\\d\\d)[T ]" + CLOCK + "(?<zone>Z|[+-]\\d\\d:?\\d\\d)?");
-    /** As in {@code Dec 20 10:00:02} of journald, {@code Dec 20, 2026 @ 10:00:02} of Kibana, {@code 20 Dec 2026}. */
-    private static final Pattern NAMED_MONTH = Pattern.compile(
-            "\\b(?:(?<before>\\d{1,2}) )?(?<month>[A-Z][a-z]{2})(?: +(?<after>\\d{1,2}),?)?(?: (?<year>\\d{4}),?)?"
-                    + "(?: @)? " + CLOCK);
-    /** Seconds since 1970 and their fraction: three, six or nine more digits, or what follows a point. */
-    private static final String SINCE_1970 = "(\\d{10})((?:\\d{3}){0,3})(?:\\.(\\d{1,9}))?(?!\\d)";
+    private static final String TIME_OF_DAY =
+            "(?<time>\\d{1,2}:\\d\\d:\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?(?:[ \\u00a0\\u202f]?(?<amPm>[AP])M\\b)?";
 
-    private static final Pattern IN_JSON = Pattern.compile(
-            "\"@?(?:time(?:stamp|millis)?|ts|tsNs|epochSecond|date|__REALTIME_TIMESTAMP)\" ?: ?\"?" + SINCE_1970,
+    /** Matches Kafka's {@code 2026-12-20 10:00:02,123} and ISO 8601 timestamps. */
+    private static final Pattern YEAR_FIRST =
+            Pattern.compile("(?<date>\\d{4}[-/]\\d\\d[-/]\\d\\d)[T ]" + TIME_OF_DAY + "(?<zone>Z|[+-]\\d\\d:?\\d\\d)?");
+
+    /**
+     * Matches journald's {@code Dec 20 10:00:02}, Kibana's {@code Dec 20, 2026 @ 10:00:02}, and {@code 20 Dec 2026
+     * 10:00:02}.
+     */
+    private static final Pattern NAMED_MONTH =
+            Pattern.compile("\\b(?:(?<dayBefore>\\d{1,2}) )?(?<month>[A-Z][a-z]{2})(?: +(?<dayAfter>\\d{1,2}),?)?"
+                    + "(?: (?<year>\\d{4}),?)?(?: @)? " + TIME_OF_DAY);
+
+    /** Ten digits of seconds are followed by three, six or nine digits for smaller units, or by a decimal fraction. */
+    private static final String UNIX_TIME =
+            "(?<seconds>\\d{10})(?<subseconds>(?:\\d{3}){0,3})(?:\\.(?<decimals>\\d{1,9}))?(?!\\d)";
+
+    private static final Pattern UNIX_TIME_IN_JSON = Pattern.compile(
+            "\"@?(?:time(?:stamp|millis)?|ts|tsNs|epochSecond|date|__REALTIME_TIMESTAMP)\" ?: ?\"?" + UNIX_TIME,
             Pattern.CASE_INSENSITIVE);
-    private static final Pattern NANOS = Pattern.compile("\"nanoOfSecond\" ?: ?(\\d{1,9})");
-    private static final Pattern IN_COLUMN =
-            Pattern.compile("(?:^|[\\[,;\t])\"?" + SINCE_1970 + "(?=\"?(?:[,;\t ]|$))");
-    /** As browsers and spreadsheets print it: {@code 12/21/2026, 1:00:10 AM}. */
-    private static final Pattern SLASHED =
-            Pattern.compile("(?<![\\d/])(?<first>\\d{1,2})/(?<second>\\d{1,2})/(?<year>\\d{4}),? " + CLOCK);
+    private static final Pattern NANOS_IN_JSON = Pattern.compile("\"nanoOfSecond\" ?: ?(\\d{1,9})");
+    private static final Pattern UNIX_TIME_IN_COLUMN =
+            Pattern.compile("(?:^|[\\[,;\t])\"?" + UNIX_TIME + "(?=\"?(?:[,;\t ]|$))");
 
-    private static final Pattern TIME_ALONE = Pattern.compile("(?<![\\d:.-])" + CLOCK + "(?![\\d:])");
+    /** Matches the format of browsers and spreadsheets, such as {@code 12/21/2026, 1:00:10 AM}. */
+    private static final Pattern YEAR_LAST =
+            Pattern.compile("(?<![\\d/])(?<first>\\d{1,2})/(?<second>\\d{1,2})/(?<year>\\d{4}),? " + TIME_OF_DAY);
+
+    private static final Pattern TIME_ONLY = Pattern.compile("(?<![\\d:.-])" + TIME_OF_DAY + "(?![\\d:])");
+
     private static final List<String> MONTHS =
             List.of("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec");
+    private static final int NANOSECOND_DIGITS = 9;
 
-    private final LocalDate today;
-    private final LogClock undated = new LogClock();
-    private final LogClock monthFirst = new LogClock();
-    private final LogClock dayFirst = new LogClock();
-    /** Whether a date was read that can only have the month first, and one that can only have the day first. */
-    private boolean needsMonthFirst;
+    private final LocalDate latestDate;
 
-    private boolean needsDayFirst;
+    /** This clock is used unless the log shows whether its dates start with the month or with the day. */
+    private final LogClock fallbackClock = new LogClock();
 
-    /** @param today the latest day that a time without a year can have, as in the lines of journald */
-    LogTime(LocalDate today) {
-        this.today = today;
+    private final LogClock monthFirstClock = new LogClock();
+    private final LogClock dayFirstClock = new LogClock();
+    private final List<LogClock> allClocks = List.of(fallbackClock, monthFirstClock, dayFirstClock);
+
+    private boolean requiresMonthFirst;
+    private boolean requiresDayFirst;
+
+    /** @param latestDate a date without a year, as journald prints it, is assumed to be no later than this date */
+    LogTime(LocalDate latestDate) {
+        this.latestDate = latestDate;
     }
 
-    /** Takes the next line. One whose date cannot be is taken to have none. */
+    /** Parses the timestamp of the next line. */
     void read(String line) {
         try {
-            find(line);
-        } catch (DateTimeException impossible) {
-            // as in 0000-00-00
-        }
-    }
-
-    private void find(String line) {
-        Matcher full = FULL.matcher(line);
-        if (full.find()) {
-            String zone = Objects.requireNonNullElse(full.group("zone"), "Z");
-            LocalDate date = LocalDate.parse(full.group("date").replace('/', '-'));
-            set(date.atTime(clock(full)).toInstant(ZoneOffset.of(zone)));
-        } else if (!findNamedMonth(line)
-                && !findNumber(IN_JSON, line)
-                && !findNumber(IN_COLUMN, line)
-                && !findSlashed(line)) {
-            Matcher alone = TIME_ALONE.matcher(line);
-            if (!undated.hasDate() && alone.find()) {
-                set(clock(alone));
+            boolean hasDate = readYearFirst(line)
+                    || readNamedMonth(line)
+                    || readUnixTime(UNIX_TIME_IN_JSON, line)
+                    || readUnixTime(UNIX_TIME_IN_COLUMN, line)
+                    || readYearLast(line);
+            if (!hasDate) {
+                readTimeOnly(line);
             }
+        } catch (DateTimeException ignored) {
+            // A line with an invalid date, such as 0000-00-00, is treated as a line without a timestamp.
         }
     }
 
-    private boolean findSlashed(String line) {
-        Matcher slashed = SLASHED.matcher(line);
-        if (!slashed.find()) {
+    private boolean readYearFirst(String line) {
+        Matcher match = YEAR_FIRST.matcher(line);
+        if (!match.find()) {
             return false;
         }
-        LocalTime clock = clock(slashed);
-        Optional<LocalDate> american = date(slashed, "first", "second");
-        Optional<LocalDate> european = date(slashed, "second", "first");
-        needsMonthFirst |= american.isPresent() && european.isEmpty();
-        needsDayFirst |= european.isPresent() && american.isEmpty();
-        undated.set(clock);
-        set(monthFirst, american, clock);
-        set(dayFirst, european, clock);
+
+        String zone = Objects.requireNonNullElse(match.group("zone"), "Z");
+        LocalDate date = LocalDate.parse(match.group("date").replace('/', '-'));
+        setAllClocks(date.atTime(parseTimeOfDay(match)).toInstant(ZoneOffset.of(zone)));
         return true;
     }
 
-    private static Optional<LocalDate> date(Matcher slashed, String month, String day) {
+    private boolean readNamedMonth(String line) {
+        Matcher match = NAMED_MONTH.matcher(line);
+        if (!match.find()) {
+            return false;
+        }
+
+        String day = Objects.requireNonNullElse(match.group("dayAfter"), match.group("dayBefore"));
+        int month = MONTHS.indexOf(match.group("month")) + 1;
+        if (day == null || month == 0) {
+            return false;
+        }
+
+        MonthDay date = MonthDay.of(month, Integer.parseInt(day));
+        int year = match.group("year") == null ? inferYear(date) : Integer.parseInt(match.group("year"));
+        setAllClocks(date.atYear(year).atTime(parseTimeOfDay(match)).toInstant(ZoneOffset.UTC));
+        return true;
+    }
+
+    private int inferYear(MonthDay date) {
+        int year = latestDate.getYear();
+        return date.atYear(year).isAfter(latestDate) ? year - 1 : year;
+    }
+
+    private boolean readUnixTime(Pattern pattern, String line) {
+        Matcher match = pattern.matcher(line);
+        if (!match.find()) {
+            return false;
+        }
+
+        setAllClocks(Instant.ofEpochSecond(Long.parseLong(match.group("seconds")), parseNanos(match, line)));
+        return true;
+    }
+
+    private static int parseNanos(Matcher unixTime, String line) {
+        Matcher separateField = NANOS_IN_JSON.matcher(line);
+        if (separateField.find()) {
+            return Integer.parseInt(separateField.group(1));
+        }
+
+        String fraction = unixTime.group("subseconds") + Objects.requireNonNullElse(unixTime.group("decimals"), "");
+        String padded = fraction + "0".repeat(NANOSECOND_DIGITS);
+        return Integer.parseInt(padded.substring(0, NANOSECOND_DIGITS));
+    }
+
+    private boolean readYearLast(String line) {
+        Matcher match = YEAR_LAST.matcher(line);
+        if (!match.find()) {
+            return false;
+        }
+
+        LocalTime timeOfDay = parseTimeOfDay(match);
+        Optional<LocalDate> monthFirstDate = parseDate(match, "first", "second");
+        Optional<LocalDate> dayFirstDate = parseDate(match, "second", "first");
+        requiresMonthFirst |= monthFirstDate.isPresent() && dayFirstDate.isEmpty();
+        requiresDayFirst |= dayFirstDate.isPresent() && monthFirstDate.isEmpty();
+
+        fallbackClock.set(timeOfDay);
+        setClock(monthFirstClock, monthFirstDate, timeOfDay);
+        setClock(dayFirstClock, dayFirstDate, timeOfDay);
+        return true;
+    }
+
+    private static Optional<LocalDate> parseDate(Matcher match, String monthGroup, String dayGroup) {
         try {
             return Optional.of(LocalDate.of(
-                    Integer.parseInt(slashed.group("year")),
-                    Integer.parseInt(slashed.group(month)),
-                    Integer.parseInt(slashed.group(day))));
-        } catch (DateTimeException impossible) {
+                    Integer.parseInt(match.group("year")),
+                    Integer.parseInt(match.group(monthGroup)),
+                    Integer.parseInt(match.group(dayGroup))));
+        } catch (DateTimeException invalid) {
             return Optional.empty();
         }
     }
 
-    private static void set(LogClock to, Optional<LocalDate> date, LocalTime clock) {
-        date.ifPresentOrElse(day -> to.set(day.atTime(clock).toInstant(ZoneOffset.UTC)), () -> to.set(clock));
+    private void readTimeOnly(String line) {
+        Matcher match = TIME_ONLY.matcher(line);
+        if (!fallbackClock.hasDate() && match.find()) {
+            LocalTime timeOfDay = parseTimeOfDay(match);
+            allClocks.forEach(clock -> clock.set(timeOfDay));
+        }
     }
 
-    private boolean findNamedMonth(String line) {
-        Matcher named = NAMED_MONTH.matcher(line);
-        if (!named.find()) {
-            return false;
+    private static LocalTime parseTimeOfDay(Matcher match) {
+        String text = match.group("time");
+        if (text.length() < "HH:mm:ss".length()) {
+            text = "0" + text;
         }
-        String day = Objects.requireNonNullElse(named.group("after"), named.group("before"));
-        int month = MONTHS.indexOf(named.group("month")) + 1;
-        if (day == null || month == 0) {
-            return false;
+        if (match.group("fraction") != null) {
+            text += "." + match.group("fraction");
         }
-        MonthDay date = MonthDay.of(month, Integer.parseInt(day));
-        int year = date.atYear(today.getYear()).isAfter(today) ? today.getYear() - 1 : today.getYear();
-        if (named.group("year") != null) {
-            year = Integer.parseInt(named.group("year"));
-        }
-        set(date.atYear(year).atTime(clock(named)).toInstant(ZoneOffset.UTC));
-        return true;
-    }
+        LocalTime time = LocalTime.parse(text);
 
-    private boolean findNumber(Pattern pattern, String line) {
-        Matcher number = pattern.matcher(line);
-        if (!number.find()) {
-            return false;
-        }
-        Matcher nanos = NANOS.matcher(line);
-        String fraction = nanos.find()
-                ? "0".repeat(9 - nanos.group(1).length()) + nanos.group(1)
-                : number.group(2) + Objects.requireNonNullElse(number.group(3), "");
-        int nano = Integer.parseInt((fraction + "0".repeat(9)).substring(0, 9));
-        set(Instant.ofEpochSecond(Long.parseLong(number.group(1)), nano));
-        return true;
-    }
-
-    private static LocalTime clock(Matcher found) {
-        String clock = found.group("clock");
-        String fraction = found.group("fraction");
-        LocalTime time =
-                LocalTime.parse((clock.length() < 8 ? "0" : "") + clock + (fraction == null ? "" : "." + fraction));
-        if (found.group("half") == null) {
+        String amPm = match.group("amPm");
+        if (amPm == null) {
             return time;
         }
-        return time.withHour(time.getHour() % 12 + (found.group("half").equals("P") ? 12 : 0));
+        return time.withHour(time.getHour() % 12 + (amPm.equals("P") ? 12 : 0));
     }
 
-    private void set(Instant at) {
-        for (LogClock each : List.of(undated, monthFirst, dayFirst)) {
-            each.set(at);
+    private static void setClock(LogClock clock, Optional<LocalDate> date, LocalTime timeOfDay) {
+        if (date.isPresent()) {
+            clock.set(date.get().atTime(timeOfDay).toInstant(ZoneOffset.UTC));
+        } else {
+            clock.set(timeOfDay);
         }
     }
 
-    private void set(LocalTime clock) {
-        for (LogClock each : List.of(undated, monthFirst, dayFirst)) {
-            each.set(clock);
-        }
+    private void setAllClocks(Instant time) {
+        allClocks.forEach(clock -> clock.set(time));
     }
 
-    /** Returns the clock that reads dates as this log means them, as far as that is known. */
-    private LogClock clock() {
-        if (needsMonthFirst == needsDayFirst) {
-            return undated;
+    /** Returns the clock that fits the dates that have been read so far. */
+    private LogClock bestClock() {
+        if (requiresMonthFirst == requiresDayFirst) {
+            return fallbackClock;
         }
-        return needsMonthFirst ? monthFirst : dayFirst;
+        return requiresMonthFirst ? monthFirstClock : dayFirstClock;
     }
 
-    /** Returns when the last line was written, if the log has its oldest line first. */
+    /** Returns the time of the line that was read last, assuming that the log lists its oldest line first. */
     Instant now() {
-        return clock().now().inOrder();
+        return bestClock().current().ifOldestFirst();
     }
 
-    /** Returns when the last line was written; null: no line so far had a time. */
-    Moment moment() {
-        return isKnown() ? new Moment(undated.now(), monthFirst.now(), dayFirst.now()) : null;
+    /** Returns all possible times of the line that was read last, or null if no line has had a timestamp yet. */
+    Moment currentMoment() {
+        if (!isKnown()) {
+            return null;
+        }
+        return new Moment(fallbackClock.current(), monthFirstClock.current(), dayFirstClock.current());
     }
 
-    /** Returns the time that a line has now that the log was read: before the first time, it is that one. */
-    Instant at(Moment moment) {
-        LogClock clock = clock();
+    /**
+     * Returns the time that matches the log's order and date format. Call this after the last line has been read.
+     *
+     * @param moment null for a line that precedes the first timestamp; such a line gets that timestamp
+     */
+    Instant resolve(Moment moment) {
+        LogClock clock = bestClock();
         if (moment == null) {
-            return clock.at(null);
+            return clock.resolve(null);
         }
-        if (clock == undated) {
-            return clock.at(moment.undated);
+        if (clock == fallbackClock) {
+            return clock.resolve(moment.fallback);
         }
-        return clock.at(clock == monthFirst ? moment.monthFirst : moment.dayFirst);
+        return clock.resolve(clock == monthFirstClock ? moment.monthFirst : moment.dayFirst);
     }
 
-    /** Returns whether the log has its newest line first, as Kibana and Loki export it. */
+    /** Returns true if the log lists its newest line first, as exports from Kibana and Loki do. */
     boolean isNewestFirst() {
-        return clock().isNewestFirst();
+        return bestClock().isNewestFirst();
     }
 
-    /** Returns whether any line had a time. */
+    /** Returns true if at least one line had a timestamp. */
     boolean isKnown() {
-        return undated.isKnown();
+        return fallbackClock.hasTimestamps();
     }
 
-    /** Returns how to write times between these two: with the date if they are not of one day. */
-    String format(Instant first, Instant last, Instant at) {
+    /**
+     * Formats a time, with its date only if {@code logStart} and {@code logEnd} are on different days. Returns an empty
+     * string if the log has no timestamps.
+     */
+    String format(Instant logStart, Instant logEnd, Instant time) {
         if (!isKnown()) {
             return "";
         }
-        boolean isOneDay = !clock().hasDate() || LogClock.day(first).equals(LogClock.day(last));
-        String pattern = isOneDay ? "HH:mm:ss.SSS" : "yyyy-MM-dd HH:mm:ss.SSS";
-        return DateTimeFormatter.ofPattern(pattern).withZone(ZoneOffset.UTC).format(at);
+
+        boolean isSameDay = LogClock.utcDate(logStart).equals(LogClock.utcDate(logEnd));
+        String pattern = isSameDay || !bestClock().hasDate() ? "HH:mm:ss.SSS" : "yyyy-MM-dd HH:mm:ss.SSS";
+        return DateTimeFormatter.ofPattern(pattern).withZone(ZoneOffset.UTC).format(time);
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.cluster.embedded;
 
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.time.Instant;
 import java.util.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -9,22 +10,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.core.cli.Messages;
 
-/** Explains logs of several nodes and files, as people save them. */
+/** Tests the explanation of logs that combine several nodes or files, in the formats that common tools export. */
 class LogLinesTest {
-    private static final String
-            STARTING = "INFO [SharedServer id=%d] Starting SharedServer (kafka.server.SharedServer)",
-            CAUGHT_UP =
-                    "INFO [MetadataLoader id=%d] initializeNewPublishers: The loader finished catching up to the"
-                            + " current high water mark of 40 (org.apache.kafka.image.loader.MetadataLoader)",
-            FATAL = "ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)",
-            UNCLEAN =
-                    "INFO [QuorumController id=%d] UNCLEAN partition change for orders-0 with topic ID x: isr: [2] ->"
-                            + " [3], leader: 2 -> 3, leaderEpoch: 4 -> 5 (org.apache.kafka.controller)",
-            FENCED =
-                    "INFO [QuorumController id=%d] Replayed BrokerRegistrationChangeRecord modifying the registration"
-                            + " for broker 2: BrokerRegistrationChangeRecord(brokerId=2, brokerEpoch=9, fenced=1,"
-                            + " inControlledShutdown=0, logDirs=[]) (org.apache.kafka.controller)",
-            ELECTED = "INFO [QuorumController id=%d] Becoming the active controller at epoch %d, next write offset 9.";
+    private static final String STARTING =
+            "INFO [SharedServer id=%d] Starting SharedServer (kafka.server.SharedServer)";
+    private static final String CAUGHT_UP =
+            "INFO [MetadataLoader id=%d] initializeNewPublishers: The loader finished catching up to the"
+                    + " current high water mark of 40 (org.apache.kafka.image.loader.MetadataLoader)";
+    private static final String FATAL = "ERROR Exiting Kafka due to fatal exception (kafka.Kafka$)";
+    private static final String UNCLEAN =
+            "INFO [QuorumController id=%d] UNCLEAN partition change for orders-0 with topic ID x: isr: [2] ->"
+                    + " [3], leader: 2 -> 3, leaderEpoch: 4 -> 5 (org.apache.kafka.controller)";
+    private static final String FENCED =
+            "INFO [QuorumController id=%d] Replayed BrokerRegistrationChangeRecord modifying the registration"
+                    + " for broker 2: BrokerRegistrationChangeRecord(brokerId=2, brokerEpoch=9, fenced=1,"
+                    + " inControlledShutdown=0, logDirs=[]) (org.apache.kafka.controller)";
+    private static final String ELECTED =
+            "INFO [QuorumController id=%d] Becoming the active controller at epoch %d, next write offset 9.";
 
     private static List<String> explain(List<String> lines) {
         LogExplainer explainer = new LogExplainer(Messages.of("en", LogExplainer.BUNDLE));
@@ -32,21 +34,21 @@ class LogLinesTest {
         return explainer.sentences().stream().map(Object::toString).toList();
     }
 
-    private static String at(String time, String line, Object... ids) {
-        return "[2026-12-20 " + time + "] " + line.formatted(ids);
+    private static String logLine(String time, String template, Object... arguments) {
+        return "[2026-12-20 " + time + "] " + template.formatted(arguments);
     }
 
-    private static String inSync(String time, int node, String ids) {
-        return at(
+    private static String isrLine(String time, int node, String isr) {
+        return logLine(
                 time,
                 "INFO [Broker id=%d] Skipped the become-follower state change for orders-0 with topic id Some(x),"
                         + " partition registration PartitionRegistration(replicas=[1, 2, 3], isr=[%s], leader=1)"
                         + " (state.change.logger)",
                 node,
-                ids);
+                isr);
     }
 
-    /** As {@code docker compose logs}, {@code kubectl logs --prefix} and {@code grep} print it. */
+    /** The prefixes come from {@code docker compose logs}, {@code kubectl logs --prefix}, grep and journald. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -55,15 +57,17 @@ class LogLinesTest {
                 "kafka-%d/server.log:",
                 "Dec 20 10:00:00 kafka-%d kafka[7]: "
             })
-    void aNodeThatFailsToStartHidesNoOther(String source) {
-        String failing = source.formatted(3), other = source.formatted(1);
+    void crashLoopOfOneNodeDoesNotHideEventsOfOthers(String prefixFormat) {
+        String failingPrefix = prefixFormat.formatted(3);
+        String otherPrefix = prefixFormat.formatted(1);
         List<String> lines = new ArrayList<>();
         for (int minute = 10; minute < 15; minute++) {
-            lines.add(failing + at("10:" + minute + ":00,000", STARTING, 3));
-            lines.add(failing + at("10:" + minute + ":01,000", FATAL));
+            lines.add(failingPrefix + logLine("10:" + minute + ":00,000", STARTING, 3));
+            lines.add(failingPrefix + logLine("10:" + minute + ":01,000", FATAL));
         }
-        lines.add(3, other + at("10:11:00,500", FENCED, 1));
-        lines.add(4, other + at("10:11:00,600", UNCLEAN, 1));
+        lines.add(3, otherPrefix + logLine("10:11:00,500", FENCED, 1));
+        lines.add(4, otherPrefix + logLine("10:11:00,600", UNCLEAN, 1));
+
         assertEquals(
                 List.of(
                         "10:10:01.000 Node 3 ended with a fatal error again and again, the last time at 10:14:01.000.",
@@ -73,69 +77,78 @@ class LogLinesTest {
                 explain(lines));
     }
 
-    /** Of lines without a source, nobody knows whose they are. */
+    /** A line with neither a node ID nor a prefix could come from any node. */
     @Test
-    void noNodeIsAccusedOfWhatAnotherMayHaveDone() {
-        List<String> lines =
-                List.of(at("10:00:00,000", STARTING, 3), at("10:00:00,100", FENCED, 1), at("10:00:01,000", FATAL));
+    void ignoresAFatalErrorFromAnUnknownNode() {
+        List<String> lines = List.of(
+                logLine("10:00:00,000", STARTING, 3),
+                logLine("10:00:00,100", FENCED, 1),
+                logLine("10:00:01,000", FATAL));
+
         assertEquals(List.of("10:00:00.100 Broker 2 was fenced."), explain(lines));
     }
 
-    /** As with {@code docker logs --tail}. */
+    /** The output of {@code docker logs --tail} can begin in the middle of a startup. */
     @Test
-    void aLogMayBeginWhileTheNodeStarts() {
-        List<String> said = explain(List.of(
-                at("10:00:00,000", UNCLEAN, 1),
-                at("10:00:00,100", FENCED, 1),
-                at("10:00:00,200", CAUGHT_UP, 1),
-                at("10:00:00,300", UNCLEAN, 1),
-                at("10:00:05,000", FENCED, 1)));
-        assertEquals(List.of("10:00:05.000 Broker 2 was fenced."), said);
+    void ignoresReplayedRecordsIfTheLogBeginsDuringStartup() {
+        List<String> sentences = explain(List.of(
+                logLine("10:00:00,000", UNCLEAN, 1),
+                logLine("10:00:00,100", FENCED, 1),
+                logLine("10:00:00,200", CAUGHT_UP, 1),
+                logLine("10:00:00,300", UNCLEAN, 1),
+                logLine("10:00:05,000", FENCED, 1)));
+
+        assertEquals(List.of("10:00:05.000 Broker 2 was fenced."), sentences);
     }
 
-    /** A broker that registers after its controller has caught up does so now. */
+    /** A broker epoch at or above the high watermark of the replay must come from a new registration. */
     @Test
-    void aRecordBeyondTheOldEndIsNew() {
-        String again = FENCED.replace("brokerEpoch=9", "brokerEpoch=40");
-        List<String> said = explain(List.of(
-                at("10:00:00,000", STARTING, 1),
-                at("10:00:01,000", CAUGHT_UP, 1),
-                at("10:00:01,100", FENCED, 1),
-                at("10:00:01,900", "INFO [QuorumController id=1] Replayed PartitionRecord for new partition x-0"),
-                at("10:00:02,700", FENCED, 1),
-                at("10:00:03,600", again, 1)));
-        assertEquals(List.of("10:00:00.000 Node 1 was started.", "10:00:03.600 Broker 2 was fenced."), said);
+    void reportsARecordBeyondTheEndOfTheReplay() {
+        String fencedInNewEpoch = FENCED.replace("brokerEpoch=9", "brokerEpoch=40");
+
+        List<String> sentences = explain(List.of(
+                logLine("10:00:00,000", STARTING, 1),
+                logLine("10:00:01,000", CAUGHT_UP, 1),
+                logLine("10:00:01,100", FENCED, 1),
+                logLine("10:00:01,900", "INFO [QuorumController id=1] Replayed PartitionRecord for new partition x-0"),
+                logLine("10:00:02,700", FENCED, 1),
+                logLine("10:00:03,600", fencedInNewEpoch, 1)));
+
+        assertEquals(List.of("10:00:00.000 Node 1 was started.", "10:00:03.600 Broker 2 was fenced."), sentences);
     }
 
     @Test
-    void whatChangedWhileANodeWasAwayIsNoNews() {
-        List<String> said = explain(List.of(
-                inSync("10:00:00,000", 1, "1, 2, 3"),
-                at("11:00:00,000", STARTING, 1),
-                at("11:00:01,000", "INFO [QuorumController id=1] In the new epoch 7, the leader is 2."),
-                at("11:00:02,000", CAUGHT_UP, 1),
-                inSync("11:00:02,500", 1, "1, 2"),
-                inSync("11:00:09,000", 1, "1, 2, 3")));
+    void ignoresIsrChangesFromWhileTheNodeWasDown() {
+        List<String> sentences = explain(List.of(
+                isrLine("10:00:00,000", 1, "1, 2, 3"),
+                logLine("11:00:00,000", STARTING, 1),
+                logLine("11:00:01,000", "INFO [QuorumController id=1] In the new epoch 7, the leader is 2."),
+                logLine("11:00:02,000", CAUGHT_UP, 1),
+                isrLine("11:00:02,500", 1, "1, 2"),
+                isrLine("11:00:09,000", 1, "1, 2, 3")));
+
         assertEquals(
                 List.of(
                         "11:00:00.000 Node 1 was started.",
                         "11:00:01.000 Node 2 was the active controller, epoch 7.",
                         "11:00:09.000 The in-sync replicas of orders-0 changed from 1, 2 to 1, 2, 3."),
-                said);
+                sentences);
     }
 
-    /** Lines of the same time are in reverse, too. */
+    /** In such a log, lines with equal timestamps are also reversed. */
     @Test
-    void theNewestLineMayBeFirst() {
+    void readsALogWithTheNewestLineFirst() {
         List<String> lines = new ArrayList<>(List.of(
-                inSync("10:00:00,000", 1, "1, 2, 3"),
-                inSync("10:05:00,000", 1, "1, 3"),
-                inSync("10:05:00,000", 1, "1"),
-                inSync("10:09:00,000", 1, "1, 2, 3")));
-        List<String> said = explain(lines);
-        assertEquals(3, said.size(), said::toString);
+                isrLine("10:00:00,000", 1, "1, 2, 3"),
+                isrLine("10:05:00,000", 1, "1, 3"),
+                isrLine("10:05:00,000", 1, "1"),
+                isrLine("10:09:00,000", 1, "1, 2, 3")));
+
+        List<String> sentences = explain(lines);
+        assertEquals(3, sentences.size(), sentences::toString);
+
         Collections.reverse(lines);
-        assertEquals(said, explain(lines));
+        assertEquals(sentences, explain(lines));
     }
 
     @ParameterizedTest
@@ -152,55 +165,65 @@ class LogLinesTest {
                 "{\"instant\":{\"epochSecond\":%5$d,\"nanoOfSecond\":%4$d000000},\"message\":\"%1$s\"}",
                 "{\"__REALTIME_TIMESTAMP\":\"%5$d%4$03d000\",\"MESSAGE\":\"%1$s\"}",
             })
-    void midnightSeparatesInEitherOrder(String form) {
-        long midnight = java.time.Instant.parse("2026-12-21T00:00:00Z").getEpochSecond();
+    void handlesMidnightInBothLineOrders(String lineFormat) {
+        long midnightSeconds = Instant.parse("2026-12-21T00:00:00Z").getEpochSecond();
         List<String> lines = new ArrayList<>(List.of(
-                form.formatted(ELECTED.formatted(2, 7), 20, "23:59:50", 12, midnight - 10),
-                form.formatted(ELECTED.formatted(1, 8), 21, "00:00:10", 100, midnight + 10)));
-        List<String> said = explain(lines);
-        assertEquals(2, said.size(), said::toString);
-        assertTrue(said.get(0).endsWith("23:59:50.012 Node 2 became the active controller, epoch 7."), said.get(0));
-        assertTrue(said.get(1).endsWith("00:00:10.100 Node 1 became the active controller, epoch 8."), said.get(1));
+                lineFormat.formatted(ELECTED.formatted(2, 7), 20, "23:59:50", 12, midnightSeconds - 10),
+                lineFormat.formatted(ELECTED.formatted(1, 8), 21, "00:00:10", 100, midnightSeconds + 10)));
+
+        List<String> sentences = explain(lines);
+        assertEquals(2, sentences.size(), sentences::toString);
+        assertTrue(
+                sentences.get(0).endsWith("23:59:50.012 Node 2 became the active controller, epoch 7."),
+                sentences.get(0));
+        assertTrue(
+                sentences.get(1).endsWith("00:00:10.100 Node 1 became the active controller, epoch 8."),
+                sentences.get(1));
+
         Collections.reverse(lines);
-        assertEquals(said, explain(lines));
+        assertEquals(sentences, explain(lines));
     }
 
-    /** As Grafana saves what it shows. */
+    /** Grafana exports log lines in this format. */
     @Test
-    void anArrayOfJsonHasManyLines() {
+    void splitsAJsonArrayIntoLines() {
         String line = "{\"line\":\"%s\",\"timestamp\":\"17977572%d0120000000\",\"fields\":{\"pod\":\"kafka-1\"}}";
-        String all = "[" + line.formatted(ELECTED.formatted(1, 8), 2) + "," + line.formatted(ELECTED.formatted(2, 7), 1)
-                + "]";
+        String jsonArray = "[" + line.formatted(ELECTED.formatted(1, 8), 2) + ","
+                + line.formatted(ELECTED.formatted(2, 7), 1) + "]";
+
         assertEquals(
                 List.of(
                         "09:00:10.120 Node 2 became the active controller, epoch 7.",
                         "09:00:20.120 Node 1 became the active controller, epoch 8."),
-                explain(List.of(all)));
+                explain(List.of(jsonArray)));
     }
 
-    /** As {@code cat server.log*} joins them: the file of this hour is first. */
+    /** The command {@code cat server.log*} prints the current hour's file before the older files. */
     @Test
-    void whatWasInSyncIsKnownFromTheFileOfTheHourBefore() {
-        List<String> said = explain(List.of(
-                inSync("11:00:10,000", 1, "1, 3"),
-                inSync("11:40:00,000", 1, "1, 2, 3"),
-                inSync("10:10:00,000", 1, "1, 2, 3"),
-                inSync("10:40:00,000", 1, "1, 2, 3")));
-        assertEquals(2, said.size(), said::toString);
+    void takesThePreviousIsrFromAnOlderFile() {
+        List<String> sentences = explain(List.of(
+                isrLine("11:00:10,000", 1, "1, 3"),
+                isrLine("11:40:00,000", 1, "1, 2, 3"),
+                isrLine("10:10:00,000", 1, "1, 2, 3"),
+                isrLine("10:40:00,000", 1, "1, 2, 3")));
+
+        assertEquals(2, sentences.size(), sentences::toString);
         assertTrue(
-                said.get(0).startsWith("11:00:10.000 ") && said.get(0).endsWith("from 1, 2, 3 to 1, 3."), said.get(0));
+                sentences.get(0).startsWith("11:00:10.000 ") && sentences.get(0).endsWith("from 1, 2, 3 to 1, 3."),
+                sentences.get(0));
     }
 
-    /** Two accounts of the same hour are not mixed into changes that there were not. */
+    /** Interleaving the two passes through the same hour would show ISR changes that never happened. */
     @Test
-    void aClockMayBeSetBack() {
-        List<String> said = explain(List.of(
-                inSync("10:00:00,000", 1, "1, 2, 3"),
-                inSync("10:20:00,000", 1, "1, 2, 3"),
-                inSync("10:50:00,000", 1, "1, 2, 3"),
-                inSync("10:10:00,000", 1, "1, 3"),
-                inSync("10:30:00,000", 1, "1, 3"),
-                inSync("10:55:00,000", 1, "1, 3")));
-        assertEquals(List.of(), said);
+    void reportsNoFalseChangesAfterTheClockIsSetBack() {
+        List<String> sentences = explain(List.of(
+                isrLine("10:00:00,000", 1, "1, 2, 3"),
+                isrLine("10:20:00,000", 1, "1, 2, 3"),
+                isrLine("10:50:00,000", 1, "1, 2, 3"),
+                isrLine("10:10:00,000", 1, "1, 3"),
+                isrLine("10:30:00,000", 1, "1, 3"),
+                isrLine("10:55:00,000", 1, "1, 3")));
+
+        assertEquals(List.of(), sentences);
     }
 }

@@ -10,17 +10,24 @@ import java.util.concurrent.Callable;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
 
-/** Compares clients that connect through a witness with the same ones that connect directly. */
+/** Measures the overhead of the {@code witness} proxy by running the same clients with and without it. */
 class WitnessCost {
-    private static final int PORT = 28_092;
-    private static final String THROUGH = "localhost:" + PORT;
-    private static final int SLOW_RATE = 5_000;
+    private static final int WITNESS_PORT = 28_092;
+    private static final String WITNESS_ADDRESS = "localhost:" + WITNESS_PORT;
+    private static final int POLL_INTERVAL_MS = 50;
+
+    /** Latency is measured at a rate that the brokers sustain easily. */
+    private static final int LATENCY_RECORDS_PER_SECOND = 5_000;
+
+    private static final int LATENCY_RUN_SECONDS = 10;
 
     private final Commands commands;
     private final Loads loads;
     private final int rounds;
     private final int records;
-    private final Map<String, List<Double>> cpu = new LinkedHashMap<>();
+
+    /** The proxy's CPU time per record in each round, by client. */
+    private final Map<String, List<Double>> cpuMicrosPerRecord = new LinkedHashMap<>();
 
     private Process witness;
 
@@ -32,85 +39,117 @@ class WitnessCost {
     }
 
     void compare() throws Exception {
-        witness = new ProcessBuilder((loads.command("witness", "Witness") + " --listen " + PORT + " -b "
-                                + Cli.Common.LAB_NODES + " --ledger " + commands.home.resolve("witness.jsonl"))
-                        .split(" +"))
-                .redirectErrorStream(true)
-                .redirectOutput(commands.home.resolve("witness.out").toFile())
-                .start();
+        witness = startWitness();
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) Cli.Common.LAB_NODES))) {
             awaitWitness();
+
             loads.interleave(
                     "perf through the witness",
-                    () -> watched("perf", () -> loads.load(admin, loads.perf(THROUGH))),
+                    () -> measureWitnessCpu("perf", () -> loads.load(admin, loads.perf(WITNESS_ADDRESS))),
                     "perf",
                     () -> loads.load(admin, loads.perf(Cli.Common.LAB_NODES)));
             loads.interleave(
                     "consumer-perf through the witness",
-                    () -> watched("consumer-perf", () -> loads.fetch(THROUGH)),
+                    () -> measureWitnessCpu("consumer-perf", () -> loads.fetch(WITNESS_ADDRESS)),
                     "consumer-perf",
                     () -> loads.fetch(Cli.Common.LAB_NODES));
+
             compareLatency(admin);
+            printResourceUsage();
         } finally {
             witness.destroyForcibly().waitFor();
         }
     }
 
+    private Process startWitness() throws Exception {
+        String command = loads.command("witness", "Witness") + " --listen " + WITNESS_PORT + " -b "
+                + Cli.Common.LAB_NODES + " --ledger " + commands.home.resolve("witness.jsonl");
+        return new ProcessBuilder(command.split(" +"))
+                .redirectErrorStream(true)
+                .redirectOutput(witnessOutput().toFile())
+                .start();
+    }
+
+    private Path witnessOutput() {
+        return commands.home.resolve("witness.out");
+    }
+
     private void awaitWitness() throws Exception {
         while (true) {
             if (!witness.isAlive()) {
-                throw new IOException("The witness ended: " + Files.readString(commands.home.resolve("witness.out")));
+                throw new IOException("The witness ended: " + Files.readString(witnessOutput()));
             }
-            try (Socket open = new Socket("localhost", PORT)) {
+            try (Socket probe = new Socket("localhost", WITNESS_PORT)) {
                 return;
-            } catch (IOException notYet) {
-                Thread.sleep(50);
+            } catch (IOException notListeningYet) {
+                Thread.sleep(POLL_INTERVAL_MS);
             }
         }
     }
 
-    /** Runs a client through the witness, whose CPU a record it notes. */
-    private Loads.Loaded watched(String client, Callable<Loads.Loaded> run) throws Exception {
-        double before = cpuUs();
-        Loads.Loaded result = run.call();
-        cpu.computeIfAbsent(client, c -> new ArrayList<>()).add((cpuUs() - before) / records);
+    /** Runs a workload and records how much CPU time the proxy used per record. */
+    private Loads.Loaded measureWitnessCpu(String client, Callable<Loads.Loaded> workload) throws Exception {
+        double startMicros = witnessCpuMicros();
+        Loads.Loaded result = workload.call();
+
+        double microsPerRecord = (witnessCpuMicros() - startMicros) / records;
+        cpuMicrosPerRecord.computeIfAbsent(client, key -> new ArrayList<>()).add(microsPerRecord);
         return result;
     }
 
-    private double cpuUs() {
+    private double witnessCpuMicros() {
         return witness.info().totalCpuDuration().orElse(Duration.ZERO).toNanos() / 1e3;
     }
 
-    /** Compares the median latency at a rate that the brokers reach easily, and prints what the witness has used. */
+    /** Compares the median latencies. The two variants take turns to run first. */
     private void compareLatency(Admin admin) throws Exception {
-        List<Double> differences = new ArrayList<>();
-        System.out.printf("A: perf at %d records/s through the witness%nB: perf%n", SLOW_RATE);
+        System.out.printf("A: perf at %d records/s through the witness%nB: perf%n", LATENCY_RECORDS_PER_SECOND);
         System.out.printf("%5s %9s %9s %9s%n", "round", "A p50 ms", "B p50 ms", "A - B ms");
-        for (int i = 0; i <= rounds; i++) { // round 0 warms the brokers
-            double a = i % 2 == 1 ? median(admin, THROUGH) : 0;
-            double b = median(admin, Cli.Common.LAB_NODES);
-            if (i % 2 == 0) {
-                a = median(admin, THROUGH);
+
+        List<Double> differencesMs = new ArrayList<>();
+        for (int round = 0; round <= rounds; round++) {
+            double proxiedMs;
+            double directMs;
+            if (round % 2 == 1) {
+                proxiedMs = medianLatencyMs(admin, WITNESS_ADDRESS);
+                directMs = medianLatencyMs(admin, Cli.Common.LAB_NODES);
+            } else {
+                directMs = medianLatencyMs(admin, Cli.Common.LAB_NODES);
+                proxiedMs = medianLatencyMs(admin, WITNESS_ADDRESS);
             }
-            if (i == 0) {
-                continue;
+
+            // Round 0 only warms up the brokers.
+            if (round > 0) {
+                double differenceMs = proxiedMs - directMs;
+                differencesMs.add(differenceMs);
+                System.out.printf(Locale.ROOT, "%5d %9.2f %9.2f %9.2f%n", round, proxiedMs, directMs, differenceMs);
             }
-            differences.add(a - b);
-            System.out.printf(Locale.ROOT, "%5d %9.2f %9.2f %9.2f%n", i, a, b, a - b);
         }
-        System.out.println("A - B, median (range), ms: " + Commands.spread(differences));
-        cpu.forEach((client, us) -> System.out.printf(
-                "The witness's CPU a record of %s, median (range), us: %s%n",
-                client, Commands.spread(us.subList(1, us.size())))); // without round 0
+
+        System.out.println("A - B, median (range), ms: " + Commands.spread(differencesMs));
+    }
+
+    private void printResourceUsage() throws Exception {
+        cpuMicrosPerRecord.forEach((client, samples) -> {
+            List<Double> afterWarmUp = samples.subList(1, samples.size());
+            System.out.printf(
+                    "The witness's CPU a record of %s, median (range), us: %s%n", client, Commands.spread(afterWarmUp));
+        });
         System.out.printf(Locale.ROOT, "The witness's peak memory, MB: %.0f%n", Loads.peakMb(witness.pid()));
     }
 
-    private double median(Admin admin, String servers) throws Exception {
+    private double medianLatencyMs(Admin admin, String servers) throws Exception {
         Path events = commands.home.resolve("latency.jsonl");
         Files.deleteIfExists(events);
         Loads.freshTopic(admin);
-        loads.watch(loads.command("perf", "PerfTest") + " --topic bench --record-size 1000 --throughput " + SLOW_RATE
-                + " --num-records " + 10 * SLOW_RATE + " --bootstrap-server " + servers + " --events " + events);
+
+        loads.watch(loads.command("perf", "PerfTest")
+                + " --topic bench --record-size 1000"
+                + " --throughput " + LATENCY_RECORDS_PER_SECOND
+                + " --num-records " + LATENCY_RUN_SECONDS * LATENCY_RECORDS_PER_SECOND
+                + " --bootstrap-server " + servers
+                + " --events " + events);
+
         for (String line : Files.readAllLines(events)) {
             Map<String, Object> event = JSON.std.mapFrom(line);
             if (event.get("type").equals("perf-summary")) {

@@ -17,64 +17,73 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
-/** Compares what resilient-producer notes with what a witness notes of it, also while nodes die. */
+/** Tests that the witness proxy and resilient-producer record the same acknowledgements, even if nodes are killed. */
 @Order(71)
 @Tag("records")
 class WitnessAgreementTest {
     private static final String TOPIC = "agreed";
     private static final int RUNS = 50;
-    /** In each tenth run, a leader is killed. */
-    private static final int WITH_FAULT = 10;
+    private static final int RECORDS_PER_RUN = 300;
+    private static final int RUNS_PER_LEADER_KILL = 10;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @Tag("soak")
     @Test
-    void ofFiftyRunsEachRecordIsNotedAlike() throws Exception {
+    void bothLedgersListTheSameAcknowledgedRecords() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic(TOPIC, "--partitions", "3");
-        int records = 0;
+
+        int totalRecords = 0;
         for (int run = 0; run < RUNS; run++) {
-            Path own = folder.resolve("own-" + run), seen = folder.resolve("seen-" + run);
-            boolean hasFault = run % WITH_FAULT == WITH_FAULT - 1;
-            produce(own, seen, hasFault);
-            Set<String> told = acknowledged(own);
-            assertEquals(told, acknowledged(seen), "run " + run);
-            records += told.size();
-            if (hasFault) {
+            Path producerLedger = directory.resolve("own-" + run);
+            Path witnessLedger = directory.resolve("seen-" + run);
+            boolean killsLeader = run % RUNS_PER_LEADER_KILL == RUNS_PER_LEADER_KILL - 1;
+
+            produce(producerLedger, witnessLedger, killsLeader);
+
+            Set<String> expected = acknowledgedRecords(producerLedger);
+            assertEquals(expected, acknowledgedRecords(witnessLedger), "run " + run);
+            totalRecords += expected.size();
+            if (killsLeader) {
                 TestCluster.healthy();
             }
         }
-        assertEquals(RUNS * 300, records);
+
+        assertEquals(RUNS * RECORDS_PER_RUN, totalRecords);
     }
 
-    private static void produce(Path own, Path seen, boolean hasFault) throws Exception {
+    private static void produce(Path producerLedger, Path witnessLedger, boolean killsLeader) throws Exception {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
-        Upstream cluster = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
-        try (WitnessLedger ledger = new WitnessLedger(seen, common);
-                WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), cluster, ledger)) {
-            CompletableFuture<TestCluster.Run> killed = CompletableFuture.completedFuture(null);
-            if (hasFault) {
-                killed = CompletableFuture.supplyAsync(() -> TestCluster.killNode("leader:" + TOPIC + "-0"));
+        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+
+        try (WitnessLedger ledger = new WitnessLedger(witnessLedger, common);
+                WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {
+            CompletableFuture<TestCluster.Run> kill = CompletableFuture.completedFuture(null);
+            if (killsLeader) {
+                kill = CompletableFuture.supplyAsync(() -> TestCluster.killNode("leader:" + TOPIC + "-0"));
             }
-            String[] args = {"--topic", TOPIC, "--count", "300", "--rate", hasFault ? "100" : "1000"};
-            TestCluster.Run sent = TestCluster.run(
+
+            String rate = killsLeader ? "100" : "1000";
+            String[] args = {"--topic", TOPIC, "--count", "" + RECORDS_PER_RUN, "--rate", rate};
+            TestCluster.Run producerRun = TestCluster.run(
                     ResilientProducer::run,
-                    TestCluster.with(args, "-b", "localhost:" + proxy.port(), "--ledger", own.toString()));
-            assertEquals(0, sent.code(), sent.toString());
-            killed.join();
+                    TestCluster.with(args, "-b", "localhost:" + proxy.port(), "--ledger", producerLedger.toString()));
+            assertEquals(Cli.OK, producerRun.code(), producerRun.toString());
+            kill.join();
         }
     }
 
-    /** Returns partition and offset of each record that was acknowledged. */
-    private static Set<String> acknowledged(Path ledger) throws IOException {
+    /** Returns each acknowledged record as {@code partition:offset}. */
+    private static Set<String> acknowledgedRecords(Path ledger) throws IOException {
         Set<String> acknowledged = new TreeSet<>();
         for (String text : Files.readAllLines(ledger)) {
             Map<String, Object> line = JSON.std.mapFrom(text);
             if (!(line.get("offset") instanceof Number offset)) {
                 continue;
             }
+
             int count = (int) line.getOrDefault("count", 1);
             for (int i = 0; i < count; i++) {
                 acknowledged.add(line.get("partition") + ":" + (offset.longValue() + i));

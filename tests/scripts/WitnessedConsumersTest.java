@@ -16,13 +16,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
-/** Consumers in any language, as they are, read through a witness: what their group skipped is found, and only that. */
+/** Tests that the witness proxy finds exactly the records that unmodified consumers in other languages skip. */
 @Order(63)
 @Tag("records")
 class WitnessedConsumersTest {
     private static final int RECORDS = 300;
 
-    private static final String KAFKA_PYTHON = """
+    private static final String KAFKA_PYTHON_SCRIPT = """
         import os
         from kafka import KafkaConsumer
         consumer = KafkaConsumer('delivered', bootstrap_servers=os.environ['KAFKA_BOOTSTRAP'], group_id='kafka-python',
@@ -32,8 +32,8 @@ class WitnessedConsumersTest {
         consumer.close()
         """;
 
-    /** Begins at the log's end when it comes back, and not where its group was. */
-    private static final String CONFLUENT = """
+    /** The second consumer seeks to the end of the log instead of resuming at the committed offset. */
+    private static final String SEEK_TO_END_SCRIPT = """
         import os
         from confluent_kafka import Consumer, OFFSET_END, Producer
         servers = {'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP']}
@@ -62,7 +62,7 @@ class WitnessedConsumersTest {
         second.close()
         """;
 
-    private static final String KAFKAJS = """
+    private static final String KAFKAJS_SCRIPT = """
         const { Kafka, logLevel } = require('kafkajs');
         const kafka = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP], logLevel: logLevel.NOTHING });
         const consumer = kafka.consumer({ groupId: 'kafkajs' });
@@ -85,81 +85,90 @@ class WitnessedConsumersTest {
         """;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @BeforeAll
-    static void records() throws Exception {
+    static void createTopicsAndRecords() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("delivered", "--partitions", "3");
         TestCluster.createTopic("reset", "--partitions", "1");
-        Map<String, Object> servers = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
-        try (var producer = new KafkaProducer<>(servers, new StringSerializer(), new StringSerializer())) {
-            for (int n = 0; n < RECORDS; n++) {
-                producer.send(new ProducerRecord<>("delivered", n % 3, null, "" + n));
+
+        Map<String, Object> config = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < RECORDS; i++) {
+                producer.send(new ProducerRecord<>("delivered", i % 3, null, "" + i));
             }
         }
     }
 
     static Stream<List<String>> consumers() {
         String kcat = "kcat -C -b {bootstrap} -e -X auto.offset.reset=earliest -G kcat delivered";
-        return Stream.of(List.of(kcat.split(" ")), List.of("/usr/bin/python3", "-c", KAFKA_PYTHON));
+        return Stream.of(List.of(kcat.split(" ")), List.of("/usr/bin/python3", "-c", KAFKA_PYTHON_SCRIPT));
     }
 
     @ParameterizedTest
     @MethodSource("consumers")
-    void aConsumerThatWasDeliveredWhatItCommittedPasses(List<String> consumer) throws Exception {
-        requireInstalled(consumer);
-        Map<String, Object> verdict = verdict(0, consumer);
-        assertEquals(List.of("pass", RECORDS, 0), values(verdict, "verdict", "committed", "deliveredTwice"));
+    void consumerThatCommitsOnlyDeliveredRecordsPasses(List<String> consumer) throws Exception {
+        assumeInstalled(consumer);
+
+        Map<String, Object> verdict = runThroughWitness(Cli.OK, consumer);
+
+        assertEquals(List.of("pass", RECORDS, 0), fieldValues(verdict, "verdict", "committed", "deliveredTwice"));
     }
 
     @Test
-    void whatAResetOfThePositionSkippedIsFoundByOffset() throws Exception {
-        List<String> program = List.of("/usr/bin/python3", "-c", CONFLUENT);
-        requireInstalled(program);
-        Map<String, Object> verdict = verdict(13, program);
+    void reportsTheOffsetsThatASeekSkipped() throws Exception {
+        List<String> program = List.of("/usr/bin/python3", "-c", SEEK_TO_END_SCRIPT);
+        assumeInstalled(program);
+
+        Map<String, Object> verdict = runThroughWitness(Cli.ANOMALY, program);
+
         int committed = (int) verdict.get("committed");
         assertTrue(committed > 150, verdict.toString());
-        // All but the first hundred, and the last record, which it was delivered and then committed.
-        assertEquals(List.of("fail", committed - 101, 0), values(verdict, "verdict", "skipped", "ahead"));
+
+        // The group received only the first 100 records and the last one.
+        assertEquals(List.of("fail", committed - 101, 0), fieldValues(verdict, "verdict", "skipped", "ahead"));
         List<?> examples = (List<?>) verdict.get("examples");
         assertEquals(100, ((Map<?, ?>) examples.get(0)).get("offset"));
     }
 
     @Tag("soak")
     @Test
-    void kafkajsIsJudgedAsItIs() throws Exception {
+    void checksAnUnmodifiedKafkaJsConsumer() throws Exception {
         TestCluster.createTopic("of-kafkajs", "--partitions", "3");
-        String[] install = {"npm", "install", "--prefer-offline", "--no-audit", "--prefix", "" + folder, "kafkajs"};
+        String[] install = {"npm", "install", "--prefer-offline", "--no-audit", "--prefix", "" + directory, "kafkajs"};
         assumeTrue(succeeds(install), "npm cannot install kafkajs");
-        Path program = Files.writeString(folder.resolve("app.js"), KAFKAJS);
-        Map<String, Object> verdict = verdict(0, List.of("node", "" + program));
-        assertEquals(List.of("pass", RECORDS), values(verdict, "verdict", "committed"));
+        Path program = Files.writeString(directory.resolve("app.js"), KAFKAJS_SCRIPT);
+
+        Map<String, Object> verdict = runThroughWitness(Cli.OK, List.of("node", "" + program));
+
+        assertEquals(List.of("pass", RECORDS), fieldValues(verdict, "verdict", "committed"));
     }
 
-    private static List<Object> values(Map<String, Object> verdict, String... names) {
+    private static List<Object> fieldValues(Map<String, Object> verdict, String... names) {
         return Stream.of(names).map(verdict::get).toList();
     }
 
-    /** Runs a program through a witness, and returns what is said of its consumers. */
-    private static Map<String, Object> verdict(int code, List<String> program) throws Exception {
+    /** Runs a program through the proxy, and returns the verdict on its consumers. */
+    private static Map<String, Object> runThroughWitness(int expectedExitCode, List<String> program) throws Exception {
         String[] args =
                 Stream.concat(Stream.of("--json", "--"), program.stream()).toArray(String[]::new);
         TestCluster.Run run = TestCluster.run(Witness::run, args);
-        assertEquals(code, run.code(), run.toString());
+        assertEquals(expectedExitCode, run.code(), run.toString());
         return TestCluster.ofType(run.events(), "consumer-verdict").get(0);
     }
 
-    private static void requireInstalled(List<String> program) throws Exception {
-        List<String> probe = new ArrayList<>(List.of(program.get(0), "-V"));
-        Optional<String> needed = program.get(program.size() - 1)
+    private static void assumeInstalled(List<String> program) throws Exception {
+        Optional<String> pythonImport = program.get(program.size() - 1)
                 .lines()
                 .filter(line -> line.startsWith("from "))
                 .findFirst();
-        needed.ifPresent(line -> probe.replaceAll(word -> word.equals("-V") ? "-c" + line : word));
+        String argument = pythonImport.map(line -> "-c" + line).orElse("-V");
+        List<String> checkCommand = List.of(program.get(0), argument);
+
         assumeTrue(
-                succeeds(probe.toArray(String[]::new)),
-                probe + " fails: Debian's kcat, python3-kafka, python3-confluent-kafka");
+                succeeds(checkCommand.toArray(String[]::new)),
+                checkCommand + " failed. Install Debian's kcat, python3-kafka and python3-confluent-kafka.");
     }
 
     private static boolean succeeds(String... command) throws Exception {
@@ -168,7 +177,7 @@ class WitnessedConsumersTest {
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getInputStream().readAllBytes();
             return process.waitFor() == 0;
-        } catch (IOException notThere) {
+        } catch (IOException notInstalled) {
             return false;
         }
     }

@@ -27,158 +27,174 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
-/** Consumer groups in trouble, seen by a witness: who is right is not accused, and what is skipped is found. */
+/** Tests that the witness proxy finds skipped records, and reports no false positives, when a group is disrupted. */
 @Order(63)
 @Tag("records")
 @Tag("soak")
 class WitnessedGroupsTest {
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @BeforeAll
-    static void cluster() throws Exception {
+    static void awaitHealthyCluster() throws Exception {
         TestCluster.healthy();
     }
 
-    private interface Clients {
+    private interface Workload {
         void run(String servers) throws Exception;
     }
 
-    /** Returns what is found of the group of clients that connect to a witness. */
-    private static ConsumerVerdict verdict(Clients clients) throws Exception {
+    /** Runs the clients through the proxy, and returns the verdict on their consumer group. */
+    private static ConsumerVerdict runThroughWitness(Workload workload) throws Exception {
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), event -> {}, List.of());
-        Path file = Files.createTempFile(folder, "ledger", "");
-        WitnessLedger ledger = new WitnessLedger(file, common);
-        Upstream cluster = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
-        try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), cluster, ledger)) {
-            clients.run("localhost:" + proxy.port());
+        Path ledgerFile = Files.createTempFile(directory, "ledger", "");
+        WitnessLedger ledger = new WitnessLedger(ledgerFile, common);
+        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
+
+        try (WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger)) {
+            workload.run("localhost:" + proxy.port());
         }
         ledger.close();
+
         TestCluster.healthy();
-        return DeliveryCheck.checkClients(common, List.of(file.toFile()), null, new TopicFilter()).stream()
+        return DeliveryCheck.checkClients(common, List.of(ledgerFile.toFile()), null, new TopicFilter()).stream()
                 .filter(verdict -> verdict instanceof ConsumerVerdict)
                 .map(verdict -> (ConsumerVerdict) verdict)
                 .findFirst()
                 .orElseThrow();
     }
 
-    private static KafkaConsumer<String, String> consumer(String servers, String topic, String... settings) {
-        Map<String, Object> all = new HashMap<>(
+    /** @param settings alternating names and values of additional consumer properties */
+    private static KafkaConsumer<String, String> subscribe(String servers, String topic, String... settings) {
+        Map<String, Object> config = new HashMap<>(
                 Map.of("bootstrap.servers", servers, "group.id", "of-" + topic, "auto.offset.reset", "earliest"));
         for (int i = 0; i < settings.length; i += 2) {
-            all.put(settings[i], settings[i + 1]);
+            config.put(settings[i], settings[i + 1]);
         }
-        var consumer = new KafkaConsumer<>(all, new StringDeserializer(), new StringDeserializer());
+
+        var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
         consumer.subscribe(List.of(topic));
         return consumer;
     }
 
     private static void produce(String topic, int records) {
-        Map<String, Object> servers = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
-        try (var producer = new KafkaProducer<>(servers, new StringSerializer(), new StringSerializer())) {
-            for (int n = 0; n < records; n++) {
-                producer.send(new ProducerRecord<>(topic, "" + n, ""));
+        Map<String, Object> config = Map.of("bootstrap.servers", Cli.Common.LAB_NODES);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < records; i++) {
+                producer.send(new ProducerRecord<>(topic, "" + i, ""));
             }
         }
     }
 
-    /** Polls until the consumer is there. */
-    private static void readTo(KafkaConsumer<String, String> consumer, long offset) throws Exception {
+    /** Polls until the sum of the consumer's positions reaches {@code offset}. */
+    private static void pollUntil(KafkaConsumer<String, String> consumer, long offset) throws Exception {
         TestCluster.await("offset " + offset, () -> {
             consumer.poll(Duration.ofMillis(100));
             return consumer.assignment().stream().mapToLong(consumer::position).sum() >= offset;
         });
     }
 
-    /** Its group was away for so long that its next records are gone: it goes on at the log's end, as configured. */
+    /** The group's next records were deleted, so {@code auto.offset.reset} moves it to the end of the log. */
     @Test
-    void aPositionOutOfRangeSkipsWhatIsLeft() throws Exception {
+    void outOfRangeResetSkipsTheRemainingRecords() throws Exception {
         TestCluster.createTopic("expired", "--partitions", "1");
-        ConsumerVerdict verdict = verdict(servers -> {
+
+        ConsumerVerdict verdict = runThroughWitness(servers -> {
             produce("expired", 50);
-            try (var consumer = consumer(servers, "expired")) {
-                readTo(consumer, 50);
+            try (var consumer = subscribe(servers, "expired")) {
+                pollUntil(consumer, 50);
             }
+
             produce("expired", 50);
             try (Admin admin = TestCluster.admin()) {
-                RecordsToDelete first = RecordsToDelete.beforeOffset(70);
-                admin.deleteRecords(Map.of(new TopicPartition("expired", 0), first))
+                RecordsToDelete expiredRecords = RecordsToDelete.beforeOffset(70);
+                admin.deleteRecords(Map.of(new TopicPartition("expired", 0), expiredRecords))
                         .all()
                         .get();
             }
-            try (var consumer = consumer(servers, "expired", "auto.offset.reset", "latest")) {
-                readTo(consumer, 100);
+
+            try (var consumer = subscribe(servers, "expired", "auto.offset.reset", "latest")) {
+                pollUntil(consumer, 100);
             }
         });
+
         assertEquals(20, verdict.count(ConsumerAnomaly.EXPIRED), verdict.sentence());
         assertEquals(30, verdict.count(ConsumerAnomaly.SKIPPED), verdict.sentence());
-        assertEquals(13, verdict.exitCode());
+        assertEquals(Cli.ANOMALY, verdict.exitCode());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
-    void aGroupIsNotAccusedForARebalanceOrAnotherLeader(String protocol) throws Exception {
+    void rebalanceAndLeaderChangeCauseNoFalsePositives(String protocol) throws Exception {
         String topic = "moving-" + protocol;
         TestCluster.createTopic(topic, "--partitions", "4");
-        ConsumerVerdict verdict = verdict(servers -> {
+
+        ConsumerVerdict verdict = runThroughWitness(servers -> {
             produce(topic, 1000);
             String[] settings = {"group.protocol", protocol, "max.poll.records", "10"};
-            try (var first = consumer(servers, topic, settings)) {
-                readTo(first, 300);
-                try (var second = consumer(servers, topic, settings)) {
+            try (var first = subscribe(servers, topic, settings)) {
+                pollUntil(first, 300);
+                try (var second = subscribe(servers, topic, settings)) {
                     TestCluster.await("a partition for the second consumer", () -> {
                         first.poll(Duration.ofMillis(50));
                         second.poll(Duration.ofMillis(50));
                         return !second.assignment().isEmpty();
                     });
+
                     int leader = first.partitionsFor(topic).get(0).leader().id();
                     TestCluster.killNode("" + leader, "--force");
                     produce(topic, 1000);
-                    for (int n = 0; n < 20; n++) {
+                    for (int i = 0; i < 20; i++) {
                         first.poll(Duration.ofMillis(50));
                         second.poll(Duration.ofMillis(50));
                     }
                 }
+
                 TestCluster.await("all partitions for the first consumer", () -> {
                     first.poll(Duration.ofMillis(50));
                     return first.assignment().size() == 4;
                 });
-                readTo(first, 2000);
+                pollUntil(first, 2000);
             }
         });
-        assertEquals(0, verdict.exitCode(), verdict.sentence());
+
+        assertEquals(Cli.OK, verdict.exitCode(), verdict.sentence());
         assertEquals(2000, verdict.committed());
     }
 
-    /** A transaction's marker has an offset that no consumer is ever given, and what was aborted is fetched as well. */
+    /** Consumers never receive the offsets of transaction markers, and their fetches include aborted records. */
     @Test
-    void offsetsCommittedInTransactionsAreJudged() throws Exception {
+    void checksOffsetsCommittedInTransactions() throws Exception {
         TestCluster.createTopic("copied", "--partitions", "1");
-        ConsumerVerdict verdict = verdict(servers -> {
+
+        ConsumerVerdict verdict = runThroughWitness(servers -> {
             Map<String, Object> settings = Map.of("bootstrap.servers", servers, "transactional.id", "copy");
             try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-                    var consumer = consumer(
+                    var consumer = subscribe(
                             servers, "copied", "enable.auto.commit", "false", "isolation.level", "read_committed")) {
                 producer.initTransactions();
-                for (int n = 0; n < 6; n++) {
+                for (int i = 0; i < 6; i++) {
                     producer.beginTransaction();
-                    producer.send(new ProducerRecord<>("copied", "" + n));
-                    producer.flush(); // else what is aborted is never sent
-                    if (n % 2 == 0) {
+                    producer.send(new ProducerRecord<>("copied", "" + i));
+                    // Without the flush, an aborted record would never be sent.
+                    producer.flush();
+                    if (i % 2 == 0) {
                         producer.commitTransaction();
                     } else {
                         producer.abortTransaction();
                     }
                 }
-                readTo(consumer, 12);
+
+                pollUntil(consumer, 12);
                 producer.beginTransaction();
-                OffsetAndMetadata end = new OffsetAndMetadata(12);
+                OffsetAndMetadata endOffset = new OffsetAndMetadata(12);
                 producer.sendOffsetsToTransaction(
-                        Map.of(new TopicPartition("copied", 0), end), consumer.groupMetadata());
+                        Map.of(new TopicPartition("copied", 0), endOffset), consumer.groupMetadata());
                 producer.commitTransaction();
             }
         });
-        assertEquals(0, verdict.exitCode(), verdict.sentence());
+
+        assertEquals(Cli.OK, verdict.exitCode(), verdict.sentence());
         assertEquals(12, verdict.committed());
     }
 }

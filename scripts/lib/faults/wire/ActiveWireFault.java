@@ -5,108 +5,123 @@ import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 
-/** A fault that was applied: which requests it hits, how many it has hit, and its end. */
+/** An injected {@link WireFault}. It decides which requests the fault hits, counts the hits, and emits events. */
 public final class ActiveWireFault {
-    /** A fault may hit thousands of requests a second: not each of them is an event. */
-    private static final long BETWEEN_EVENTS = TimeUnit.SECONDS.toNanos(1);
+    /** The node ID of a broker whose address hasn't appeared in a Metadata response yet. */
+    static final int UNKNOWN_NODE = -1;
+
+    /** A fault can hit thousands of requests per second, so its events are rate-limited. */
+    private static final long MIN_EVENT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final WireFault fault;
     private final Cli.Common common;
-    private final CompletableFuture<Void> ended = new CompletableFuture<>();
-    /** How many requests it could have hit. */
-    private long seen;
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
-    private volatile long hits;
-    private long begun;
-    private long lastEvent;
+    /** Counts the matching requests after the initial delay, including those that {@code each} skips. */
+    private long eligibleRequests;
+
+    private volatile long hitCount;
+    private long firstMatchNanos;
+    private long lastEventNanos;
 
     ActiveWireFault(WireFault fault, Cli.Common common) {
         this.fault = fault;
         this.common = common;
-        ended.thenRun(() -> emit(new EventFields().with("ended", true)));
+        stopped.thenRun(() -> emitEvent(new EventFields().with("ended", true)));
     }
 
     public WireFault fault() {
         return fault;
     }
 
-    /** Returns how many requests it has hit. */
+    /** Returns the number of requests that the fault has hit. */
     public long hits() {
-        return hits;
+        return hitCount;
     }
 
-    /** Ends the fault. What it holds is passed on; a connection that it broke or silenced stays so. */
+    /**
+     * Stops the fault, which releases the messages that it holds back. This doesn't restore connections that the fault
+     * has closed or left unresponsive.
+     */
     public void end() {
-        ended.complete(null);
+        stopped.complete(null);
     }
 
-    /** Completes with the end of the fault, by {@link #end()} or its own schedule. */
-    CompletableFuture<Void> ended() {
-        return ended;
+    /** Returns a future that completes when {@link #stop()} is called or the fault's schedule runs out. */
+    CompletableFuture<Void> whenStopped() {
+        return stopped;
     }
 
-    /** Returns whether it hits a request, which then counts. */
-    boolean hits(WireRequest request, int node) {
-        long count;
-        boolean isEvent;
+    /** Returns true if the fault hits this request. The call advances the schedule, so make it once per request. */
+    boolean tryHit(WireRequest request, int nodeId) {
+        long hitNumber;
+        boolean shouldEmit;
         synchronized (this) {
-            if (!isNext(request, node)) {
+            if (!isActive() || !matches(request, nodeId) || !advanceSchedule()) {
                 return false;
             }
-            count = ++hits;
-            long now = System.nanoTime();
-            isEvent = count == 1 || now - lastEvent > BETWEEN_EVENTS;
-            if (isEvent) {
-                lastEvent = now;
+            hitNumber = ++hitCount;
+
+            long nowNanos = System.nanoTime();
+            shouldEmit = hitNumber == 1 || nowNanos - lastEventNanos > MIN_EVENT_INTERVAL_NANOS;
+            if (shouldEmit) {
+                lastEventNanos = nowNanos;
             }
         }
-        if (isEvent) {
-            emit(describe(request, node));
+
+        if (shouldEmit) {
+            emitEvent(describe(request, nodeId));
         }
+
         WireFault.Schedule schedule = fault.schedule();
-        if (count == 1 && schedule.lasting() != null) {
-            ended.completeOnTimeout(null, schedule.lasting().toMillis(), TimeUnit.MILLISECONDS);
+        if (hitNumber == 1 && schedule.duration() != null) {
+            stopped.completeOnTimeout(null, schedule.duration().toMillis(), TimeUnit.MILLISECONDS);
         }
-        if (count == schedule.times()) {
+        if (hitNumber == schedule.maxHits()) {
             end();
         }
         return true;
     }
 
-    private boolean isNext(WireRequest request, int node) {
-        WireFault.Schedule schedule = fault.schedule();
-        if (ended.isDone() || hits == schedule.times()) {
-            return false;
-        }
-        if (!fault.target().includes(request, node)) {
-            return false;
-        }
-        if (fault.kind().needsAnswer() && !request.isAnswered()) {
-            return false;
-        }
-        if (fault.kind() == WireFault.Kind.REFUSE && !request.isRefusable().test(fault.error())) {
-            return false;
-        }
-        if (begun == 0) {
-            begun = System.nanoTime();
-        }
-        if (System.nanoTime() - begun < schedule.after().toNanos()) {
-            return false;
-        }
-        return ++seen % schedule.each() == 0;
+    private boolean isActive() {
+        return !stopped.isDone() && hitCount != fault.schedule().maxHits();
     }
 
-    private static EventFields describe(WireRequest request, int node) {
-        EventFields fields = new EventFields().with("client", request.client());
+    private boolean matches(WireRequest request, int nodeId) {
+        if (!fault.target().includes(request, nodeId)) {
+            return false;
+        }
+        if (fault.kind().needsResponse() && !request.expectsResponse()) {
+            return false;
+        }
+        return fault.kind() != WireFault.Kind.REFUSE || request.canCarryError().test(fault.error());
+    }
+
+    /** Counts a matching request, and returns true if the schedule selects it. */
+    private boolean advanceSchedule() {
+        WireFault.Schedule schedule = fault.schedule();
+        if (firstMatchNanos == 0) {
+            firstMatchNanos = System.nanoTime();
+        }
+        if (System.nanoTime() - firstMatchNanos < schedule.initialDelay().toNanos()) {
+            return false;
+        }
+
+        eligibleRequests++;
+        return eligibleRequests % schedule.everyNth() == 0;
+    }
+
+    private static EventFields describe(WireRequest request, int nodeId) {
+        EventFields fields = new EventFields().with("client", request.clientId());
         if (request.api() != null) {
             fields.with("request", request.api().name);
         }
-        return node < 0 ? fields : fields.with("node", node);
+        return nodeId < 0 ? fields : fields.with("node", nodeId);
     }
 
-    private void emit(EventFields more) {
-        EventFields fields = new EventFields().with("fault", fault.text()).with("hits", hits);
-        more.asMap().forEach(fields::with);
+    private void emitEvent(EventFields details) {
+        EventFields fields = new EventFields().with("fault", fault.text()).with("hits", hitCount);
+        details.asMap().forEach(fields::with);
         common.emit("wire-fault", fields.toArray());
     }
 }

@@ -18,12 +18,15 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.*;
 
 /**
- * Puts an error where brokers put it in an answer, and clients look for it: most often beside each partition or topic.
- * Kafka's own {@link AbstractRequest#getErrorResponse} is for a request that failed as a whole.
+ * Builds the error responses for one client connection.
+ *
+ * <p>A client only notices an error in the field where a broker would put it, which is usually in each partition or
+ * topic. Kafka's {@link AbstractRequest#getErrorResponse} describes a request that failed as a whole, so several APIs
+ * need special handling.
  */
 public final class ErrorResponses {
-    /** Errors of a fetch as a whole, none of a partition. */
-    private static final Set<Errors> OF_SESSIONS = EnumSet.of(
+    /** These errors apply to a whole fetch rather than to its partitions. */
+    private static final Set<Errors> TOP_LEVEL_FETCH_ERRORS = EnumSet.of(
             FETCH_SESSION_ID_NOT_FOUND,
             INVALID_FETCH_SESSION_EPOCH,
             FETCH_SESSION_TOPIC_ID_ERROR,
@@ -32,206 +35,238 @@ public final class ErrorResponses {
             SHARE_SESSION_LIMIT_REACHED,
             GROUP_AUTHORIZATION_FAILED);
 
-    /** Errors of an offset that a group has committed; all others are of the group. */
-    private static final Set<Errors> OF_OFFSETS = EnumSet.of(
+    /** An OffsetFetch response reports these errors per partition, and all other errors for the whole group. */
+    private static final Set<Errors> PARTITION_LEVEL_OFFSET_ERRORS = EnumSet.of(
             UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, TOPIC_AUTHORIZATION_FAILED, UNSTABLE_OFFSET_COMMIT);
 
-    private final FetchedPartitions fetched = new FetchedPartitions();
+    // Each of these is the first version of its API that has the named field.
+    private static final short FETCH_TOP_LEVEL_ERROR_VERSION = 7;
+    private static final short METADATA_TOP_LEVEL_ERROR_VERSION = 13;
+    private static final short OFFSET_FETCH_GROUP_ERROR_VERSION = 2;
+    private static final short SHARE_FETCH_RENEW_ACK_VERSION = 2;
 
-    /** Notes a request, refused or not. */
+    /** A Fetch request identifies a topic by its name or by its ID, depending on the version. */
+    private record TopicKey(String name, Uuid id) {}
+
+    private final FetchedPartitions fetchedPartitions = new FetchedPartitions();
+
+    /** Tracks the client's fetch session. Call this for every request, whether or not it will be rejected. */
     public void note(ApiKeys api, short version, Readable body) {
         if (api == ApiKeys.FETCH) {
-            fetched.update(new FetchRequestData(body, version));
-        }
-        if (api == ApiKeys.SHARE_FETCH) {
-            fetched.update(new ShareFetchRequestData(body, version));
+            fetchedPartitions.update(new FetchRequestData(body, version));
+        } else if (api == ApiKeys.SHARE_FETCH) {
+            fetchedPartitions.update(new ShareFetchRequestData(body, version));
         }
     }
 
-    /** Returns whether an answer to this request has a place for an error. */
+    /** Returns true if the response to this request has a field for the error. */
     public static boolean isPossible(Errors error, ApiKeys api, short version, Readable body) {
         return switch (api) {
-            case FETCH -> version >= 7 || !OF_SESSIONS.contains(error);
+            case FETCH -> version >= FETCH_TOP_LEVEL_ERROR_VERSION || !TOP_LEVEL_FETCH_ERRORS.contains(error);
             case METADATA -> {
                 if (error == REBOOTSTRAP_REQUIRED) {
-                    yield version >= 13;
+                    yield version >= METADATA_TOP_LEVEL_ERROR_VERSION;
                 }
                 var request = new MetadataRequestData(body, version);
-                yield isForAll(request, version) || !request.topics().isEmpty();
+                yield requestsAllTopics(request, version) || !request.topics().isEmpty();
             }
             default -> true;
         };
     }
 
-    /** Returns how the client is told an error in answer to the request that was noted last. */
+    /** Builds the error response to the request that was most recently passed to {@link #onRequest}. */
     public InjectedError refuse(Errors error, ApiKeys api, short version, Readable body) {
         return switch (api) {
-            case FETCH -> refuse(error, version, new FetchRequestData(body, version));
-            case SHARE_FETCH -> refuse(error, version, new ShareFetchRequestData(body, version));
-            case SHARE_ACKNOWLEDGE -> refuse(error, version, new ShareAcknowledgeRequestData(body, version));
-            case METADATA -> refuse(error, version, new MetadataRequestData(body, version));
-            case OFFSET_FETCH ->
-                version >= 2 && OF_OFFSETS.contains(error)
-                        ? new InjectedError(
-                                new OffsetFetchRequestData(body, version),
-                                version,
-                                answer -> withoutOffsets(error, (OffsetFetchResponseData) answer))
-                        : refuseAll(error, api, version, body);
-            default -> refuseAll(error, api, version, body);
+            case FETCH -> rejectFetch(error, version, new FetchRequestData(body, version));
+            case SHARE_FETCH -> rejectShareFetch(error, version, new ShareFetchRequestData(body, version));
+            case SHARE_ACKNOWLEDGE ->
+                rejectShareAcknowledge(error, version, new ShareAcknowledgeRequestData(body, version));
+            case METADATA -> rejectMetadata(error, version, new MetadataRequestData(body, version));
+            case OFFSET_FETCH -> rejectOffsetFetch(error, version, body);
+            default -> rejectWholeRequest(error, api, version, body);
         };
     }
 
-    private static InjectedError refuseAll(Errors error, ApiKeys api, short version, Readable body) {
-        ApiMessage answer = AbstractRequest.parseRequest(api, version, body)
-                .request
-                .getErrorResponse(0, error.exception())
-                .data();
-        boolean isUnread = api == ApiKeys.API_VERSIONS && error == UNSUPPORTED_VERSION;
-        return InjectedError.of(isUnread ? 0 : version, answer);
+    private static InjectedError rejectWholeRequest(Errors error, ApiKeys api, short version, Readable body) {
+        AbstractRequest request = AbstractRequest.parseRequest(api, version, body).request;
+        ApiMessage response = request.getErrorResponse(0, error.exception()).data();
+
+        // A broker that doesn't support the version of an ApiVersions request responds with version 0.
+        boolean usesVersionZero = api == ApiKeys.API_VERSIONS && error == UNSUPPORTED_VERSION;
+        return InjectedError.withoutBroker(usesVersionZero ? 0 : version, response);
     }
 
-    // ---- Fetches ----
-
     /**
-     * Ends the broker's session, as it would not expect the client's next request. The client learns that by an answer
-     * without the session's id, and names all partitions in its next request.
+     * Also closes the fetch session, because the broker would expect a different epoch in the client's next request.
+     * The response has no session ID, so the client lists all of its partitions again in that request.
      */
-    private InjectedError refuse(Errors error, short version, FetchRequestData request) {
-        var answer = new FetchResponseData();
-        if (OF_SESSIONS.contains(error)) {
-            answer.setErrorCode(error.code());
+    private InjectedError rejectFetch(Errors error, short version, FetchRequestData request) {
+        var response = new FetchResponseData();
+        if (TOP_LEVEL_FETCH_ERRORS.contains(error)) {
+            response.setErrorCode(error.code());
         } else {
-            Map<List<Object>, FetchableTopicResponse> topics = new LinkedHashMap<>();
-            for (TopicIdPartition p : fetched.all()) {
-                topics.computeIfAbsent(
-                                List.of(p.topic(), p.topicId()),
-                                topic -> new FetchableTopicResponse()
-                                        .setTopic(p.topic())
-                                        .setTopicId(p.topicId()))
-                        .partitions()
-                        .add(FetchResponse.partitionResponse(p.partition(), error));
-            }
-            answer.setResponses(List.copyOf(topics.values()));
+            response.setResponses(failedFetchTopics(error));
         }
+
         if (request.sessionId() == FetchMetadata.INVALID_SESSION_ID) {
-            return InjectedError.of(version, answer);
+            return InjectedError.withoutBroker(version, response);
         }
-        var end = new FetchRequestData().setSessionId(request.sessionId()).setSessionEpoch(FetchMetadata.FINAL_EPOCH);
-        return new InjectedError(end, version, nothing -> answer);
+        var closeSession =
+                new FetchRequestData().setSessionId(request.sessionId()).setSessionEpoch(FetchMetadata.FINAL_EPOCH);
+        return new InjectedError(closeSession, version, brokerResponse -> response);
+    }
+
+    private List<FetchableTopicResponse> failedFetchTopics(Errors error) {
+        Map<TopicKey, FetchableTopicResponse> topics = new LinkedHashMap<>();
+        for (TopicIdPartition partition : fetchedPartitions.all()) {
+            FetchableTopicResponse topic = topics.computeIfAbsent(
+                    new TopicKey(partition.topic(), partition.topicId()),
+                    key -> new FetchableTopicResponse().setTopic(key.name).setTopicId(key.id));
+            topic.partitions().add(FetchResponse.partitionResponse(partition.partition(), error));
+        }
+        return List.copyOf(topics.values());
     }
 
     /**
-     * Keeps the broker's session, without fetching or acknowledging records. Version 1 has no request for that: there,
-     * the client has to begin a new session.
+     * Keeps the share session alive with a request that neither fetches nor acknowledges records. Version 1 has no such
+     * request, so a client that uses it has to start a new session.
      */
-    private InjectedError refuse(Errors error, short version, ShareFetchRequestData request) {
-        if (OF_SESSIONS.contains(error)) {
-            return InjectedError.of(version, new ShareFetchResponseData().setErrorCode(error.code()));
+    private InjectedError rejectShareFetch(Errors error, short version, ShareFetchRequestData request) {
+        if (TOP_LEVEL_FETCH_ERRORS.contains(error)) {
+            return InjectedError.withoutBroker(version, new ShareFetchResponseData().setErrorCode(error.code()));
         }
+
         Set<TopicIdPartition> acknowledged = removeAcknowledgements(request);
-        Set<TopicIdPartition> partitions = new LinkedHashSet<>(fetched.all());
-        partitions.addAll(acknowledged);
-        var responses = new ShareFetchableTopicResponseCollection();
-        for (TopicIdPartition p : partitions) {
-            if (responses.find(p.topicId()) == null) {
-                responses.add(new ShareFetchableTopicResponse().setTopicId(p.topicId()));
-            }
-            var response = ShareFetchResponse.partitionResponse(p, error);
-            if (acknowledged.contains(p)) {
-                response.setAcknowledgeErrorCode(error.code());
-            }
-            responses.find(p.topicId()).partitions().add(response);
+        ShareFetchableTopicResponseCollection topics = failedShareFetchTopics(error, acknowledged);
+        if (version < SHARE_FETCH_RENEW_ACK_VERSION) {
+            return InjectedError.withoutBroker(version, new ShareFetchResponseData().setResponses(topics));
         }
-        if (version < 2) {
-            return InjectedError.of(version, new ShareFetchResponseData().setResponses(responses));
-        }
+
         request.setIsRenewAck(true)
                 .setMaxWaitMs(0)
                 .setMinBytes(0)
                 .setMaxBytes(0)
                 .setMaxRecords(0);
-        return new InjectedError(request, version, answer -> ((ShareFetchResponseData) answer).setResponses(responses));
+        return new InjectedError(
+                request, version, response -> ((ShareFetchResponseData) response).setResponses(topics));
     }
 
-    /** Returns the partitions of which records were acknowledged. */
+    private ShareFetchableTopicResponseCollection failedShareFetchTopics(
+            Errors error, Set<TopicIdPartition> acknowledged) {
+        Set<TopicIdPartition> partitions = new LinkedHashSet<>(fetchedPartitions.all());
+        partitions.addAll(acknowledged);
+
+        var topics = new ShareFetchableTopicResponseCollection();
+        for (TopicIdPartition partition : partitions) {
+            if (topics.find(partition.topicId()) == null) {
+                topics.add(new ShareFetchableTopicResponse().setTopicId(partition.topicId()));
+            }
+
+            var partitionResponse = ShareFetchResponse.partitionResponse(partition, error);
+            if (acknowledged.contains(partition)) {
+                partitionResponse.setAcknowledgeErrorCode(error.code());
+            }
+            topics.find(partition.topicId()).partitions().add(partitionResponse);
+        }
+        return topics;
+    }
+
+    /** Removes the acknowledgements from the request, and returns the partitions that had any. */
     private static Set<TopicIdPartition> removeAcknowledgements(ShareFetchRequestData request) {
         Set<TopicIdPartition> acknowledged = new LinkedHashSet<>();
         for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                if (p.acknowledgementBatches().isEmpty()) {
-                    continue;
+            for (var partition : topic.partitions()) {
+                if (!partition.acknowledgementBatches().isEmpty()) {
+                    acknowledged.add(new TopicIdPartition(topic.topicId(), partition.partitionIndex(), ""));
+                    partition.setAcknowledgementBatches(List.of());
                 }
-                acknowledged.add(new TopicIdPartition(topic.topicId(), p.partitionIndex(), ""));
-                p.setAcknowledgementBatches(List.of());
             }
         }
         return acknowledged;
     }
 
-    /** Keeps the broker's session, without acknowledging records. */
-    private static InjectedError refuse(Errors error, short version, ShareAcknowledgeRequestData request) {
-        if (OF_SESSIONS.contains(error)) {
-            return InjectedError.of(version, new ShareAcknowledgeResponseData().setErrorCode(error.code()));
+    /** Keeps the share session alive with a request that doesn't acknowledge any records. */
+    private static InjectedError rejectShareAcknowledge(
+            Errors error, short version, ShareAcknowledgeRequestData request) {
+        if (TOP_LEVEL_FETCH_ERRORS.contains(error)) {
+            return InjectedError.withoutBroker(version, new ShareAcknowledgeResponseData().setErrorCode(error.code()));
         }
-        var responses = new ShareAcknowledgeTopicResponseCollection();
+
+        var topics = new ShareAcknowledgeTopicResponseCollection();
         for (var topic : request.topics()) {
-            var response = new ShareAcknowledgeTopicResponse().setTopicId(topic.topicId());
-            for (var p : topic.partitions()) {
-                response.partitions().add(ShareAcknowledgeResponse.partitionResponse(p.partitionIndex(), error));
+            var topicResponse = new ShareAcknowledgeTopicResponse().setTopicId(topic.topicId());
+            for (var partition : topic.partitions()) {
+                var partitionResponse = ShareAcknowledgeResponse.partitionResponse(partition.partitionIndex(), error);
+                topicResponse.partitions().add(partitionResponse);
             }
-            responses.add(response);
+            topics.add(topicResponse);
         }
+
         request.setTopics(new ShareAcknowledgeRequestData.AcknowledgeTopicCollection());
         return new InjectedError(
-                request, version, answer -> ((ShareAcknowledgeResponseData) answer).setResponses(responses));
+                request, version, response -> ((ShareAcknowledgeResponseData) response).setResponses(topics));
     }
 
-    // ---- Topics and offsets ----
-
-    private static boolean isForAll(MetadataRequestData request, short version) {
-        return request.topics() == null || version == 0 && request.topics().isEmpty();
-    }
-
-    /** Asks the broker for the brokers, without which clients ignore an answer, but for no topic that it could make. */
-    private static InjectedError refuse(Errors error, short version, MetadataRequestData request) {
+    /**
+     * Still sends a request to the broker, because clients ignore a Metadata response that lists no brokers. The topic
+     * names are removed from that request, so that the broker doesn't auto-create the topics.
+     */
+    private static InjectedError rejectMetadata(Errors error, short version, MetadataRequestData request) {
         if (error == REBOOTSTRAP_REQUIRED) {
-            return InjectedError.of(version, new MetadataResponseData().setErrorCode(error.code()));
+            return InjectedError.withoutBroker(version, new MetadataResponseData().setErrorCode(error.code()));
         }
+
         var topics = new MetadataResponseTopicCollection();
-        boolean isForAll = isForAll(request, version);
-        if (!isForAll) {
-            request.topics().forEach(topic -> topics.add(refused(error, topic.name(), topic.topicId())));
+        boolean allTopics = requestsAllTopics(request, version);
+        if (!allTopics) {
+            request.topics().forEach(topic -> topics.add(failedTopic(error, topic.name(), topic.topicId())));
             request.setTopics(List.of());
         }
-        return new InjectedError(request, version, answer -> {
-            var metadata = (MetadataResponseData) answer;
-            if (isForAll) {
-                metadata.topics().forEach(t -> topics.add(refused(error, t.name(), t.topicId())));
+
+        return new InjectedError(request, version, response -> {
+            var metadata = (MetadataResponseData) response;
+            if (allTopics) {
+                metadata.topics().forEach(topic -> topics.add(failedTopic(error, topic.name(), topic.topicId())));
             }
             return metadata.setTopics(topics);
         });
     }
 
-    private static MetadataResponseTopic refused(Errors error, String name, Uuid id) {
+    private static boolean requestsAllTopics(MetadataRequestData request, short version) {
+        return request.topics() == null || (version == 0 && request.topics().isEmpty());
+    }
+
+    private static MetadataResponseTopic failedTopic(Errors error, String name, Uuid id) {
         return new MetadataResponseTopic()
                 .setErrorCode(error.code())
                 .setName(name)
                 .setTopicId(id);
     }
 
-    private static ApiMessage withoutOffsets(Errors error, OffsetFetchResponseData answer) {
-        for (var topic : answer.topics()) {
-            for (var p : topic.partitions()) {
-                p.setErrorCode(error.code()).setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET);
+    private static InjectedError rejectOffsetFetch(Errors error, short version, Readable body) {
+        if (version < OFFSET_FETCH_GROUP_ERROR_VERSION || !PARTITION_LEVEL_OFFSET_ERRORS.contains(error)) {
+            return rejectWholeRequest(error, ApiKeys.OFFSET_FETCH, version, body);
+        }
+
+        var request = new OffsetFetchRequestData(body, version);
+        return new InjectedError(request, version, response -> failOffsets(error, (OffsetFetchResponseData) response));
+    }
+
+    /** Older versions list the topics directly, and newer versions list them per group. */
+    private static ApiMessage failOffsets(Errors error, OffsetFetchResponseData response) {
+        for (var topic : response.topics()) {
+            for (var partition : topic.partitions()) {
+                partition.setErrorCode(error.code()).setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET);
             }
         }
-        for (var group : answer.groups()) {
+
+        for (var group : response.groups()) {
             for (var topic : group.topics()) {
-                for (var p : topic.partitions()) {
-                    p.setErrorCode(error.code()).setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET);
+                for (var partition : topic.partitions()) {
+                    partition.setErrorCode(error.code()).setCommittedOffset(OffsetFetchResponse.INVALID_OFFSET);
                 }
             }
         }
-        return answer;
+        return response;
     }
 }

@@ -6,46 +6,57 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 
 /**
- * The partitions that a client fetches on a connection. The broker remembers them in a session, so that a request names
- * only those that have changed. A client begins a new session after its connection broke.
+ * Tracks the partitions in a client's fetch session or share session, because an incremental request lists only the
+ * partitions that have changed. One instance per connection is enough, since a client starts a new session after it
+ * reconnects.
  */
 final class FetchedPartitions {
     private final Set<TopicIdPartition> partitions = new LinkedHashSet<>();
 
-    /** Returns the partitions of the last request, whether it named them or not. */
+    /** Returns all partitions that the last request fetched, including those that it didn't list. */
     Set<TopicIdPartition> all() {
         return partitions;
     }
 
     void update(FetchRequestData request) {
-        if (request.sessionEpoch() <= 0) {
+        if (!isIncremental(request.sessionEpoch())) {
             partitions.clear();
         }
+
         for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                partitions.add(new TopicIdPartition(topic.topicId(), p.partition(), topic.topic()));
+            for (var partition : topic.partitions()) {
+                partitions.add(new TopicIdPartition(topic.topicId(), partition.partition(), topic.topic()));
             }
         }
+
         for (var topic : request.forgottenTopicsData()) {
-            for (int p : topic.partitions()) {
-                partitions.remove(new TopicIdPartition(topic.topicId(), p, topic.topic()));
+            for (int partition : topic.partitions()) {
+                partitions.remove(new TopicIdPartition(topic.topicId(), partition, topic.topic()));
             }
         }
     }
 
+    /** A ShareFetch request identifies topics only by ID, so the topic names are left empty. */
     void update(ShareFetchRequestData request) {
-        if (request.shareSessionEpoch() <= 0) {
+        if (!isIncremental(request.shareSessionEpoch())) {
             partitions.clear();
         }
+
         for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                partitions.add(new TopicIdPartition(topic.topicId(), p.partitionIndex(), ""));
+            for (var partition : topic.partitions()) {
+                partitions.add(new TopicIdPartition(topic.topicId(), partition.partitionIndex(), ""));
             }
         }
+
         for (var topic : request.forgottenTopicsData()) {
-            for (int p : topic.partitions()) {
-                partitions.remove(new TopicIdPartition(topic.topicId(), p, ""));
+            for (int partition : topic.partitions()) {
+                partitions.remove(new TopicIdPartition(topic.topicId(), partition, ""));
             }
         }
+    }
+
+    /** Epoch 0 starts a new session, and epoch -1 closes the session or doesn't use one. */
+    private static boolean isIncremental(int sessionEpoch) {
+        return sessionEpoch > 0;
     }
 }

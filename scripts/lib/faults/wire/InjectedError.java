@@ -7,33 +7,44 @@ import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.RequestHeader;
 
 /**
- * How a client is told an error.
+ * Describes how the proxy produces an error response for a client.
  *
- * @param question what the broker gets in place of the request, of the same kind and version; null: it need not answer
- * @param version of both, and of what the client is told
- * @param answer makes what the client is told of the broker's answer; of null, if the broker was not asked
+ * @param brokerRequest replaces the client's request and uses the same API; null if the proxy doesn't need the broker
+ * @param version the API version of both {@code brokerRequest} and the error response
+ * @param responseMapper turns the broker's response into the error response; it ignores its argument if
+ *     {@code brokerRequest} is null
  */
-public record InjectedError(ApiMessage question, short version, UnaryOperator<ApiMessage> answer) {
-    /** Returns one that the broker has no part in. */
-    static InjectedError of(short version, ApiMessage answer) {
-        return new InjectedError(null, version, nothing -> answer);
+public record InjectedError(ApiMessage brokerRequest, short version, UnaryOperator<ApiMessage> answer) {
+    /** Each frame starts with the size of the rest of the frame. */
+    static final int SIZE_PREFIX_BYTES = Integer.BYTES;
+
+    static InjectedError withoutBroker(short version, ApiMessage response) {
+        return new InjectedError(null, version, ignored -> response);
     }
 
     public boolean needsBroker() {
-        return question != null;
+        return brokerRequest != null;
     }
 
-    /** Returns the question with the header of the client's request. */
-    ByteBuffer request(ByteBuffer frame) {
-        ByteBuffer message = frame.duplicate().position(4);
-        RequestHeader.parse(message);
-        return framed(frame.slice(0, message.position()), question, version);
+    /** Returns a frame with the header of the client's request and with {@code brokerRequest} as its body. */
+    ByteBuffer replaceBody(ByteBuffer clientFrame) {
+        // Parsing the header advances the position to the start of the body.
+        ByteBuffer cursor = clientFrame.duplicate().position(SIZE_PREFIX_BYTES);
+        RequestHeader.parse(cursor);
+
+        return framed(clientFrame.slice(0, cursor.position()), brokerRequest, version);
     }
 
-    /** Returns a message with the header of another, and its own body. */
+    /**
+     * Serializes a message into a frame.
+     *
+     * @param header a size prefix, whose value is ignored, followed by a request header or a response header
+     */
     public static ByteBuffer framed(ByteBuffer header, ApiMessage message, short version) {
         ByteBuffer body = MessageUtil.toByteBufferAccessor(message, version).buffer();
-        int size = header.remaining() + body.remaining();
-        return ByteBuffer.allocate(size).put(header).put(body).flip().putInt(0, size - 4);
+        int frameBytes = header.remaining() + body.remaining();
+
+        ByteBuffer frame = ByteBuffer.allocate(frameBytes).put(header).put(body).flip();
+        return frame.putInt(0, frameBytes - SIZE_PREFIX_BYTES);
     }
 }

@@ -7,49 +7,67 @@ import org.apache.kafka.common.protocol.*;
 import scripts.lib.faults.wire.WireFault.Kind;
 
 /**
- * What becomes of a request and its answer.
+ * Describes how the proxy treats one request and its response.
  *
- * @param kind of the fault that hit it; null: none did
- * @param time when the broker may have it
- * @param refusal how the client is told an error, or null
+ * @param kind the kind of fault that hit the request, or null if no fault hit it
+ * @param release completes when the request may be sent to the broker
+ * @param injectedError the error for the client, or null if the request isn't rejected
  */
 public record RequestAction(Kind kind, CompletableFuture<Void> time, InjectedError refusal) {
-    public static final RequestAction NONE = new RequestAction(null, WireQueue.NOW, null);
+    public static final RequestAction NONE = new RequestAction(null, WireQueue.IMMEDIATELY, null);
 
-    public static RequestAction of(ActiveWireFault effect, Function<Errors, InjectedError> refusal) {
-        WireFault fault = effect.fault();
+    /** In a request frame, the correlation ID follows the size prefix, the API key and the API version. */
+    private static final int CORRELATION_ID_OFFSET = 8;
+
+    /** The size of a request header with a null client ID. An ApiVersions v0 request has no body. */
+    private static final int PLACEHOLDER_REQUEST_BYTES = 10;
+
+    private static final short PLACEHOLDER_VERSION = 0;
+    private static final short NULL_CLIENT_ID = -1;
+
+    /** @param errorFactory builds the error response; called only if the fault rejects the request */
+    public static RequestAction of(ActiveWireFault activeFault, Function<Errors, InjectedError> errorFactory) {
+        WireFault fault = activeFault.fault();
         return switch (fault.kind()) {
-            case DELAY -> new RequestAction(fault.kind(), after(fault.delay().toMillis()), null);
-            case SILENCE -> new RequestAction(fault.kind(), effect.ended(), null);
-            case REFUSE -> new RequestAction(fault.kind(), WireQueue.NOW, refusal.apply(fault.error()));
-            default -> new RequestAction(fault.kind(), WireQueue.NOW, null);
+            case DELAY ->
+                new RequestAction(fault.kind(), completeAfter(fault.delay().toMillis()), null);
+            case SILENCE -> new RequestAction(fault.kind(), activeFault.whenStopped(), null);
+            case REFUSE -> new RequestAction(fault.kind(), WireQueue.IMMEDIATELY, errorFactory.apply(fault.error()));
+            default -> new RequestAction(fault.kind(), WireQueue.IMMEDIATELY, null);
         };
     }
 
-    private static CompletableFuture<Void> after(long ms) {
-        return new CompletableFuture<Void>().completeOnTimeout(null, ms, TimeUnit.MILLISECONDS);
+    private static CompletableFuture<Void> completeAfter(long delayMs) {
+        return new CompletableFuture<Void>().completeOnTimeout(null, delayMs, TimeUnit.MILLISECONDS);
     }
 
+    /** Returns true if the proxy forwards nothing on the connection after this request. */
     public boolean isLast() {
-        return kind != null && kind.isLast();
+        return kind != null && kind.endsConnection();
+    }
+
+    /** Returns the frame that the proxy sends to the broker for the client's frame. */
+    public ByteBuffer request(ByteBuffer clientFrame) {
+        if (kind != Kind.DROP && kind != Kind.REFUSE) {
+            return clientFrame;
+        }
+        if (refusal != null && refusal.needsBroker()) {
+            return refusal.replaceBody(clientFrame);
+        }
+        return placeholderRequest(clientFrame.getInt(CORRELATION_ID_OFFSET));
     }
 
     /**
-     * Returns what the broker gets. In place of a request that it is not to have, it is asked for its versions: so it
-     * answers in the order in which the client waits, and the answer is replaced.
+     * Builds an ApiVersions request as a substitute for a request that the broker must not receive. The broker
+     * responds to it in order, so the proxy can replace that response without reordering the others.
      */
-    public ByteBuffer request(ByteBuffer frame) {
-        if (kind != Kind.DROP && kind != Kind.REFUSE) {
-            return frame;
-        }
-        if (refusal != null && refusal.needsBroker()) {
-            return refusal.request(frame);
-        }
-        int correlation = frame.getInt(8);
-        ByteBuffer instead = ByteBuffer.allocate(14).putInt(10).putShort(ApiKeys.API_VERSIONS.id);
-        return instead.putShort((short) 0)
-                .putInt(correlation)
-                .putShort((short) -1)
+    private static ByteBuffer placeholderRequest(int correlationId) {
+        return ByteBuffer.allocate(InjectedError.SIZE_PREFIX_BYTES + PLACEHOLDER_REQUEST_BYTES)
+                .putInt(PLACEHOLDER_REQUEST_BYTES)
+                .putShort(ApiKeys.API_VERSIONS.id)
+                .putShort(PLACEHOLDER_VERSION)
+                .putInt(correlationId)
+                .putShort(NULL_CLIENT_ID)
                 .flip();
     }
 }

@@ -4,63 +4,63 @@ import java.util.*;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
-/** The requests that are known: words for the usual ones, Kafka's own names for all, and their versions. */
+/** Resolves the request names in a fault, and limits API versions to those that the proxy can parse. */
 public final class WireApis {
-    static final Set<ApiKeys> LOGIN = Set.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
+    static final Set<ApiKeys> AUTHENTICATION_APIS = Set.of(ApiKeys.SASL_HANDSHAKE, ApiKeys.SASL_AUTHENTICATE);
 
-    /** Words for several requests that do the same, or whose own name nobody says. */
-    private static final Map<String, Set<ApiKeys>> WORDS = Map.of(
-            "fetch",
-            Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH),
-            "commit",
-            Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT),
-            "heartbeat",
-            Set.of(
-                    ApiKeys.HEARTBEAT,
-                    ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                    ApiKeys.SHARE_GROUP_HEARTBEAT,
-                    ApiKeys.STREAMS_GROUP_HEARTBEAT),
-            "join",
-            Set.of(ApiKeys.JOIN_GROUP),
-            "login",
-            LOGIN);
+    /** An alias groups APIs that have the same purpose, or gives an API a more familiar name. */
+    private static final Map<String, Set<ApiKeys>> ALIASES = Map.ofEntries(
+            Map.entry("fetch", Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH)),
+            Map.entry("commit", Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT)),
+            Map.entry(
+                    "heartbeat",
+                    Set.of(
+                            ApiKeys.HEARTBEAT,
+                            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+                            ApiKeys.SHARE_GROUP_HEARTBEAT,
+                            ApiKeys.STREAMS_GROUP_HEARTBEAT)),
+            Map.entry("join", Set.of(ApiKeys.JOIN_GROUP)),
+            Map.entry("login", AUTHENTICATION_APIS));
 
     private WireApis() {}
 
-    /** Returns the requests with a name such as commit, OffsetCommit or OFFSET_COMMIT; empty: there are none. */
-    static Set<ApiKeys> named(String name) {
-        String plain = plain(name);
-        if (WORDS.containsKey(plain)) {
-            return WORDS.get(plain);
+    /** Resolves a name such as commit, OffsetCommit or OFFSET_COMMIT. Returns an empty set for an unknown name. */
+    static Set<ApiKeys> resolve(String name) {
+        String normalized = normalize(name);
+        if (ALIASES.containsKey(normalized)) {
+            return ALIASES.get(normalized);
         }
+
         return ApiKeys.clientApis().stream()
-                .filter(api -> plain(api.name).equals(plain))
+                .filter(api -> normalize(api.name).equals(normalized))
                 .findFirst()
                 .map(Set::of)
                 .orElse(Set.of());
     }
 
     /**
-     * Lowers the versions that a newer broker offers to those that can be read here: else it would name other brokers
-     * in a form that is not known, and clients would go past the witness. Returns whether there were any.
+     * Lowers a newer broker's maximum API versions to the versions that the proxy can parse. Otherwise, the proxy
+     * couldn't rewrite the broker addresses in responses, and clients would bypass it.
+     *
+     * @return true if the response was changed
      */
-    public static boolean limit(ApiVersionsResponseData offer) {
-        boolean isNewer = false;
-        for (var api : offer.apiKeys()) {
+    public static boolean limit(ApiVersionsResponseData response) {
+        boolean changed = false;
+        for (var api : response.apiKeys()) {
             if (!ApiKeys.hasId(api.apiKey())) {
                 continue;
             }
-            short latest = ApiKeys.forId(api.apiKey()).latestVersion();
-            if (api.maxVersion() <= latest || api.minVersion() > latest) {
-                continue;
+
+            short latestKnown = ApiKeys.forId(api.apiKey()).latestVersion();
+            if (api.minVersion() <= latestKnown && latestKnown < api.maxVersion()) {
+                api.setMaxVersion(latestKnown);
+                changed = true;
             }
-            api.setMaxVersion(latest);
-            isNewer = true;
         }
-        return isNewer;
+        return changed;
     }
 
-    private static String plain(String name) {
+    private static String normalize(String name) {
         return name.replace("_", "").toLowerCase(Locale.ROOT);
     }
 }

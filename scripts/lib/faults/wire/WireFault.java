@@ -6,60 +6,62 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What hurts the messages between clients and brokers, as docs/your-client.md describes it.
+ * A fault that the {@code witness} proxy injects into the traffic between clients and brokers. The syntax is described
+ * in docs/your-client.md.
  *
- * @param text as it was written
- * @param delay of {@link Kind#DELAY}, else null
- * @param error of {@link Kind#REFUSE}, else null
+ * @param text the fault as the user wrote it
+ * @param delay null unless the kind is {@link Kind#DELAY}
+ * @param error null unless the kind is {@link Kind#REFUSE}
  */
 public record WireFault(String text, Kind kind, Target target, Schedule schedule, Duration delay, Errors error) {
     public enum Kind {
-        /** The request reaches the broker later. */
+        /** Delays the request on its way to the broker. */
         DELAY,
-        /** The connection breaks before the broker has the request. */
+        /** Closes the connection before the broker receives the request. */
         DROP,
-        /** The connection breaks before the client has the answer. */
+        /** Closes the connection after the broker has handled the request, but before the client gets the response. */
         DROP_AFTER,
-        /** The client hears no answer, nor anything else on this connection. */
+        /** Discards the response and all later traffic, but leaves the connection open. */
         SWALLOW,
-        /** The client is told an error, and nothing that it asked for is done. */
+        /** Returns an error to the client. The broker doesn't perform the requested operation. */
         REFUSE,
-        /** Nothing passes in either direction. */
+        /** Holds back all traffic in both directions. */
         SILENCE;
 
-        /** Returns whether nothing after the request passes on its connection. */
-        boolean isLast() {
+        /** Returns true if the proxy forwards nothing on the connection after the affected request. */
+        boolean endsConnection() {
             return this == DROP || this == DROP_AFTER || this == SWALLOW;
         }
 
-        /** Returns whether it hurts an answer: a producer with acks=0 gets none. */
-        boolean needsAnswer() {
+        /** Returns true if the fault acts on the response. Such a fault can't hit a Produce request with acks=0. */
+        boolean needsResponse() {
             return this == DROP_AFTER || this == SWALLOW || this == REFUSE;
         }
     }
 
     /**
-     * Which requests are hit.
+     * Selects the requests that the fault applies to.
      *
-     * @param apis empty: all
-     * @param client null: any
-     * @param node null: any
+     * @param apis empty to match all APIs
+     * @param clientId null to match all clients
+     * @param nodeId null to match all brokers
      */
-    public record Target(Set<ApiKeys> apis, String client, Integer node) {
-        boolean includes(WireRequest request, int toNode) {
-            return (apis.isEmpty() || request.api() != null && apis.contains(request.api()))
-                    && (client == null || client.equals(request.client()))
-                    && (node == null || node == toNode);
+    public record Target(Set<ApiKeys> apis, String clientId, Integer nodeId) {
+        boolean includes(WireRequest request, int destinationNodeId) {
+            boolean apiMatches = apis.isEmpty() || (request.api() != null && apis.contains(request.api()));
+            boolean clientMatches = clientId == null || clientId.equals(request.clientId());
+            boolean nodeMatches = nodeId == null || nodeId == destinationNodeId;
+            return apiMatches && clientMatches && nodeMatches;
         }
     }
 
     /**
-     * When requests are hit.
+     * Determines which of the matching requests the fault hits.
      *
-     * @param after how long after the first that could be
-     * @param lasting from the first that is hit; null: without end
-     * @param each 10: the 10th, the 20th, ...
-     * @param times how many are hit at most
+     * @param initialDelay the time from the first matching request until the fault takes effect
+     * @param duration the time from the first hit until the fault stops, or null for no limit
+     * @param everyNth for example, 10 selects the 10th request, the 20th request, and so on
+     * @param maxHits the fault stops after this many hits
      */
-    public record Schedule(Duration after, Duration lasting, int each, int times) {}
+    public record Schedule(Duration initialDelay, Duration duration, int everyNth, int maxHits) {}
 }

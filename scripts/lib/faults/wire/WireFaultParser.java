@@ -9,187 +9,213 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.faults.wire.WireFault.Kind;
 
-/** Reads a fault word by word: what is done comes first, the rest in any order. */
+/** Parses the text of a {@link WireFault}. The first word names the action, and the clauses may follow in any order. */
 public final class WireFaultParser {
-    /** What is held for longer ends its connection: a longer delay would be another fault. */
-    private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
+    /** {@link WireQueue} closes the connection if a request is held much longer, which would be a different fault. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+
+    private static final int ORDINAL_SUFFIX_LENGTH = 2;
 
     private final String text;
-    private final Deque<String> words;
-    private final Set<String> parts = new HashSet<>();
+    private final Deque<String> tokens;
+    private final Set<String> parsedClauses = new HashSet<>();
 
     private Kind kind;
     private Set<ApiKeys> apis = Set.of();
-    private String client;
-    private Integer node;
+    private String clientId;
+    private Integer nodeId;
     private Duration delay;
     private Errors error;
-    private Duration after = Duration.ZERO;
-    private Duration lasting;
-    private int each = 1;
-    private int times = Integer.MAX_VALUE;
+    private Duration initialDelay = Duration.ZERO;
+    private Duration duration;
+    private int everyNth = 1;
+    private int maxHits = Integer.MAX_VALUE;
 
     private WireFaultParser(String text) {
         this.text = text.strip();
-        words = new ArrayDeque<>(List.of(this.text.split("\\s+")));
+        tokens = new ArrayDeque<>(List.of(this.text.split("\\s+")));
     }
 
-    /** Reads a fault such as "swallow produce each 10th". What is not understood ends the script with 2. */
+    /**
+     * Parses a fault such as {@code swallow produce each 10th}.
+     *
+     * @throws Cli.Exit with {@link Cli#USAGE} if the text is invalid
+     */
     public static WireFault parse(String text) {
         return new WireFaultParser(text).parse();
     }
 
     private WireFault parse() {
-        kind = kind(words.remove());
-        while (!words.isEmpty()) {
-            part(words.remove());
+        kind = parseKind(tokens.remove());
+        while (!tokens.isEmpty()) {
+            parseClause(tokens.remove());
         }
-        if (kind == Kind.DELAY && delay == null) {
-            throw wrong("delay needs a time, as in 'delay fetch by 200ms'");
-        }
-        if (kind == Kind.REFUSE && (error == null || apis.isEmpty())) {
-            throw wrong("refuse needs a request and an error, as in 'refuse produce with NOT_LEADER_OR_FOLLOWER'");
-        }
-        if (kind == Kind.REFUSE && apis.stream().anyMatch(WireApis.LOGIN::contains)) {
-            throw wrong("a login cannot be refused, only dropped");
-        }
-        if (kind == Kind.SILENCE && !Collections.disjoint(parts, Set.of("request", "each", "times"))) {
-            throw wrong("silence is for everything that passes: only 'client', 'node', 'after' and 'for' limit it");
-        }
-        var target = new WireFault.Target(apis, client, node);
-        return new WireFault(text, kind, target, new WireFault.Schedule(after, lasting, each, times), delay, error);
+        validate();
+
+        var target = new WireFault.Target(apis, clientId, nodeId);
+        var schedule = new WireFault.Schedule(initialDelay, duration, everyNth, maxHits);
+        return new WireFault(text, kind, target, schedule, delay, error);
     }
 
-    private Kind kind(String word) {
-        return switch (word) {
+    private void validate() {
+        if (kind == Kind.DELAY && delay == null) {
+            throw invalid("delay needs a time, as in 'delay fetch by 200ms'");
+        }
+        if (kind == Kind.REFUSE && (error == null || apis.isEmpty())) {
+            throw invalid("refuse needs a request and an error, as in 'refuse produce with NOT_LEADER_OR_FOLLOWER'");
+        }
+        if (kind == Kind.REFUSE && apis.stream().anyMatch(WireApis.AUTHENTICATION_APIS::contains)) {
+            throw invalid("a login cannot be refused, only dropped");
+        }
+        if (kind == Kind.SILENCE && !Collections.disjoint(parsedClauses, Set.of("request", "each", "times"))) {
+            throw invalid("silence is for everything that passes: only 'client', 'node', 'after' and 'for' limit it");
+        }
+    }
+
+    private Kind parseKind(String token) {
+        return switch (token) {
             case "delay" -> Kind.DELAY;
             case "drop" -> Kind.DROP;
             case "swallow" -> Kind.SWALLOW;
             case "refuse" -> Kind.REFUSE;
             case "silence" -> Kind.SILENCE;
-            default -> throw wrong("it begins with delay, drop, swallow, refuse or silence");
+            default -> throw invalid("it begins with delay, drop, swallow, refuse or silence");
         };
     }
 
-    private void part(String word) {
-        switch (word) {
-            case "client" -> client = next(word, "a client id, as in 'client app-1'");
-            case "node" -> node = number(next(word, "a number, as in 'node 2'"));
-            case "by" -> delay = delay(next(word, "a time, as in 'by 200ms'"));
-            case "with" -> error = error(next(word, "an error, as in 'with NOT_LEADER_OR_FOLLOWER'"));
-            case "for" -> lasting = duration(next(word, "a time, as in 'for 30s'"));
-            case "after" -> after(next(word, "a time, as in 'after 10s', or 'it is written'"));
-            case "each" -> each = ordinal(next(word, "a number, as in 'each 10th'"));
-            case "once" -> times("1");
+    private void parseClause(String token) {
+        switch (token) {
+            case "client" -> clientId = takeArgument(token, "a client id, as in 'client app-1'");
+            case "node" -> nodeId = parsePositiveInt(takeArgument(token, "a number, as in 'node 2'"));
+            case "by" -> delay = parseDelay(takeArgument(token, "a time, as in 'by 200ms'"));
+            case "with" -> error = parseError(takeArgument(token, "an error, as in 'with NOT_LEADER_OR_FOLLOWER'"));
+            case "for" -> duration = parseDuration(takeArgument(token, "a time, as in 'for 30s'"));
+            case "after" -> parseAfterClause(takeArgument(token, "a time, as in 'after 10s', or 'it is written'"));
+            case "each" -> everyNth = parseOrdinal(takeArgument(token, "a number, as in 'each 10th'"));
+            case "once" -> setMaxHits("1");
             default -> {
-                if (word.matches("\\d+")) {
-                    countedTimes(word);
+                if (token.matches("\\d+")) {
+                    parseTimesClause(token);
                 } else {
-                    apis = apis(word);
+                    apis = parseApis(token);
                 }
             }
         }
     }
 
-    /** Takes the word after another, which can be there only once. */
-    private String next(String word, String needed) {
-        addPart(word);
-        if (words.isEmpty()) {
-            throw wrong("'" + word + "' needs " + needed);
+    /**
+     * Consumes the token after a keyword, and rejects a keyword that was already used.
+     *
+     * @param expected describes the argument in the error message
+     */
+    private String takeArgument(String keyword, String expected) {
+        requireFirstUse(keyword);
+        if (tokens.isEmpty()) {
+            throw invalid("'" + keyword + "' needs " + expected);
         }
-        return words.remove();
+        return tokens.remove();
     }
 
-    private void addPart(String part) {
-        if (!parts.add(part)) {
-            throw wrong("it has '" + part + "' twice");
+    private void requireFirstUse(String clause) {
+        if (!parsedClauses.add(clause)) {
+            throw invalid("it has '" + clause + "' twice");
         }
     }
 
-    private Set<ApiKeys> apis(String word) {
-        Set<ApiKeys> named = WireApis.named(word);
-        if (named.isEmpty()) {
-            throw wrong("'" + word + "' is not a request; use produce, fetch, commit, metadata, heartbeat, join, login,"
-                    + " or Kafka's own name, such as FindCoordinator");
+    private Set<ApiKeys> parseApis(String token) {
+        Set<ApiKeys> resolved = WireApis.resolve(token);
+        if (resolved.isEmpty()) {
+            throw invalid("'" + token + "' is not a request; use produce, fetch, commit, metadata, heartbeat, join,"
+                    + " login, or Kafka's own name, such as FindCoordinator");
         }
-        addPart("request");
-        return named;
+
+        requireFirstUse("request");
+        return resolved;
     }
 
-    private void after(String word) {
-        if (!word.equals("it")) {
-            after = duration(word);
+    /** Parses either {@code after 10s} or {@code after it is written}. */
+    private void parseAfterClause(String token) {
+        if (!token.equals("it")) {
+            initialDelay = parseDuration(token);
             return;
         }
-        String rest = words.poll() + " " + words.poll();
+
+        String rest = tokens.poll() + " " + tokens.poll();
         if (kind != Kind.DROP || !rest.matches("is (written|answered)")) {
-            throw wrong("'after it' is for 'drop produce after it is written' alone");
+            throw invalid("'after it' is for 'drop produce after it is written' alone");
         }
         kind = Kind.DROP_AFTER;
-        parts.remove("after"); // a time may follow
+
+        // The fault may still have an "after" clause with a time.
+        parsedClauses.remove("after");
     }
 
-    private Duration delay(String word) {
+    private Duration parseDelay(String token) {
         if (kind != Kind.DELAY) {
-            throw wrong("'by' is for delay alone");
+            throw invalid("'by' is for delay alone");
         }
-        Duration time = duration(word);
-        if (time.compareTo(LONGEST_DELAY) > 0) {
-            throw wrong("a delay is one minute at most");
+
+        Duration parsed = parseDuration(token);
+        if (parsed.compareTo(MAX_DELAY) > 0) {
+            throw invalid("a delay is one minute at most");
         }
-        return time;
+        return parsed;
     }
 
-    private Duration duration(String word) {
-        boolean isInTwoWords = !words.isEmpty() && words.peek().matches("(?i)ms|s|sec|m|min|h");
+    /** Accepts both {@code 30s} and {@code 30 s}. */
+    private Duration parseDuration(String token) {
+        boolean unitFollows = !tokens.isEmpty() && tokens.peek().matches("(?i)ms|s|sec|m|min|h");
         try {
-            Duration time = InputParser.duration(isInTwoWords ? word + words.remove() : word);
-            if (!time.isZero()) {
-                return time;
+            Duration parsed = InputParser.duration(unitFollows ? token + tokens.remove() : token);
+            if (!parsed.isZero()) {
+                return parsed;
             }
-        } catch (TypeConversionException | ArithmeticException e) {
-            // Said below.
+        } catch (TypeConversionException | ArithmeticException ignored) {
+            // A malformed duration gets the same message as a duration of zero.
         }
-        throw wrong("'" + word + "' is not a time such as 500ms, 30s or 2m");
+        throw invalid("'" + token + "' is not a time such as 500ms, 30s or 2m");
     }
 
-    private Errors error(String word) {
+    private Errors parseError(String token) {
         if (kind != Kind.REFUSE) {
-            throw wrong("'with' is for refuse alone");
+            throw invalid("'with' is for refuse alone");
         }
-        return Arrays.stream(Errors.values())
-                .filter(e -> e != Errors.NONE && e.name().equals(word))
-                .findFirst()
-                .orElseThrow(() -> wrong("'" + word + "' is not an error of Kafka's, such as NOT_LEADER_OR_FOLLOWER"));
-    }
 
-    private int ordinal(String word) {
-        if (!word.matches("\\d+(st|nd|rd|th)")) {
-            throw wrong("'" + word + "' is not a number such as 2nd or 10th");
+        for (Errors candidate : Errors.values()) {
+            if (candidate != Errors.NONE && candidate.name().equals(token)) {
+                return candidate;
+            }
         }
-        return number(word.substring(0, word.length() - 2));
+        throw invalid("'" + token + "' is not an error of Kafka's, such as NOT_LEADER_OR_FOLLOWER");
     }
 
-    private void countedTimes(String number) {
-        if (!"times".equals(words.poll())) {
-            throw wrong("'" + number + "' is followed by 'times', as in '3 times'");
+    private int parseOrdinal(String token) {
+        if (!token.matches("\\d+(st|nd|rd|th)")) {
+            throw invalid("'" + token + "' is not a number such as 2nd or 10th");
         }
-        times(number);
+        return parsePositiveInt(token.substring(0, token.length() - ORDINAL_SUFFIX_LENGTH));
     }
 
-    private void times(String number) {
-        addPart("times");
-        times = number(number);
-    }
-
-    private int number(String word) {
-        if (!word.matches("0*[1-9]\\d{0,8}")) {
-            throw wrong("'" + word + "' is not a number from 1 on");
+    private void parseTimesClause(String count) {
+        if (!"times".equals(tokens.poll())) {
+            throw invalid("'" + count + "' is followed by 'times', as in '3 times'");
         }
-        return Integer.parseInt(word);
+        setMaxHits(count);
     }
 
-    private Cli.Exit wrong(String why) {
-        return new Cli.Exit(2, "The fault '" + text + "' is not understood: " + why + ".");
+    private void setMaxHits(String count) {
+        requireFirstUse("times");
+        maxHits = parsePositiveInt(count);
+    }
+
+    private int parsePositiveInt(String token) {
+        if (!token.matches("0*[1-9]\\d{0,8}")) {
+            throw invalid("'" + token + "' is not a number from 1 on");
+        }
+        return Integer.parseInt(token);
+    }
+
+    private Cli.Exit invalid(String reason) {
+        return new Cli.Exit(Cli.USAGE, "The fault '" + text + "' is not understood: " + reason + ".");
     }
 }

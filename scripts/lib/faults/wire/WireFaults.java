@@ -3,56 +3,60 @@ package scripts.lib.faults.wire;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import org.apache.kafka.common.message.MetadataResponseData;
 import scripts.lib.core.cli.Cli;
 
-/** The faults that are applied to what passes through a witness. */
+/** The active faults of one {@code witness} proxy, in the order of their injection. This class is thread-safe. */
 public final class WireFaults {
-    private final List<ActiveWireFault> effects = new CopyOnWriteArrayList<>();
-    /** By address: the ids of brokers. */
-    private final Map<String, Integer> nodes = new ConcurrentHashMap<>();
-
+    private final List<ActiveWireFault> activeFaults = new CopyOnWriteArrayList<>();
+    private final Map<String, Integer> nodeIdsByAddress = new ConcurrentHashMap<>();
     private final Cli.Common common;
 
-    /** @param common takes the events */
+    /** @param common receives the {@code wire-fault} events */
     public WireFaults(Cli.Common common) {
         this.common = common;
     }
 
     public ActiveWireFault apply(WireFault fault) {
-        ActiveWireFault effect = new ActiveWireFault(fault, common);
-        effects.add(effect);
-        effect.ended().thenRun(() -> effects.remove(effect));
-        return effect;
+        ActiveWireFault activeFault = new ActiveWireFault(fault, common);
+        activeFaults.add(activeFault);
+        activeFault.whenStopped().thenRun(() -> activeFaults.remove(activeFault));
+        return activeFault;
     }
 
-    /** Ends all faults. */
     public void end() {
-        effects.forEach(ActiveWireFault::end);
+        activeFaults.forEach(ActiveWireFault::end);
     }
 
+    /** Records the brokers' addresses, so that a fault can select a broker by its node ID. */
     public void learn(MetadataResponseData metadata) {
-        metadata.brokers().forEach(broker -> nodes.put(broker.host() + ":" + broker.port(), broker.nodeId()));
+        for (var broker : metadata.brokers()) {
+            nodeIdsByAddress.put(broker.host() + ":" + broker.port(), broker.nodeId());
+        }
     }
 
-    /** Returns the first fault that hits a request; those after it do not count the request. */
+    /** Returns the first fault that hits the request. The request doesn't advance the schedules of later faults. */
     public Optional<ActiveWireFault> hitting(WireRequest request) {
-        return first(request, false);
+        return firstHit(request, kind -> true);
     }
 
-    /** Returns the silence that an answer falls into. */
-    public Optional<ActiveWireFault> silencing(WireRequest answer) {
-        return first(answer, true);
+    /** Returns the first {@code silence} fault that hits a response or a request that can't be parsed. */
+    public Optional<ActiveWireFault> silencing(WireRequest message) {
+        return firstHit(message, kind -> kind == WireFault.Kind.SILENCE);
     }
 
-    private Optional<ActiveWireFault> first(WireRequest request, boolean isAnswer) {
-        if (effects.isEmpty()) {
+    private Optional<ActiveWireFault> firstHit(WireRequest request, Predicate<WireFault.Kind> kindFilter) {
+        if (activeFaults.isEmpty()) {
             return Optional.empty();
         }
-        int node = nodes.getOrDefault(request.broker(), -1);
-        return effects.stream()
-                .filter(effect -> !isAnswer || effect.fault().kind() == WireFault.Kind.SILENCE)
-                .filter(effect -> effect.hits(request, node))
-                .findFirst();
+
+        int nodeId = nodeIdsByAddress.getOrDefault(request.brokerAddress(), ActiveWireFault.UNKNOWN_NODE);
+        for (ActiveWireFault activeFault : activeFaults) {
+            if (kindFilter.test(activeFault.fault().kind()) && activeFault.tryHit(request, nodeId)) {
+                return Optional.of(activeFault);
+            }
+        }
+        return Optional.empty();
     }
 }

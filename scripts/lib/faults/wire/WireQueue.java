@@ -7,53 +7,59 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.*;
 
 /**
- * What a broker is to get, in order, and some of it later. What is held takes memory only up to a limit; then its
- * client is held up, as by a full network.
+ * Sends one connection's requests to the broker in order, and holds back the requests that a fault delays. If too many
+ * bytes are held, the queue blocks its caller, which slows the client down as a congested network would.
  */
 public final class WireQueue {
-    static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
-    /** What is held for longer ends its connection. */
-    static final int LONGEST_SECONDS = 61;
+    static final CompletableFuture<Void> IMMEDIATELY = CompletableFuture.completedFuture(null);
 
-    private static final int MOST_BYTES = 16 << 20;
+    /** The connection fails if a request is held for longer than this. */
+    private static final int HOLD_TIMEOUT_SECONDS = 61;
 
-    private static final Executor WRITERS = Executors.newCachedThreadPool(task -> {
+    private static final int MAX_HELD_BYTES = 16 << 20;
+
+    private static final Executor DELAYED_WRITERS = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "witness-late-requests");
         thread.setDaemon(true);
         return thread;
     });
 
     private final Socket broker;
-    private final Runnable failed;
-    private final Semaphore room = new Semaphore(MOST_BYTES);
-    private CompletableFuture<Void> last = NOW;
+    private final Runnable onFailure;
+    private final Semaphore freeBytes = new Semaphore(MAX_HELD_BYTES);
+    private CompletableFuture<Void> lastWrite = IMMEDIATELY;
 
-    /** @param failed is called if what was held cannot be sent */
-    public WireQueue(Socket broker, Runnable failed) {
+    /** @param onFailure is called if a held request times out or can't be sent */
+    public WireQueue(Socket broker, Runnable onFailure) {
         this.broker = broker;
-        this.failed = failed;
+        this.onFailure = onFailure;
     }
 
-    /** Sends a message, after those before it and not before a time. One thread calls this. */
-    public void send(ByteBuffer message, CompletableFuture<Void> time) throws IOException {
-        if (last.isDone() && time.isDone()) {
+    /** Sends a message after all earlier messages, once {@code release} completes. Only one thread may call this. */
+    public void send(ByteBuffer message, CompletableFuture<Void> release) throws IOException {
+        if (lastWrite.isDone() && release.isDone()) {
             write(broker.getOutputStream(), message);
             return;
         }
-        int size = Math.min(message.remaining(), MOST_BYTES);
-        room.acquireUninterruptibly(size);
+
+        int reservedBytes = Math.min(message.remaining(), MAX_HELD_BYTES);
+        freeBytes.acquireUninterruptibly(reservedBytes);
+
+        // The caller reuses its buffer for the next message.
         ByteBuffer copy = ByteBuffer.allocate(message.remaining()).put(message).flip();
-        CompletableFuture<Void> limited = time.copy().orTimeout(LONGEST_SECONDS, TimeUnit.SECONDS);
-        last = CompletableFuture.allOf(last, limited).thenRunAsync(() -> writeLate(copy), WRITERS);
-        last.whenComplete((done, failure) -> {
-            room.release(size);
+        CompletableFuture<Void> releaseOrTimeout = release.copy().orTimeout(HOLD_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        lastWrite = CompletableFuture.allOf(lastWrite, releaseOrTimeout)
+                .thenRunAsync(() -> writeHeld(copy), DELAYED_WRITERS);
+
+        lastWrite.whenComplete((result, failure) -> {
+            freeBytes.release(reservedBytes);
             if (failure != null) {
-                failed.run();
+                onFailure.run();
             }
         });
     }
 
-    private void writeLate(ByteBuffer message) {
+    private void writeHeld(ByteBuffer message) {
         try {
             write(broker.getOutputStream(), message);
         } catch (IOException e) {
@@ -65,19 +71,19 @@ public final class WireQueue {
         out.write(message.array(), message.arrayOffset() + message.position(), message.remaining());
     }
 
-    /** Tells the broker that nothing follows, when it has everything. */
+    /** Shuts down the output to the broker after all held requests have been sent. */
     public void end() {
-        last.thenRun(() -> {
+        lastWrite.thenRun(() -> {
             try {
                 broker.shutdownOutput();
             } catch (IOException e) {
-                failed.run();
+                onFailure.run();
             }
         });
     }
 
-    /** Holds up nobody any more. */
+    /** Unblocks a thread that is waiting in {@link #send}. */
     public void close() {
-        room.release(MOST_BYTES);
+        freeBytes.release(MAX_HELD_BYTES);
     }
 }

@@ -5,12 +5,12 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What faults select a request by.
+ * The properties of a request that determine whether a fault applies to it.
  *
- * @param api null: one that cannot be read, or an answer
- * @param client the client's id
- * @param broker the address of the broker that it is for
- * @param isRefusable whether its answer has a place for an error
+ * @param api null if the message is a response or can't be parsed
+ * @param brokerAddress the destination, as {@code host:port}
+ * @param expectsResponse false for a Produce request with acks=0
+ * @param canCarryError tests whether the response has a field for a given error
  */
 public record WireRequest(
-        ApiKeys api, String client, String broker, boolean isAnswered, Predicate<Errors> isRefusable) {}
+        ApiKeys api, String clientId, String brokerAddress, boolean expectsResponse, Predicate<Errors> canCarryError) {}

@@ -19,27 +19,32 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.clients.witness.WireBroker;
 import scripts.lib.clients.witness.WireFixture;
 
-/** Tests that a client is told an error where brokers put it: elsewhere, it asks again as if nothing had been said. */
+/**
+ * Tests that an injected error is in the field where a broker would put it. A client would overlook an error in any
+ * other field and simply retry.
+ */
 @Timeout(60)
 class ErrorResponsesTest {
-    private static final byte ONE = 1;
-    private static final int SESSION = 5;
-    private static final Uuid TOPIC = Uuid.randomUuid();
+    /** The code for ANY in each of the enums of an ACL filter. */
+    private static final byte ACL_ANY = 1;
 
-    private final ErrorResponses refusals = new ErrorResponses();
+    private static final int SESSION_ID = 5;
+    private static final Uuid TOPIC_ID = Uuid.randomUuid();
 
-    private static ByteBufferAccessor bytes(ApiMessage request, short version) {
+    private final ErrorResponses errorResponses = new ErrorResponses();
+
+    private static ByteBufferAccessor serialize(ApiMessage request, short version) {
         return MessageUtil.toByteBufferAccessor(request, version);
     }
 
-    private InjectedError refuse(Errors error, ApiKeys api, short version, ApiMessage request) {
-        refusals.note(api, version, bytes(request, version));
-        return refusals.refuse(error, api, version, bytes(request, version));
+    private InjectedError inject(Errors error, ApiKeys api, short version, ApiMessage request) {
+        errorResponses.note(api, version, serialize(request, version));
+        return errorResponses.refuse(error, api, version, serialize(request, version));
     }
 
-    /** Returns what the client is told, when the broker has nothing to say. */
-    private ApiMessage told(Errors error, ApiKeys api, short version, ApiMessage request) {
-        return refuse(error, api, version, request).answer().apply(api.messageType.newResponse());
+    /** Returns the response that the client gets if the broker's response is empty. */
+    private ApiMessage errorResponse(Errors error, ApiKeys api, short version, ApiMessage request) {
+        return inject(error, api, version, request).answer().apply(api.messageType.newResponse());
     }
 
     private static void assertError(Errors expected, int code) {
@@ -47,92 +52,104 @@ class ErrorResponsesTest {
     }
 
     @Test
-    void everyRequestCanBeRefused() {
+    void buildsAnErrorResponseForEveryApiVersion() {
         for (ApiKeys api : ApiKeys.clientApis()) {
-            if (WireApis.LOGIN.contains(api)) {
+            if (WireApis.AUTHENTICATION_APIS.contains(api)) {
                 continue;
             }
+
             for (short version : api.allVersions()) {
                 ApiMessage request = api.messageType.newRequest();
                 if (request instanceof ProduceRequestData produce) {
                     produce.setAcks((short) -1);
                 }
                 if (request instanceof DescribeAclsRequestData acls) {
-                    acls.setResourceTypeFilter(ONE).setOperation(ONE).setPermissionType(ONE);
+                    acls.setResourceTypeFilter(ACL_ANY).setOperation(ACL_ANY).setPermissionType(ACL_ANY);
                 }
-                ApiMessage answer = told(Errors.UNKNOWN_SERVER_ERROR, api, version, request);
-                assertNotNull(bytes(answer, version), api + " " + version);
+
+                ApiMessage response = errorResponse(Errors.UNKNOWN_SERVER_ERROR, api, version, request);
+                assertNotNull(serialize(response, version), api + " " + version);
             }
         }
     }
 
-    // ---- Fetches ----
-
-    private static FetchRequestData fetch(int session, int epoch, int... partitions) {
-        var topic = new FetchTopic().setTopic("orders").setTopicId(TOPIC);
-        for (int p : partitions) {
-            topic.partitions().add(new FetchPartition().setPartition(p));
+    private static FetchRequestData fetchRequest(int sessionId, int epoch, int... partitions) {
+        var topic = new FetchTopic().setTopic("orders").setTopicId(TOPIC_ID);
+        for (int partition : partitions) {
+            topic.partitions().add(new FetchPartition().setPartition(partition));
         }
-        var request = new FetchRequestData().setSessionId(session).setSessionEpoch(epoch);
+
+        var request = new FetchRequestData().setSessionId(sessionId).setSessionEpoch(epoch);
         return partitions.length == 0 ? request : request.setTopics(List.of(topic));
     }
 
-    private static Map<Integer, Errors> errors(FetchResponseData answer) {
-        assertError(Errors.NONE, answer.errorCode());
-        return answer.responses().stream()
+    private static Map<Integer, Errors> errorsByPartition(FetchResponseData response) {
+        assertError(Errors.NONE, response.errorCode());
+        return response.responses().stream()
                 .flatMap(topic -> topic.partitions().stream())
-                .collect(Collectors.toMap(p -> p.partitionIndex(), p -> Errors.forCode(p.errorCode())));
+                .collect(Collectors.toMap(
+                        partition -> partition.partitionIndex(), partition -> Errors.forCode(partition.errorCode())));
     }
 
     @ParameterizedTest
     @ValueSource(shorts = {4, 7, 12, 13, 18})
-    void aFetchIsRefusedInEachPartition(short version) {
-        var answer = (FetchResponseData) told(Errors.OFFSET_OUT_OF_RANGE, FETCH, version, fetch(0, -1, 0, 3));
-        assertEquals(Map.of(0, Errors.OFFSET_OUT_OF_RANGE, 3, Errors.OFFSET_OUT_OF_RANGE), errors(answer));
-        assertEquals(1, answer.responses().size());
+    void rejectsFetchPerPartition(short version) {
+        var response = (FetchResponseData)
+                errorResponse(Errors.OFFSET_OUT_OF_RANGE, FETCH, version, fetchRequest(0, -1, 0, 3));
+
+        assertEquals(Map.of(0, Errors.OFFSET_OUT_OF_RANGE, 3, Errors.OFFSET_OUT_OF_RANGE), errorsByPartition(response));
+        assertEquals(1, response.responses().size());
         if (version < 13) {
-            assertEquals("orders", answer.responses().get(0).topic());
+            assertEquals("orders", response.responses().get(0).topic());
         } else {
-            assertEquals(TOPIC, answer.responses().get(0).topicId());
+            assertEquals(TOPIC_ID, response.responses().get(0).topicId());
         }
     }
 
-    /** The broker would not expect the client's next request: the session ends on both sides. */
+    /** The session must be closed on both sides, or the broker would reject the epoch of the next request. */
     @Test
-    void aFetchIsRefusedInThePartitionsThatItsSessionRemembers() throws Exception {
+    void rejectsIncrementalFetchForAllPartitionsInTheSession() throws Exception {
         short version = FETCH.latestVersion();
         try (var wire = new WireFixture();
                 var client = wire.client("app")) {
-            client.ask(FETCH, fetch(0, 0, 0, 1, 2));
+            client.ask(FETCH, fetchRequest(0, 0, 0, 1, 2));
             client.answer();
-            var request = fetch(SESSION, 1, 3);
+
+            var request = fetchRequest(SESSION_ID, 1, 3);
             request.forgottenTopicsData()
-                    .add(new ForgottenTopic().setTopicId(TOPIC).setPartitions(List.of(1)));
+                    .add(new ForgottenTopic().setTopicId(TOPIC_ID).setPartitions(List.of(1)));
             client.ask(FETCH, request);
             client.answer();
+
             wire.proxy.apply(WireFaultParser.parse("refuse fetch with NOT_LEADER_OR_FOLLOWER once"));
-            client.ask(FETCH, fetch(SESSION, 2));
-            var answer = client.answer(FETCH, version, new FetchResponseData());
-            assertEquals(Set.of(0, 2, 3), errors(answer).keySet());
+            client.ask(FETCH, fetchRequest(SESSION_ID, 2));
+            var response = client.answer(FETCH, version, new FetchResponseData());
+
+            assertEquals(Set.of(0, 2, 3), errorsByPartition(response).keySet());
             assertEquals(
                     Set.of(Errors.NOT_LEADER_OR_FOLLOWER),
-                    Set.copyOf(errors(answer).values()));
-            assertEquals(0, answer.sessionId());
+                    Set.copyOf(errorsByPartition(response).values()));
+            assertEquals(0, response.sessionId());
         }
-        var end = (FetchRequestData) refuse(Errors.NOT_LEADER_OR_FOLLOWER, FETCH, version, fetch(SESSION, 2))
-                .question();
-        assertEquals(List.of(SESSION, -1, List.of()), List.of(end.sessionId(), end.sessionEpoch(), end.topics()));
+
+        var closeSession =
+                (FetchRequestData) inject(Errors.NOT_LEADER_OR_FOLLOWER, FETCH, version, fetchRequest(SESSION_ID, 2))
+                        .brokerRequest();
+        assertEquals(
+                List.of(SESSION_ID, -1, List.of()),
+                List.of(closeSession.sessionId(), closeSession.sessionEpoch(), closeSession.topics()));
     }
 
-    /** Returns a request of the Java client for two partitions. */
-    private static FetchRequestData request(FetchSessionHandler client, short version) {
-        var next = client.newBuilder();
-        for (int p : new int[] {0, 1}) {
-            next.add(
-                    new TopicPartition("orders", p),
-                    new FetchRequest.PartitionData(TOPIC, 10, 0, 1000, Optional.empty()));
+    /** Returns the Java client's next Fetch request for two partitions. */
+    private static FetchRequestData nextFetchRequest(FetchSessionHandler client, short version) {
+        var builder = client.newBuilder();
+        for (int partition : new int[] {0, 1}) {
+            builder.add(
+                    new TopicPartition("orders", partition),
+                    new FetchRequest.PartitionData(TOPIC_ID, 10, 0, 1000, Optional.empty()));
         }
-        var data = next.build();
+
+        var data = builder.build();
         return FetchRequest.Builder.forConsumer(version, 500, 1, data.toSend())
                 .metadata(data.metadata())
                 .build(version)
@@ -140,159 +157,180 @@ class ErrorResponsesTest {
     }
 
     @Test
-    void theJavaClientReadsTheErrorsAndBeginsANewSession() {
+    void javaClientAcceptsTheErrorsAndStartsANewSession() {
         short version = FETCH.latestVersion();
         var client = new FetchSessionHandler(new LogContext(), WireBroker.NODE);
-        FetchRequestData first = request(client, version);
-        refusals.note(FETCH, version, bytes(first, version));
+        FetchRequestData fullRequest = nextFetchRequest(client, version);
+        errorResponses.note(FETCH, version, serialize(fullRequest, version));
         var partitions = new LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData>();
-        for (int p : new int[] {0, 1}) {
-            partitions.put(new TopicIdPartition(TOPIC, p, "orders"), FetchResponse.partitionResponse(p, Errors.NONE));
+        for (int partition : new int[] {0, 1}) {
+            partitions.put(
+                    new TopicIdPartition(TOPIC_ID, partition, "orders"),
+                    FetchResponse.partitionResponse(partition, Errors.NONE));
         }
-        client.handleResponse(FetchResponse.of(Errors.NONE, 0, SESSION, partitions, List.of()), version);
+        client.handleResponse(FetchResponse.of(Errors.NONE, 0, SESSION_ID, partitions, List.of()), version);
 
-        FetchRequestData incremental = request(client, version);
-        assertEquals(List.of(), incremental.topics());
-        var answer = (FetchResponseData) told(Errors.OFFSET_OUT_OF_RANGE, FETCH, version, incremental);
-        assertTrue(client.handleResponse(FetchResponse.of(answer), version));
-        assertEquals(Set.of(0, 1), errors(answer).keySet());
-        assertEquals(first, request(client, version));
+        FetchRequestData incrementalRequest = nextFetchRequest(client, version);
+        assertEquals(List.of(), incrementalRequest.topics());
+        var response =
+                (FetchResponseData) errorResponse(Errors.OFFSET_OUT_OF_RANGE, FETCH, version, incrementalRequest);
+
+        assertTrue(client.handleResponse(FetchResponse.of(response), version));
+        assertEquals(Set.of(0, 1), errorsByPartition(response).keySet());
+        assertEquals(fullRequest, nextFetchRequest(client, version));
     }
 
     @Test
-    void anErrorOfASessionIsOfTheFetchAsAWhole() {
+    void reportsSessionErrorsAtTheTopLevel() {
         short version = FETCH.latestVersion();
-        var answer = (FetchResponseData) told(Errors.FETCH_SESSION_ID_NOT_FOUND, FETCH, version, fetch(SESSION, 1, 0));
-        assertError(Errors.FETCH_SESSION_ID_NOT_FOUND, answer.errorCode());
-        assertEquals(List.of(), answer.responses());
+        var response = (FetchResponseData)
+                errorResponse(Errors.FETCH_SESSION_ID_NOT_FOUND, FETCH, version, fetchRequest(SESSION_ID, 1, 0));
+
+        assertError(Errors.FETCH_SESSION_ID_NOT_FOUND, response.errorCode());
+        assertEquals(List.of(), response.responses());
         assertFalse(ErrorResponses.isPossible(
-                Errors.FETCH_SESSION_ID_NOT_FOUND, FETCH, (short) 4, bytes(fetch(0, -1, 0), (short) 4)));
+                Errors.FETCH_SESSION_ID_NOT_FOUND, FETCH, (short) 4, serialize(fetchRequest(0, -1, 0), (short) 4)));
     }
 
-    /** Records are neither acquired nor acknowledged, and the broker goes on with the session. */
+    /** The broker must keep the share session without acquiring or acknowledging any records. */
     @Test
-    void aShareFetchIsRefusedWithItsAcknowledgements() {
+    void rejectsShareFetchAndItsAcknowledgements() {
         short version = SHARE_FETCH.latestVersion();
         var request = new ShareFetchRequestData().setMemberId("m").setMaxRecords(500);
-        var topic = new ShareFetchRequestData.FetchTopic().setTopicId(TOPIC);
+        var topic = new ShareFetchRequestData.FetchTopic().setTopicId(TOPIC_ID);
         topic.partitions().add(new ShareFetchRequestData.FetchPartition().setPartitionIndex(0));
         topic.partitions()
                 .add(new ShareFetchRequestData.FetchPartition()
                         .setPartitionIndex(1)
                         .setAcknowledgementBatches(List.of(new ShareFetchRequestData.AcknowledgementBatch())));
         request.topics().add(topic);
-        InjectedError refusal = refuse(Errors.NOT_LEADER_OR_FOLLOWER, SHARE_FETCH, version, request);
-        var asked = (ShareFetchRequestData) refusal.question();
-        assertEquals(0, asked.maxRecords());
-        assertTrue(asked.topics().find(TOPIC).partitions().stream()
-                .allMatch(p -> p.acknowledgementBatches().isEmpty()));
-        var answer = (ShareFetchResponseData) refusal.answer().apply(new ShareFetchResponseData());
-        for (var p : answer.responses().find(TOPIC).partitions()) {
-            assertError(Errors.NOT_LEADER_OR_FOLLOWER, p.errorCode());
+
+        InjectedError injected = inject(Errors.NOT_LEADER_OR_FOLLOWER, SHARE_FETCH, version, request);
+        var brokerRequest = (ShareFetchRequestData) injected.brokerRequest();
+        assertEquals(0, brokerRequest.maxRecords());
+        assertTrue(brokerRequest.topics().find(TOPIC_ID).partitions().stream()
+                .allMatch(partition -> partition.acknowledgementBatches().isEmpty()));
+
+        var response = (ShareFetchResponseData) injected.answer().apply(new ShareFetchResponseData());
+        for (var partition : response.responses().find(TOPIC_ID).partitions()) {
+            assertError(Errors.NOT_LEADER_OR_FOLLOWER, partition.errorCode());
             assertError(
-                    p.partitionIndex() == 1 ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE, p.acknowledgeErrorCode());
+                    partition.partitionIndex() == 1 ? Errors.NOT_LEADER_OR_FOLLOWER : Errors.NONE,
+                    partition.acknowledgeErrorCode());
         }
-        assertEquals(2, answer.responses().find(TOPIC).partitions().size());
+        assertEquals(2, response.responses().find(TOPIC_ID).partitions().size());
     }
 
     @Test
-    void aShareAcknowledgementIsRefusedInEachPartition() {
+    void rejectsShareAcknowledgePerPartition() {
         short version = SHARE_ACKNOWLEDGE.latestVersion();
         var request = new ShareAcknowledgeRequestData().setMemberId("m").setShareSessionEpoch(3);
-        var topic = new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(TOPIC);
+        var topic = new ShareAcknowledgeRequestData.AcknowledgeTopic().setTopicId(TOPIC_ID);
         topic.partitions().add(new ShareAcknowledgeRequestData.AcknowledgePartition().setPartitionIndex(4));
         request.topics().add(topic);
-        InjectedError refusal = refuse(Errors.INVALID_RECORD_STATE, SHARE_ACKNOWLEDGE, version, request);
-        var asked = (ShareAcknowledgeRequestData) refusal.question();
-        assertEquals(3, asked.shareSessionEpoch());
-        assertTrue(asked.topics().isEmpty());
-        var answer = (ShareAcknowledgeResponseData) refusal.answer().apply(new ShareAcknowledgeResponseData());
-        var partition = answer.responses().find(TOPIC).partitions().get(0);
+
+        InjectedError injected = inject(Errors.INVALID_RECORD_STATE, SHARE_ACKNOWLEDGE, version, request);
+        var brokerRequest = (ShareAcknowledgeRequestData) injected.brokerRequest();
+        assertEquals(3, brokerRequest.shareSessionEpoch());
+        assertTrue(brokerRequest.topics().isEmpty());
+
+        var response = (ShareAcknowledgeResponseData) injected.answer().apply(new ShareAcknowledgeResponseData());
+        var partition = response.responses().find(TOPIC_ID).partitions().get(0);
         assertEquals(4, partition.partitionIndex());
         assertError(Errors.INVALID_RECORD_STATE, partition.errorCode());
     }
 
-    // ---- Topics and offsets ----
-
-    private static MetadataRequestData metadata(String... topics) {
+    private static MetadataRequestData metadataRequest(String... topics) {
         return new MetadataRequestData()
                 .setTopics(Stream.of(topics)
                         .map(name -> new MetadataRequestTopic().setName(name))
                         .toList());
     }
 
-    /** A client that hears of no broker takes nothing from an answer. */
+    /** Clients ignore a Metadata response that lists no brokers. */
     @ParameterizedTest
     @ValueSource(shorts = {0, 1, 4, 12, 13})
-    void metadataIsRefusedForEachTopicAndNamesTheBrokers(short version) throws Exception {
-        MetadataResponseData answer;
+    void rejectsMetadataPerTopicButListsTheBrokers(short version) throws Exception {
+        MetadataResponseData response;
         try (var wire = new WireFixture();
                 var client = wire.client("app")) {
             wire.proxy.apply(WireFaultParser.parse("refuse metadata with LEADER_NOT_AVAILABLE"));
-            client.ask(METADATA, version, metadata("orders", "bills"));
-            answer = client.answer(METADATA, version, new MetadataResponseData());
-            var broker = answer.brokers().find(WireBroker.NODE);
-            assertNotEquals(wire.broker.port(), broker.port(), "the client would go past the witness");
+            client.ask(METADATA, version, metadataRequest("orders", "bills"));
+            response = client.answer(METADATA, version, new MetadataResponseData());
+            var broker = response.brokers().find(WireBroker.NODE);
+            assertNotEquals(
+                    wire.broker.port(), broker.port(), "the broker's real port would let the client bypass the proxy");
         }
+
         for (String topic : List.of("orders", "bills")) {
-            assertError(Errors.LEADER_NOT_AVAILABLE, answer.topics().find(topic).errorCode());
+            assertError(
+                    Errors.LEADER_NOT_AVAILABLE, response.topics().find(topic).errorCode());
         }
-        var asked = (MetadataRequestData) refuse(Errors.LEADER_NOT_AVAILABLE, METADATA, version, metadata("orders"))
-                .question();
-        assertEquals(List.of(), asked.topics(), "the broker could make it");
+
+        var brokerRequest =
+                (MetadataRequestData) inject(Errors.LEADER_NOT_AVAILABLE, METADATA, version, metadataRequest("orders"))
+                        .brokerRequest();
+        assertEquals(List.of(), brokerRequest.topics(), "the broker could auto-create a requested topic");
     }
 
     @Test
-    void metadataOfAllTopicsIsRefusedForThoseThatTheBrokerHas() {
+    void rejectsMetadataForAllTopicsUsingTheBrokersTopicList() {
         short version = METADATA.latestVersion();
-        var has = new MetadataResponseData();
-        has.topics()
+        var brokerResponse = new MetadataResponseData();
+        brokerResponse
+                .topics()
                 .add(new MetadataResponseData.MetadataResponseTopic()
                         .setName("orders")
                         .setPartitions(List.of(new MetadataResponseData.MetadataResponsePartition())));
-        InjectedError refusal =
-                refuse(Errors.TOPIC_AUTHORIZATION_FAILED, METADATA, version, new MetadataRequestData().setTopics(null));
-        assertNull(((MetadataRequestData) refusal.question()).topics());
-        var answer = (MetadataResponseData) refusal.answer().apply(has);
+
+        InjectedError injected =
+                inject(Errors.TOPIC_AUTHORIZATION_FAILED, METADATA, version, new MetadataRequestData().setTopics(null));
+        assertNull(((MetadataRequestData) injected.brokerRequest()).topics());
+
+        var response = (MetadataResponseData) injected.answer().apply(brokerResponse);
         assertError(
                 Errors.TOPIC_AUTHORIZATION_FAILED,
-                answer.topics().find("orders").errorCode());
-        assertEquals(List.of(), answer.topics().find("orders").partitions());
+                response.topics().find("orders").errorCode());
+        assertEquals(List.of(), response.topics().find("orders").partitions());
     }
 
-    /** Clients ask for the brokers alone at first: to refuse that once would say nothing to them. */
+    /** A client's first Metadata request lists no topics, so an error for that request would go unnoticed. */
     @Test
-    void metadataThatNamesNoTopicIsNotHit() throws Exception {
+    void skipsMetadataRequestsWithoutTopics() throws Exception {
         short version = METADATA.latestVersion();
         try (var wire = new WireFixture();
                 var client = wire.client("app")) {
-            ActiveWireFault effect =
+            ActiveWireFault activeFault =
                     wire.proxy.apply(WireFaultParser.parse("refuse metadata with INVALID_TOPIC_EXCEPTION once"));
-            client.ask(METADATA, metadata());
+
+            client.ask(METADATA, metadataRequest());
             client.answer();
-            assertEquals(0, effect.hits());
-            client.ask(METADATA, metadata("orders"));
-            var answer = client.answer(METADATA, version, new MetadataResponseData());
+            assertEquals(0, activeFault.hits());
+
+            client.ask(METADATA, metadataRequest("orders"));
+            var response = client.answer(METADATA, version, new MetadataResponseData());
             assertError(
                     Errors.INVALID_TOPIC_EXCEPTION,
-                    answer.topics().find("orders").errorCode());
-            assertEquals(1, effect.hits());
+                    response.topics().find("orders").errorCode());
+            assertEquals(1, activeFault.hits());
         }
     }
 
     @Test
-    void onlyANewBootstrapIsAskedForWithoutATopic() {
+    void reportsRebootstrapRequiredAtTheTopLevel() {
         short version = METADATA.latestVersion();
-        var answer = (MetadataResponseData) told(Errors.REBOOTSTRAP_REQUIRED, METADATA, version, metadata());
-        assertError(Errors.REBOOTSTRAP_REQUIRED, answer.errorCode());
+        var response =
+                (MetadataResponseData) errorResponse(Errors.REBOOTSTRAP_REQUIRED, METADATA, version, metadataRequest());
+
+        assertError(Errors.REBOOTSTRAP_REQUIRED, response.errorCode());
         assertFalse(ErrorResponses.isPossible(
-                Errors.REBOOTSTRAP_REQUIRED, METADATA, (short) 12, bytes(metadata("orders"), (short) 12)));
+                Errors.REBOOTSTRAP_REQUIRED, METADATA, (short) 12, serialize(metadataRequest("orders"), (short) 12)));
     }
 
-    /** A transaction may be open on a partition; that a group has another coordinator is said of the group. */
+    /** An open transaction affects a partition, whereas a coordinator change affects the whole group. */
     @ParameterizedTest
     @ValueSource(shorts = {2, 7, 8})
-    void committedOffsetsAreRefusedInEachPartitionOrForTheGroup(short version) {
+    void rejectsOffsetFetchPerPartitionOrPerGroup(short version) {
         var request = new OffsetFetchRequestData();
         if (version < 8) {
             request.setGroupId("g").setTopics(null);
@@ -301,28 +339,31 @@ class ErrorResponsesTest {
                     .setGroupId("g")
                     .setTopics(null)));
         }
-        InjectedError refusal = refuse(Errors.UNSTABLE_OFFSET_COMMIT, OFFSET_FETCH, version, request);
-        assertEquals(request, refusal.question());
+
+        InjectedError injected = inject(Errors.UNSTABLE_OFFSET_COMMIT, OFFSET_FETCH, version, request);
+        assertEquals(request, injected.brokerRequest());
+
         var partition = new OffsetFetchResponseData.OffsetFetchResponsePartition().setCommittedOffset(9);
         var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic().setPartitions(List.of(partition));
-        refusal.answer().apply(new OffsetFetchResponseData().setTopics(List.of(topic)));
+        injected.answer().apply(new OffsetFetchResponseData().setTopics(List.of(topic)));
         assertError(Errors.UNSTABLE_OFFSET_COMMIT, partition.errorCode());
         assertEquals(-1, partition.committedOffset());
 
-        var answer = (OffsetFetchResponseData) told(Errors.NOT_COORDINATOR, OFFSET_FETCH, version, request);
+        var response = (OffsetFetchResponseData) errorResponse(Errors.NOT_COORDINATOR, OFFSET_FETCH, version, request);
         assertError(
                 Errors.NOT_COORDINATOR,
-                version < 8 ? answer.errorCode() : answer.groups().get(0).errorCode());
+                version < 8 ? response.errorCode() : response.groups().get(0).errorCode());
     }
 
-    /** Clients read it in the oldest form: the broker could not read the request. */
+    /** Clients parse this error as version 0, because it means that the broker couldn't parse the request. */
     @Test
-    void versionsThatAreNotSupportedAreSaidInTheOldestForm() {
+    void rejectsUnsupportedApiVersionsWithVersionZero() {
         short version = API_VERSIONS.latestVersion();
         var request = new ApiVersionsRequestData().setClientSoftwareName("x").setClientSoftwareVersion("1");
+
         assertEquals(
                 0,
-                refuse(Errors.UNSUPPORTED_VERSION, API_VERSIONS, version, request)
+                inject(Errors.UNSUPPORTED_VERSION, API_VERSIONS, version, request)
                         .version());
     }
 }

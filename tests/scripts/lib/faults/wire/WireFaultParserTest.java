@@ -11,18 +11,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.wire.WireFault.*;
 
-/** Tests what faults are understood, and what is said of others. */
+/** Tests the syntax of wire faults, and the error messages for invalid faults. */
 class WireFaultParserTest {
-    private static final Target ANY = new Target(Set.of(), null, null);
+    private static final Target ALL_REQUESTS = new Target(Set.of(), null, null);
     private static final Schedule ALWAYS = new Schedule(Duration.ZERO, null, 1, Integer.MAX_VALUE);
 
     @Test
-    void theWordsAfterTheFirstMayComeInAnyOrder() {
+    void acceptsClausesInAnyOrder() {
         for (String text : List.of(
                 "delay fetch client app-1 node 2 by 200ms after 5s for 30s each 10th 3 times",
                 "delay 3 times each 10th for 30s after 5s by 200ms node 2 client app-1 fetch")) {
             Target target = new Target(Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH), "app-1", 2);
             Schedule schedule = new Schedule(Duration.ofSeconds(5), Duration.ofSeconds(30), 10, 3);
+
             assertEquals(
                     new WireFault(text, Kind.DELAY, target, schedule, Duration.ofMillis(200), null),
                     WireFaultParser.parse(text));
@@ -30,8 +31,11 @@ class WireFaultParserTest {
     }
 
     @Test
-    void whatIsNotLimitedHitsEverything() {
-        assertEquals(new WireFault("silence", Kind.SILENCE, ANY, ALWAYS, null, null), WireFaultParser.parse("silence"));
+    void omittedClausesMatchEverything() {
+        assertEquals(
+                new WireFault("silence", Kind.SILENCE, ALL_REQUESTS, ALWAYS, null, null),
+                WireFaultParser.parse("silence"));
+
         Target produce = new Target(Set.of(ApiKeys.PRODUCE), null, null);
         assertEquals(
                 new WireFault("drop produce after it is written", Kind.DROP_AFTER, produce, ALWAYS, null, null),
@@ -39,7 +43,7 @@ class WireFaultParserTest {
     }
 
     @Test
-    void requestsHaveKafkasOwnNamesToo() {
+    void acceptsKafkaApiNames() {
         for (String name : List.of("FindCoordinator", "FIND_COORDINATOR", "findcoordinator")) {
             assertEquals(
                     Set.of(ApiKeys.FIND_COORDINATOR),
@@ -73,11 +77,12 @@ class WireFaultParserTest {
         silence produce                       | silence is for everything that passes
         silence client app-1 3 times          | silence is for everything that passes
         """)
-    void whatIsNotUnderstoodIsNamed(String text, String why) {
+    void explainsWhyAFaultIsInvalid(String text, String expectedReason) {
         Cli.Exit exit = assertThrows(Cli.Exit.class, () -> WireFaultParser.parse(text));
-        assertEquals(2, exit.code);
-        String begin = "The fault '" + text + "' is not understood: ";
-        assertTrue(exit.getMessage().startsWith(begin), exit.getMessage());
-        assertTrue(exit.getMessage().contains(why), exit.getMessage());
+
+        assertEquals(Cli.USAGE, exit.code);
+        String expectedPrefix = "The fault '" + text + "' is not understood: ";
+        assertTrue(exit.getMessage().startsWith(expectedPrefix), exit.getMessage());
+        assertTrue(exit.getMessage().contains(expectedReason), exit.getMessage());
     }
 }

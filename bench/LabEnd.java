@@ -29,44 +29,54 @@ import scripts.lib.experiments.lab.LabReport;
 import scripts.lib.experiments.lab.LabVerdict;
 
 /**
- * Times the end of a lab, from its last check to the written page, beside that of another revision. Both take turns,
- * each time in a JVM of its own, which has loaded no class for it, as in a lab.
+ * Measures how long the lab takes from its last check until the HTML report is written, and compares the result with
+ * another revision. The revisions run alternately. Each measurement uses a new JVM, because a real lab hasn't loaded
+ * the reporting classes at that point either.
  *
  * <pre>git worktree add /tmp/before REVISION; cp bench/LabEnd.java /tmp/before/bench
  * ./jbang bench/LabEnd.java runs/big /tmp/before 5</pre>
  */
 class LabEnd {
-    /** What a lab's end adds to its events. */
-    private static final String OF_THE_END = ".*\"type\":\"(outage|availability|wait|busy)\".*";
+    /** Matches the events that the lab appends when it finishes. They are removed before each measurement. */
+    private static final String FINAL_EVENTS = ".*\"type\":\"(outage|availability|wait|busy)\".*";
 
     private LabEnd() {}
 
-    /** Takes a run's folder, the checkout of the other revision, and how many rounds there are. */
+    /**
+     * The arguments are a run directory, a checkout of the baseline revision, and the number of rounds. The child JVMs
+     * receive only a run directory and take one measurement.
+     */
     public static void main(String... args) throws Exception {
         Path run = Path.of(args[0]);
         if (args.length == 1) {
-            System.out.println(end(run));
+            System.out.println(measure(run));
             return;
         }
-        String here = System.getProperty("java.class.path");
-        String other = classPathOf(new File(args[1]));
+
+        String currentClassPath = System.getProperty("java.class.path");
+        String baselineClassPath = buildAndGetClassPath(new File(args[1]));
         List<Double> ratios = new ArrayList<>();
         for (int round = 0; round < Integer.parseInt(args[2]); round++) {
-            boolean isFirst = round % 2 == 0;
-            double before = isFirst ? seconds(other, run) : 0;
-            double now = seconds(here, run);
-            if (!isFirst) {
-                before = seconds(other, run);
+            double baselineSeconds;
+            double currentSeconds;
+            if (round % 2 == 0) {
+                baselineSeconds = measureInNewJvm(baselineClassPath, run);
+                currentSeconds = measureInNewJvm(currentClassPath, run);
+            } else {
+                currentSeconds = measureInNewJvm(currentClassPath, run);
+                baselineSeconds = measureInNewJvm(baselineClassPath, run);
             }
-            ratios.add(now / before);
-            System.out.printf("%.2f s, before %.2f s: %.2f%n", now, before, now / before);
+            ratios.add(currentSeconds / baselineSeconds);
+            System.out.printf(
+                    "%.2f s, before %.2f s: %.2f%n", currentSeconds, baselineSeconds, currentSeconds / baselineSeconds);
         }
+
         Collections.sort(ratios);
         double median = ratios.get(ratios.size() / 2);
         System.out.printf("%.2f (%.2f to %.2f)%n", median, ratios.get(0), ratios.get(ratios.size() - 1));
     }
 
-    private static String classPathOf(File checkout) throws IOException {
+    private static String buildAndGetClassPath(File checkout) throws IOException {
         jbang(checkout, "build", "bench/LabEnd.java");
         return jbang(checkout, "info", "classpath", "bench/LabEnd.java");
     }
@@ -81,46 +91,49 @@ class LabEnd {
         return new String(jbang.getInputStream().readAllBytes()).strip();
     }
 
-    /** Returns how long an end of the run takes, of which the other JVM gets a copy. */
-    private static double seconds(String classPath, Path run) throws Exception {
+    /** Takes one measurement in a new JVM, on a temporary copy of the run. Returns seconds. */
+    private static double measureInNewJvm(String classPath, Path run) throws Exception {
         Path copy = Files.createTempDirectory("lab-end");
         try (Stream<String> events = Files.lines(run.resolve("events.jsonl"))) {
             Files.write(copy.resolve("events.jsonl"), (Iterable<String>)
-                    events.filter(line -> !line.matches(OF_THE_END))::iterator);
+                    events.filter(line -> !line.matches(FINAL_EVENTS))::iterator);
         }
         for (String name : List.of("perf.hlog", "consumers.jsonl")) {
             if (Files.exists(run.resolve(name))) {
                 Files.copy(run.resolve(name), copy.resolve(name));
             }
         }
+
         Process child = new ProcessBuilder(
                         "java", "-XX:TieredStopAtLevel=1", "-cp", classPath, LabEnd.class.getName(), copy.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        String printed = new String(child.getInputStream().readAllBytes()).strip();
+        String output = new String(child.getInputStream().readAllBytes()).strip();
+
         try (Stream<Path> files = Files.list(copy)) {
             for (Path file : files.toList()) {
                 Files.delete(file);
             }
         }
         Files.delete(copy);
-        return Double.parseDouble(printed);
+        return Double.parseDouble(output);
     }
 
-    /** Ends a run in which nothing was checked, and returns the seconds that it took. */
-    private static double end(Path run) throws Exception {
+    /** Writes the final outputs of a run without any check results, and returns the elapsed seconds. */
+    private static double measure(Path run) throws Exception {
         Cli.Common common = new Cli.Common();
         common.out = new PrintWriter(Writer.nullWriter());
         common.err = new PrintWriter(System.err, true);
         Writer events = new FileWriter(run.resolve("events.jsonl").toFile(), true);
-        long began = System.nanoTime();
-        try (LabJournal journal = new LabJournal(common, LabJournal.messages("en"), events, e -> {})) {
-            LabNotebook.Run of = new LabNotebook.Run("A run", "lab", false, 3);
-            LabReport report = new LabReport(common, journal, new LabFolder(run), of, Integer.MAX_VALUE);
+
+        long startNanos = System.nanoTime();
+        try (LabJournal journal = new LabJournal(common, LabJournal.messages("en"), events, event -> {})) {
+            LabNotebook.Run description = new LabNotebook.Run("A run", "lab", false, 3);
+            LabReport report = new LabReport(common, journal, new LabFolder(run), description, Integer.MAX_VALUE);
             LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
             report.write(verdict, new LabVerdict.End("classic", "INCOMPLETE: a measurement", Duration.ofSeconds(1)));
             report.writePage();
         }
-        return (System.nanoTime() - began) / 1e9;
+        return (System.nanoTime() - startNanos) / 1e9;
     }
 }

@@ -29,9 +29,9 @@ import scripts.lib.teaching.grade.GradeTable;
 import scripts.lib.teaching.grade.Grades;
 
 /**
- * Reads the runs of a class for its teacher: folders and zip files, as a course system gives them. What a run wrote
- * down in several places is compared, since the log that was checked is gone; runs are compared with each other, so
- * that a copy is found; and a page shows why their outages differ.
+ * Checks the runs that students submitted, as directories or as zip files from a course system. The Kafka logs no
+ * longer exist, so the command compares facts that a run recorded in several files. It also detects copied runs, and
+ * generates an HTML report that explains why the outages differ.
  *
  * <pre>grade submissions.zip
  * grade runs/ann runs/ben.zip --out class.html</pre>
@@ -52,7 +52,7 @@ public class Grade implements Callable<Integer> {
             paramLabel = "FILE",
             defaultValue = "grades.html",
             description = "The page (default: ${DEFAULT-VALUE}).")
-    Path out;
+    Path reportFile;
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -61,7 +61,7 @@ public class Grade implements Callable<Integer> {
         System.exit(run(Terminal.OUT, Terminal.ERR, args));
     }
 
-    /** Runs the script without a process. @return the exit code */
+    /** Runs the command in the current JVM and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Grade script = new Grade();
         return script.common.run(script, out, err, args);
@@ -69,22 +69,24 @@ public class Grade implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        GradePage.requireOurs(out);
+        GradePage.requireOverwritable(reportFile);
+
         Grades grades = Grades.read(submissions);
-        Messages words = Grades.messages(grades.language());
+        Messages messages = Grades.messages(grades.language());
         if (!common.json) {
-            common.out.print(new GradeTable(grades, words).text(TerminalWidth.of(common.out)));
+            common.out.print(new GradeTable(grades, messages).format(TerminalWidth.of(common.out)));
         }
         grades.emitTo(fields -> common.emit("graded", fields.toArray()));
+
         try {
-            new GradePage(grades, words).write(out);
+            new GradePage(grades, messages).write(reportFile);
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.FAILED,
-                    "Cannot write the page " + out + ": " + OwnFiles.reason(e) + "; name another with --out.");
+                    "Cannot write the page " + reportFile + ": " + OwnFiles.reason(e) + "; name another with --out.");
         }
         if (!common.json) {
-            common.out.println(out);
+            common.out.println(reportFile);
         }
         return grades.exitCode();
     }

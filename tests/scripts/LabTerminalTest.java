@@ -20,90 +20,111 @@ import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
 
-/** Tests in a terminal that each state of a lab says its main thing, in whole words, in the language of the run. */
+/**
+ * Checks in a real terminal that the lab shows the headline of each state in the language of the run, and that the
+ * terminal never has to wrap a line.
+ */
 @Order(97)
 class LabTerminalTest {
-    /** What is said of a state in English, and the message that says it in other languages. */
-    private record Said(String english, String message) {
+    /** The English headline of a state, and the message key that provides its Russian translation. */
+    private record Headline(String english, String messageKey) {
         private static final Messages RUSSIAN = LabJournal.messages("ru");
 
-        private String in(String language) {
+        /** The Russian text is cut at the first digit or parenthesis, because the arguments are placeholders. */
+        private String text(String language) {
             if (language.equals("en")) {
                 return english;
             }
-            Object[] numbers = message.equals("verdict.pass") ? new Object[] {""} : new Object[] {0};
-            if (message.startsWith("screen")) {
-                numbers = new Object[] {0.0};
+            return RUSSIAN.text(messageKey, placeholderArgument())
+                    .split("[\\d(]")[0]
+                    .strip();
+        }
+
+        private Object placeholderArgument() {
+            if (messageKey.equals("verdict.pass")) {
+                return "";
             }
-            return RUSSIAN.text(message, numbers).split("[\\d(]")[0].strip();
+            if (messageKey.startsWith("screen")) {
+                return 0.0;
+            }
+            return 0;
         }
     }
 
-    private static final Said PASSED = new Said("PASS: nothing acknowledged is lost", "verdict.pass");
-    private static final Map<String, Said> ENDS = Map.of(
+    private static final String ANSI_RED = "\033[31m";
+
+    private static final Headline PASSED = new Headline("PASS: nothing acknowledged is lost", "verdict.pass");
+    private static final Map<String, Headline> FINAL_STATES = Map.of(
             "passed",
             PASSED,
             "lost",
-            new Said("FAIL: 20,160 acknowledged records are lost", "verdict.lost"),
+            new Headline("FAIL: 20,160 acknowledged records are lost", "verdict.lost"),
             "interrupted",
-            new Said("INTERRUPTED in step 3: nothing is proved.", "ended.interrupted"),
+            new Headline("INTERRUPTED in step 3: nothing is proved.", "ended.interrupted"),
             "power-cut",
-            new Said("FAIL: 90 acknowledged records are lost", "verdict.lost"),
+            new Headline("FAIL: 90 acknowledged records are lost", "verdict.lost"),
             "members",
             PASSED,
             "dedicated",
             PASSED);
-    private static final Map<String, Said> LIVE = Map.of(
-            "writes-blocked", new Said("No write acknowledged for 2 s.", "screen.no-writes"),
-            "quorum-lost", new Said("Quorum lost: no active controller since", "screen.quorum-lost"));
+    private static final Map<String, Headline> LIVE_STATES = Map.of(
+            "writes-blocked", new Headline("No write acknowledged for 2 s.", "screen.no-writes"),
+            "quorum-lost", new Headline("Quorum lost: no active controller since", "screen.quorum-lost"));
 
-    private Path folder;
+    private Path directory;
 
-    /** Their names are short, so that a command with a run's folder has room in a line. */
+    /** Uses a short directory name, so that a printed command with the run's path fits on one line. */
     @BeforeEach
-    void makeFolder() throws Exception {
-        folder = Files.createTempDirectory("t");
+    void createDirectory() throws Exception {
+        directory = Files.createTempDirectory("t");
     }
 
     @AfterEach
-    void deleteFolder() throws Exception {
-        OwnFiles.delete(folder);
+    void deleteDirectory() throws Exception {
+        OwnFiles.delete(directory);
     }
 
     @ParameterizedTest
     @CsvSource({"80, ru", "130, en"})
-    void eachStateSaysItsMainThing(int width, String language) throws Exception {
-        Map<String, Said> states = new LinkedHashMap<>(ENDS);
-        states.putAll(LIVE);
+    void showsHeadlineOfEachState(int width, String language) throws Exception {
+        Map<String, Headline> states = new LinkedHashMap<>(FINAL_STATES);
+        states.putAll(LIVE_STATES);
+
         try (Terminal terminal =
-                Terminal.of(width, "NO_COLOR=", "", TerminalStates.class, language, folder.toString())) {
-            for (Map.Entry<String, Said> state : states.entrySet()) {
-                String sentence = state.getValue().in(language);
+                Terminal.of(width, "NO_COLOR=", "", TerminalStates.class, language, directory.toString())) {
+            for (Map.Entry<String, Headline> state : states.entrySet()) {
+                String headline = state.getValue().text(language);
                 terminal.keys(state.getKey(), "Enter");
-                terminal.await(state.getKey(), text -> text.contains(sentence));
-                if (LIVE.containsKey(state.getKey())) {
-                    String first = terminal.text().lines().skip(1).findFirst().orElse("");
-                    assertTrue(first.startsWith(sentence), "the main thing is first: " + terminal.text());
-                    // The area is drawn anew meanwhile.
-                    TestCluster.await("it is red", () -> terminal.capture("-e").contains("\033[31m" + sentence));
+                terminal.await(state.getKey(), text -> text.contains(headline));
+
+                if (LIVE_STATES.containsKey(state.getKey())) {
+                    String firstLine =
+                            terminal.text().lines().skip(1).findFirst().orElse("");
+                    assertTrue(firstLine.startsWith(headline), "the headline must come first: " + terminal.text());
+
+                    // Poll, because the status area may be in the middle of a redraw.
+                    TestCluster.await(
+                            "a red headline", () -> terminal.capture("-e").contains(ANSI_RED + headline));
                     terminal.keys("Enter");
                 }
             }
-            terminal.history();
+
+            terminal.history(); // Fails if the terminal wrapped any line.
         }
     }
 
     @Test
-    void ofSeveralRunsItSaysHowTheyDiffer() throws Exception {
+    void reportListsDifferencesBetweenRuns() throws Exception {
         for (String timeouts : List.of("default", "fast")) {
-            new PlantedRun().begin(timeouts, "all", 0).writes(5).write(folder.resolve(timeouts));
+            new PlantedRun().begin(timeouts, "all", 0).writes(5).write(directory.resolve(timeouts));
         }
         String[] runs = {
-            folder.resolve("default").toString(), folder.resolve("fast").toString()
+            directory.resolve("default").toString(), directory.resolve("fast").toString()
         };
-        String page = folder.resolve("page.html").toString();
+        String page = directory.resolve("page.html").toString();
+
         try (Terminal terminal = Terminal.of(80, "NO_COLOR=", "", Report.class, runs[0], runs[1], "--out", page)) {
-            terminal.await("its end", text -> text.contains("EXIT 0"));
+            terminal.await("the exit code", text -> text.contains("EXIT 0"));
             assertTrue(
                     terminal.text().strip().startsWith("These runs differ in timeouts (default; fast)."),
                     terminal.text());

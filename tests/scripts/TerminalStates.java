@@ -20,67 +20,68 @@ import scripts.lib.experiments.lab.PlantedEnd;
 import support.PlantedRun;
 
 /**
- * Shows on a terminal, one after the other, the states that are named on stdin, as a lab shows them: how a run ended,
- * or what is drawn while it goes on. The argument is the language; a second one, a folder for the runs.
+ * Reads state names from stdin and renders each one as the lab would. A state is either the live screen of a run in
+ * progress or the final output of a run. The arguments are the language and a directory for the generated runs.
  */
 public final class TerminalStates {
+    private static final String CLEAR_SCREEN = "\033[H\033[2J";
     private static final List<Integer> NODES = List.of(1, 2, 3);
 
     private final String language;
-    private final Messages words;
-    private final Path folder;
+    private final Messages messages;
+    private final Path directory;
     private final Cli.Common common = new Cli.Common();
 
-    private TerminalStates(String language, Path folder) {
+    private TerminalStates(String language, Path directory) {
         this.language = language;
-        this.words = LabJournal.messages(language);
-        this.folder = folder;
+        this.messages = LabJournal.messages(language);
+        this.directory = directory;
     }
 
     public static void main(String... args) throws Exception {
-        BufferedReader names = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-        for (String name = names.readLine(); name != null; name = names.readLine()) {
-            System.out.print("\033[H\033[2J");
+        BufferedReader stdin = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String state = stdin.readLine(); state != null; state = stdin.readLine()) {
+            System.out.print(CLEAR_SCREEN);
             System.out.flush();
-            LabScreen screen = new TerminalStates(args[0], Path.of(args[1])).show(name);
+
+            LabScreen screen = new TerminalStates(args[0], Path.of(args[1])).show(state);
             if (screen != null) {
-                names.readLine(); // it is drawn until then
+                stdin.readLine(); // The live screen stays visible until the next line of input.
                 screen.close();
             }
         }
     }
 
-    /** Returns what is drawn if the run goes on, else null. */
-    private LabScreen show(String name) throws Exception {
+    /** Returns the open screen for a live state, or null for a finished run. */
+    private LabScreen show(String state) throws Exception {
         common.out = StatusArea.OUT;
         common.err = StatusArea.ERR;
-        LabScreen screen = LabScreen.below(common, words, 1_000_000);
-        switch (name) {
+        LabScreen screen = LabScreen.below(common, messages, 1_000_000);
+
+        switch (state) {
             case "writes-blocked" -> {
-                begin(screen);
+                startFaultStep(screen);
                 screen.seen(snapshot(new WatchIsr.Quorum(2, 5, null, null, null), Map.of(1, "refuses")));
                 return screen;
             }
             case "quorum-lost" -> {
-                begin(screen);
+                startFaultStep(screen);
                 screen.writesEnd();
                 String since = "2026-11-23T12:00:26.000000Z";
-                WatchIsr.Quorum none = new WatchIsr.Quorum(-1, -1, since, since, null);
-                screen.seen(snapshot(none, Map.of(1, "refuses", 2, "refuses")));
+                WatchIsr.Quorum noQuorum = new WatchIsr.Quorum(-1, -1, since, since, null);
+                screen.seen(snapshot(noQuorum, Map.of(1, "refuses", 2, "refuses")));
                 return screen;
             }
             default -> {
                 int width = screen.width();
                 screen.close();
-                end(name, width);
+                showFinishedRun(state, width);
                 return null;
             }
         }
     }
 
-    // ---- Runs that go on ----
-
-    private void begin(LabScreen screen) {
+    private void startFaultStep(LabScreen screen) {
         String phase = language.equals("ru")
                 ? "\u041e\u0442\u043a\u0430\u0437 \u043a\u043e\u043d\u0442\u0440\u043e\u043b\u043b\u0435\u0440\u0430"
                 : "Kill the active controller";
@@ -89,9 +90,10 @@ public final class TerminalStates {
         screen.seen(Map.of("type", "fault"));
     }
 
-    private static WatchIsr.Snapshot snapshot(WatchIsr.Quorum quorum, Map<Integer, String> dead) {
+    private static WatchIsr.Snapshot snapshot(WatchIsr.Quorum quorum, Map<Integer, String> failedPorts) {
         Map<Integer, String> ports = new TreeMap<>(Map.of(1, "answers", 2, "answers", 3, "answers"));
-        ports.putAll(dead);
+        ports.putAll(failedPorts);
+
         List<Node> nodes =
                 NODES.stream().map(id -> new Node(id, "localhost", 29092)).toList();
         List<TopicPartitionInfo> partitions = List.of(new TopicPartitionInfo(0, nodes.get(1), nodes, nodes));
@@ -99,27 +101,28 @@ public final class TerminalStates {
                 Cli.timestamp(), quorum, NODES, ports, Set.of(), new HashMap<>(Map.of("critical_data", partitions)));
     }
 
-    // ---- Runs that are over ----
-
-    private void end(String name, int width) throws Exception {
-        Path run = folder.resolve(name);
-        PlantedRun events = new PlantedRun(language).begin("default", "all", name.equals("dedicated") ? 3 : 0);
+    private void showFinishedRun(String state, int width) throws Exception {
+        Path run = directory.resolve(state);
+        PlantedRun events = new PlantedRun(language).begin("default", "all", state.equals("dedicated") ? 3 : 0);
         events.writes(10);
-        switch (name) {
+
+        switch (state) {
             case "members" -> events.memberKilled();
             case "power-cut" -> events.cutPower(14).start(2, 3);
             case "dedicated" -> events.kill(101, 2);
             default -> events.kill(1, 11);
         }
-        if (!name.equals("interrupted")) {
+        if (!state.equals("interrupted")) {
             events.writes(15);
         }
-        if (!name.equals("members")) {
+        if (!state.equals("members")) {
             events.start(1).writes(6);
         }
         events.write(run);
-        PlantedEnd end = new PlantedEnd(common, words, run);
-        switch (name) {
+
+        PlantedEnd end = new PlantedEnd(common, messages, run);
+
+        switch (state) {
             case "interrupted" -> end.interrupted(width);
             case "lost" -> end.checked(width, 160, 20_000);
             case "power-cut" -> end.checked(width, 90, 0);

@@ -7,17 +7,19 @@ import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Limits what only computes by the CPU time of its thread, which other tests on the same cores do not prolong. */
+/** Limits a computation by its thread's CPU time. Unlike elapsed time, this isn't inflated by concurrent tests. */
 public final class CpuTime {
     private CpuTime() {}
 
-    /** Returns the result of the work, and fails if it took longer. */
+    /** Runs the work on the calling thread and returns its result. Fails if it reaches the CPU time limit. */
     public static <T> T assertWithin(Duration limit, Supplier<T> work) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long began = threads.getCurrentThreadCpuTime();
+        long startNanos = threads.getCurrentThreadCpuTime();
         T result = work.get();
-        long ms = (threads.getCurrentThreadCpuTime() - began) / 1_000_000;
-        assertTrue(ms < limit.toMillis(), "took " + ms + " ms of CPU time, limit " + limit.toMillis());
+        long cpuMs =
+                Duration.ofNanos(threads.getCurrentThreadCpuTime() - startNanos).toMillis();
+
+        assertTrue(cpuMs < limit.toMillis(), "took " + cpuMs + " ms of CPU time, limit " + limit.toMillis());
         return result;
     }
 }

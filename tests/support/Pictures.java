@@ -7,74 +7,77 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Takes pictures of pages, for somebody to look at: a change to a page is right when it looks right. */
+/** Takes screenshots of HTML reports and dashboards, so that a developer can review visual changes. */
 public final class Pictures {
-    private static final int HEIGHT = 900;
-    private static final long PAUSE_MS = 10_000;
+    private static final int DESKTOP_WIDTH_PX = 1440;
+    private static final int PHONE_WIDTH_PX = 390;
+    private static final int HEIGHT_PX = 900;
+    private static final long DASHBOARD_INTERVAL_MS = 10_000;
 
     private final Browser browser;
-    private final Path folder;
+    private final Path directory;
 
-    public Pictures(Browser browser, Path folder) {
+    public Pictures(Browser browser, Path directory) {
         this.browser = browser;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /**
-     * Takes pictures of runs that are over, and of the page of one that goes on, every ten seconds until it ends.
+     * Captures the reports of finished runs. A live dashboard is captured every ten seconds until its run ends.
      *
-     * @param args the folder for the pictures, then the runs' folders, or the address of a live page
+     * @param args the output directory, followed by run directories or dashboard URLs
      */
     public static void main(String... args) throws Exception {
-        Path folder = Files.createDirectories(Path.of(args[0]));
+        Path directory = Files.createDirectories(Path.of(args[0]));
         try (Browser browser = new Browser()) {
-            Pictures pictures = new Pictures(browser, folder);
+            Pictures pictures = new Pictures(browser, directory);
             for (String page : List.of(args).subList(1, args.length)) {
                 if (page.startsWith("http:")) {
-                    pictures.follow(URI.create(page));
+                    pictures.captureDashboard(URI.create(page));
                 } else {
-                    pictures.takeOfRun(Path.of(page).toAbsolutePath());
+                    pictures.captureReport(Path.of(page).toAbsolutePath());
                 }
             }
         }
     }
 
-    private void takeOfRun(Path run) throws Exception {
-        browser.viewport(1440, HEIGHT, false);
+    private void captureReport(Path run) throws Exception {
+        browser.viewport(DESKTOP_WIDTH_PX, HEIGHT_PX, false);
         browser.open(run.resolve("report.html").toUri().toString());
         take("" + run.getFileName());
     }
 
-    /** Takes the page that is open, wide and narrow, light and dark. */
+    /** Captures the current page at desktop and phone widths, in both the light and the dark theme. */
     public void take(String name) throws Exception {
-        for (int width : new int[] {1440, 390}) {
+        for (int width : new int[] {DESKTOP_WIDTH_PX, PHONE_WIDTH_PX}) {
             for (boolean dark : new boolean[] {false, true}) {
-                browser.viewport(width, HEIGHT, dark);
-                write(name.replace(' ', '-') + "-" + width + (dark ? "-dark" : ""));
+                browser.viewport(width, HEIGHT_PX, dark);
+                saveScreenshot(name.replace(' ', '-') + "-" + width + (dark ? "-dark" : ""));
             }
         }
-        browser.viewport(1440, HEIGHT, false);
+        browser.viewport(DESKTOP_WIDTH_PX, HEIGHT_PX, false);
     }
 
-    private void write(String name) throws IOException {
-        Files.write(Files.createDirectories(folder).resolve(name + ".png"), browser.picture());
+    private void saveScreenshot(String name) throws IOException {
+        Files.write(Files.createDirectories(directory).resolve(name + ".png"), browser.picture());
     }
 
-    private void follow(URI page) throws Exception {
-        browser.viewport(1440, HEIGHT, false);
+    private void captureDashboard(URI page) throws Exception {
+        browser.viewport(DESKTOP_WIDTH_PX, HEIGHT_PX, false);
         browser.open(page.toString());
+
         for (int number = 0; isServed(page); number++) {
-            write(String.format("live-%03d", number));
-            Thread.sleep(PAUSE_MS);
+            saveScreenshot(String.format("live-%03d", number));
+            Thread.sleep(DASHBOARD_INTERVAL_MS);
         }
-        write("live-end");
+        saveScreenshot("live-end");
     }
 
     private static boolean isServed(URI page) throws IOException {
         try {
             page.toURL().openStream().close();
             return true;
-        } catch (ConnectException ended) {
+        } catch (ConnectException serverStopped) {
             return false;
         }
     }

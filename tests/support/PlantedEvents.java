@@ -15,44 +15,48 @@ import java.util.Map;
 import toolkit.EventSchema;
 
 /**
- * Plants the events of a run, as the scripts write them. Each method adds one of them, at a time after the beginning of
- * the run, and returns the run for the next one.
+ * Builds a synthetic event stream in the format that the scripts write. The builder methods take times relative to the
+ * start of the run, in a unit that the subclass chooses.
  */
 public abstract class PlantedEvents<T extends PlantedEvents<T>> {
-    /** Writes times as events have them. */
+    /** Formats timestamps as events do, with microsecond precision. */
     public static final DateTimeFormatter UTC =
             new DateTimeFormatterBuilder().appendInstant(6).toFormatter();
 
+    /** The IDs of dedicated controllers start above this value. */
+    protected static final int CONTROLLER_ID_BASE = 100;
+
     public final List<Map<String, Object>> events = new ArrayList<>();
     protected final String topic;
-    /** When the latest event happened. */
-    protected double latest;
+    /** The time of the latest event added so far. */
+    protected double latestTime;
 
-    private final Instant began;
-    private final double second;
+    private final Instant startTime;
+    private final double unitsPerSecond;
 
-    /** @param second how long a second is in the unit of the times that a test gives */
-    protected PlantedEvents(Instant began, double second, String topic) {
-        this.began = began;
-        this.second = second;
+    /** Creates an empty stream. {@code unitsPerSecond} is 1 for times in seconds and 1000 for milliseconds. */
+    protected PlantedEvents(Instant startTime, double unitsPerSecond, String topic) {
+        this.startTime = startTime;
+        this.unitsPerSecond = unitsPerSecond;
         this.topic = topic;
     }
 
     protected abstract T self();
 
+    /** Converts a time relative to the start of the run to an event timestamp. */
     public String ts(double at) {
-        return UTC.format(began.plusNanos(Math.round(at / second * 1e9)));
+        return UTC.format(startTime.plusNanos(Math.round(at / unitsPerSecond * 1e9)));
     }
 
-    /** @param fields the name of each, and its value */
+    /** Adds an event. The fields are alternating names and values. */
     public T event(double at, String source, String type, Object... fields) {
         events.add(new LinkedHashMap<>());
-        latest = Math.max(latest, at);
+        latestTime = Math.max(latestTime, at);
         with("ts", ts(at), "source", source, "type", type);
         return with(fields);
     }
 
-    /** Adds fields to the last event, or replaces them. */
+    /** Sets fields of the most recently added event, given as alternating names and values. */
     public T with(Object... fields) {
         Map<String, Object> event = events.get(events.size() - 1);
         for (int i = 0; i < fields.length; i += 2) {
@@ -61,26 +65,25 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
         return self();
     }
 
-    /** Puts the events in the order of their times. */
+    /** Sorts the events by timestamp. */
     public T inOrder() {
         events.sort(Comparator.comparing(event -> (String) event.get("ts")));
         return self();
     }
 
-    // ---- The cluster ----
-
-    /** Adds a fault that was applied at a time and reported a little later. */
+    /** Adds a fault that is injected at the given time and reported 30 ms later. */
     public T fault(double at, int node, String mode) {
-        event(at + 0.03 * second, "kill-node", "fault", "node", node, "name", name(node), "mode", mode);
+        event(at + 0.03 * unitsPerSecond, "kill-node", "fault", "node", node, "name", name(node), "mode", mode);
         return with("at", ts(at));
     }
 
     public T restored(double at, int node) {
-        return event(at + 0.005 * second, "kill-node", "restored", "node", node, "name", name(node), "at", ts(at));
+        return event(
+                at + 0.005 * unitsPerSecond, "kill-node", "restored", "node", node, "name", name(node), "at", ts(at));
     }
 
     protected static String name(int node) {
-        return node > 100 ? "controller" + (node - 100) : "kafka0" + node;
+        return node > CONTROLLER_ID_BASE ? "controller" + (node - CONTROLLER_ID_BASE) : "kafka0" + node;
     }
 
     public T node(double at, Object node, String state) {
@@ -91,50 +94,46 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
         return event(at, "watch-leaders", "controller", "controller", node, "epoch", epoch);
     }
 
-    /** Adds who leads a partition, and its in-sync replicas. */
+    /** Adds a leader event with a partition's leader, leader epoch and in-sync replicas. */
     public T led(double at, int partition, int leader, int epoch, Integer... isr) {
         event(at, "watch-leaders", "leader", "topic", topic, "partition", partition, "leader", leader);
         return with("leaderEpoch", epoch, "isr", List.of(isr), "replicas", List.of(1, 2, 3));
     }
 
-    /** Adds how many of two partitions with three replicas each are under-replicated. */
-    public T isr(double at, int under, Integer... brokers) {
-        event(at, "watch-isr", "isr", "online", 2, "partitions", 2, "underReplicated", under);
-        return with("inSync", 6 - under, "replicas", 6, "brokers", List.of(brokers));
+    /** Adds an ISR summary for a topic with two partitions and a replication factor of three. */
+    public T isr(double at, int underReplicated, Integer... brokers) {
+        event(at, "watch-isr", "isr", "online", 2, "partitions", 2, "underReplicated", underReplicated);
+        return with("inSync", 6 - underReplicated, "replicas", 6, "brokers", List.of(brokers));
     }
 
-    /** Adds that links, such as 1->3, are in a state from some time on, the events a millisecond apart. */
+    /** Adds a state change for each link, such as {@code "1->3"}. The events are one millisecond apart. */
     public T links(double at, String state, Integer delayMs, String... links) {
         for (int i = 0; i < links.length; i++) {
             String[] nodes = links[i].split("->");
-            event(at + i * second / 1000, "cluster", "link", "from", Integer.parseInt(nodes[0]));
+            event(at + i * unitsPerSecond / 1000, "cluster", "link", "from", Integer.parseInt(nodes[0]));
             with("to", Integer.parseInt(nodes[1]), "state", state, "delayMs", delayMs);
         }
         return self();
     }
 
-    // ---- The producer ----
-
-    /** @param state {@code start} or {@code end} */
+    /** Adds a producer event. The state is {@code start} or {@code end}. */
     public T producer(double at, String state, String id) {
         return event(at, "resilient-producer", "producer", "state", state, "producer", id, "topic", topic);
     }
 
-    public T ack(int partition, double sent, double at) {
-        int number = events.size();
-        event(at, "resilient-producer", "ack", "seq", number, "attempt", 1, "topic", topic, "partition", partition);
-        return with("offset", number, "latencyUs", Math.round((at - sent) / second * 1e6));
+    public T ack(int partition, double sentAt, double at) {
+        int sequence = events.size();
+        event(at, "resilient-producer", "ack", "seq", sequence, "attempt", 1, "topic", topic, "partition", partition);
+        return with("offset", sequence, "latencyUs", Math.round((at - sentAt) / unitsPerSecond * 1e6));
     }
 
-    /** Adds a time without acknowledgements. @param partition or -1 for all */
+    /** Adds a write stall. Pass -1 as the partition if all partitions stalled. */
     public T stall(int partition, double from, double to) {
         event(to, "resilient-producer", "stall", "topic", topic, "partition", partition, "from", ts(from));
-        return with("ms", Math.round((to - from) / second * 1000));
+        return with("ms", Math.round((to - from) / unitsPerSecond * 1000));
     }
 
-    // ---- Where they are read ----
-
-    /** Fails unless docs/events.md describes each event. */
+    /** Fails if an event violates the schema in docs/events.md. */
     public T validate() throws Exception {
         for (Map<String, Object> event : events) {
             EventSchema.validate(event);
@@ -142,7 +141,7 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
         return self();
     }
 
-    /** Returns a line of JSON for each event. */
+    /** Returns the events as JSON lines. */
     public List<String> lines() throws IOException {
         List<String> lines = new ArrayList<>();
         for (Map<String, Object> event : events) {
@@ -151,8 +150,8 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
         return lines;
     }
 
-    /** Writes the events into a run's folder, and returns their file. */
-    public Path write(Path folder) throws IOException {
-        return Files.write(Files.createDirectories(folder).resolve("events.jsonl"), lines());
+    /** Writes events.jsonl to the directory and returns its path. */
+    public Path write(Path directory) throws IOException {
+        return Files.write(Files.createDirectories(directory).resolve("events.jsonl"), lines());
     }
 }

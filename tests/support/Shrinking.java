@@ -2,29 +2,30 @@ package support;
 
 import java.util.*;
 
-/** Makes the steps that lead to a fault as few as they can be. */
+/** Minimizes the list of steps that reproduces a failure in a randomized test. */
 public final class Shrinking {
-    /** Returns whether a selection of the steps leads to the same fault. */
-    public interface Trial<T> {
+    /** Tests whether a subset of the steps still causes the original failure. */
+    public interface Reproducer<T> {
         boolean fails(List<T> steps) throws Exception;
     }
 
     private Shrinking() {}
 
-    /** Leaves out steps, many at first, for as long as that makes them fewer. */
-    public static <T> List<T> shrink(List<T> steps, Trial<T> trial) throws Exception {
-        List<T> least = steps;
-        for (int size = steps.size(); size > 0; size /= 2) {
-            for (int from = 0; from + size <= least.size(); ) {
-                List<T> fewer = new ArrayList<>(least);
-                fewer.subList(from, from + size).clear();
-                if (trial.fails(fewer)) {
-                    least = fewer;
+    /** Removes ever smaller chunks of steps while the failure persists, and repeats until no step can be removed. */
+    public static <T> List<T> shrink(List<T> steps, Reproducer<T> reproducer) throws Exception {
+        List<T> shortest = steps;
+        for (int chunkSize = steps.size(); chunkSize > 0; chunkSize /= 2) {
+            for (int start = 0; start + chunkSize <= shortest.size(); ) {
+                List<T> candidate = new ArrayList<>(shortest);
+                candidate.subList(start, start + chunkSize).clear();
+                if (reproducer.fails(candidate)) {
+                    shortest = candidate;
                 } else {
-                    from += size;
+                    start += chunkSize;
                 }
             }
         }
-        return least.size() < steps.size() ? shrink(least, trial) : least;
+
+        return shortest.size() < steps.size() ? shrink(shortest, reproducer) : shortest;
     }
 }

@@ -18,97 +18,101 @@ import scripts.lib.cluster.embedded.BrokerJars;
 import support.ApacheTool;
 import support.Repository;
 
-/** Reads the Kubernetes manifests of documents and compose folder with a model of the API that knows every field. */
+/** Validates the Kubernetes manifests in docs/ and compose/ against a complete model of the Kubernetes API. */
 public class ManifestsTest {
     private static final String GUIDE = "docs/kubernetes.md";
-    private static final Map<String, String> KINDS = Map.of("Job", "io.fabric8.kubernetes.api.model.batch.v1.Job");
-    /** In these, the user chooses the names. */
-    private static final Set<String> FREE = Set.of("matchLabels", "requests");
+    private static final Map<String, String> MODEL_CLASS_BY_KIND =
+            Map.of("Job", "io.fabric8.kubernetes.api.model.batch.v1.Job");
+    /** These fields hold maps with user-defined keys, so the model accepts any key in them. */
+    private static final Set<String> FREE_FORM_FIELDS = Set.of("matchLabels", "requests");
 
-    /** The model keeps fields that it does not know, for later versions of the API; a misspelt one is refused here. */
-    private static final ObjectMapper STRICT = new YAMLMapper()
+    /** The model normally accepts unknown fields for forward compatibility. This mapper rejects them to catch typos. */
+    private static final ObjectMapper STRICT_MAPPER = new YAMLMapper()
             .setAnnotationIntrospector(new JacksonAnnotationIntrospector() {
                 @Override
-                public Boolean hasAnySetter(Annotated any) {
+                public Boolean hasAnySetter(Annotated annotated) {
                     return false;
                 }
             });
 
-    private static URLClassLoader model;
+    private static URLClassLoader modelLoader;
 
     @BeforeAll
     static void loadModel() throws Exception {
-        model = new URLClassLoader(
+        modelLoader = new URLClassLoader(
                 ApacheTool.classPath("tests/KubernetesModel.java"), ManifestsTest.class.getClassLoader());
     }
 
     @AfterAll
     static void closeModel() throws IOException {
-        if (model != null) {
-            model.close();
+        if (modelLoader != null) {
+            modelLoader.close();
         }
     }
 
-    /** Returns the container of the Job that loads a topic. */
-    public static JsonNode loadingContainer() throws IOException {
-        return manifests().get(GUIDE).get(0).at("/spec/template/spec/containers/0");
+    /** Returns the container of the load test Job in the Kubernetes guide. */
+    public static JsonNode loadJobContainer() throws IOException {
+        return manifestsByFile().get(GUIDE).get(0).at("/spec/template/spec/containers/0");
     }
 
     @Test
-    void everyFieldIsKnown() throws Exception {
-        assertTrue(manifests().containsKey(GUIDE), "" + manifests().keySet());
-        for (List<JsonNode> ofOneFile : manifests().values()) {
-            for (JsonNode manifest : ofOneFile) {
-                assertNotNull(read(manifest));
+    void manifestsUseOnlyKnownFields() throws Exception {
+        assertTrue(manifestsByFile().containsKey(GUIDE), "" + manifestsByFile().keySet());
+
+        for (List<JsonNode> manifests : manifestsByFile().values()) {
+            for (JsonNode manifest : manifests) {
+                assertNotNull(bindToModel(manifest));
             }
         }
     }
 
     @Test
-    void aMisspeltFieldIsFoundOnEachLevel() throws Exception {
-        JsonNode manifest = manifests().get(GUIDE).get(0);
-        List<ObjectNode> levels = levels(manifest).toList();
-        assertTrue(levels.size() > 10, "" + levels);
-        for (ObjectNode level : levels) {
-            level.put("misspelt", "x");
-            assertThrows(UnrecognizedPropertyException.class, () -> read(manifest), "" + level);
-            level.remove("misspelt");
+    void rejectsUnknownFieldAtEveryLevel() throws Exception {
+        JsonNode manifest = manifestsByFile().get(GUIDE).get(0);
+        List<ObjectNode> objects = apiObjects(manifest).toList();
+        assertTrue(objects.size() > 10, "" + objects);
+
+        for (ObjectNode object : objects) {
+            object.put("misspelt", "x");
+            assertThrows(UnrecognizedPropertyException.class, () -> bindToModel(manifest), "" + object);
+            object.remove("misspelt");
         }
-        read(manifest);
+
+        bindToModel(manifest);
     }
 
-    /** The pods take Kafka's libraries from there, and perf is compiled against those of one version. */
+    /** The pods use the image's Kafka libraries, which must be the version that perf is compiled against. */
     @Test
-    void theImageHasTheVersionOfTheScripts() throws Exception {
+    void imageMatchesKafkaVersionOfScripts() throws Exception {
         assertEquals(
                 "apache/kafka:" + BrokerJars.OWN,
-                loadingContainer().get("image").asText());
+                loadJobContainer().get("image").asText());
     }
 
-    /** Returns the objects in a manifest whose fields the API defines, itself among them. */
-    private static Stream<ObjectNode> levels(JsonNode node) {
-        Stream<ObjectNode> own = node instanceof ObjectNode object ? Stream.of(object) : Stream.of();
-        Stream<JsonNode> inner = node.isObject()
+    /** Returns the node and all nested objects, except for objects with user-defined keys. */
+    private static Stream<ObjectNode> apiObjects(JsonNode node) {
+        Stream<ObjectNode> self = node instanceof ObjectNode object ? Stream.of(object) : Stream.of();
+        Stream<JsonNode> children = node.isObject()
                 ? node.properties().stream()
-                        .filter(field -> !FREE.contains(field.getKey()))
+                        .filter(field -> !FREE_FORM_FIELDS.contains(field.getKey()))
                         .map(Map.Entry::getValue)
                 : StreamSupport.stream(node.spliterator(), false);
-        return Stream.concat(own, inner.flatMap(ManifestsTest::levels));
+        return Stream.concat(self, children.flatMap(ManifestsTest::apiObjects));
     }
 
-    private static Object read(JsonNode manifest) throws Exception {
+    private static Object bindToModel(JsonNode manifest) throws Exception {
         String kind = manifest.path("kind").asText();
-        assertTrue(KINDS.containsKey(kind), "KINDS has no model of " + kind);
-        return STRICT.treeToValue(manifest, model.loadClass(KINDS.get(kind)));
+        assertTrue(MODEL_CLASS_BY_KIND.containsKey(kind), "MODEL_CLASS_BY_KIND has no entry for " + kind);
+        return STRICT_MAPPER.treeToValue(manifest, modelLoader.loadClass(MODEL_CLASS_BY_KIND.get(kind)));
     }
 
-    /** Returns all manifests by file. */
-    private static Map<String, List<JsonNode>> manifests() throws IOException {
+    /** Returns all manifests, keyed by the path of the file within the repository. */
+    private static Map<String, List<JsonNode>> manifestsByFile() throws IOException {
         Map<String, List<JsonNode>> manifests = new TreeMap<>();
-        for (String folder : List.of("docs", "compose")) {
-            try (Stream<Path> files = Files.walk(Repository.ROOT.resolve(folder))) {
+        for (String directory : List.of("docs", "compose")) {
+            try (Stream<Path> files = Files.walk(Repository.ROOT.resolve(directory))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
-                    List<JsonNode> found = manifests(file);
+                    List<JsonNode> found = parseManifests(file);
                     if (!found.isEmpty()) {
                         manifests.put(Repository.ROOT.relativize(file).toString(), found);
                     }
@@ -118,7 +122,7 @@ public class ManifestsTest {
         return manifests;
     }
 
-    private static List<JsonNode> manifests(Path file) throws IOException {
+    private static List<JsonNode> parseManifests(Path file) throws IOException {
         List<String> texts = new ArrayList<>();
         if (file.toString().matches(".*\\.ya?ml")) {
             texts.add(Files.readString(file));
@@ -129,12 +133,13 @@ public class ManifestsTest {
                 texts.add(block.group(1));
             }
         }
+
         List<JsonNode> manifests = new ArrayList<>();
         for (String text : texts) {
             if (!text.contains("apiVersion:")) {
                 continue;
             }
-            STRICT.readerFor(JsonNode.class).<JsonNode>readValues(text).forEachRemaining(manifests::add);
+            STRICT_MAPPER.readerFor(JsonNode.class).<JsonNode>readValues(text).forEachRemaining(manifests::add);
         }
         return manifests;
     }

@@ -6,46 +6,58 @@ import java.util.Objects;
 import java.util.Optional;
 import scripts.lib.core.events.Event;
 
-/** Acknowledgements by their sequence: the stream has each of them, and so has the ledger. */
+/**
+ * A producer's acknowledgements, keyed by sequence number. The event stream and the ledger both record every
+ * acknowledgement, so the two can be compared.
+ */
 final class Acks {
-    private static final int MOST = 1_000_000;
+    private static final int MAX_ACKS = 1_000_000;
 
-    private final Map<Long, Integer> bySequence = new HashMap<>();
-    private boolean isWhole = true;
+    private final Map<Long, Integer> positionHashBySequence = new HashMap<>();
+    private boolean isComplete = true;
 
-    /** @param line of the stream or of the ledger */
-    void add(long sequence, Event line) {
-        if (bySequence.size() < MOST) {
-            bySequence.put(sequence, content(line));
+    /** Adds an acknowledgement from the event stream or from the ledger. */
+    void add(long sequence, Event ack) {
+        if (positionHashBySequence.size() < MAX_ACKS) {
+            positionHashBySequence.put(sequence, positionHash(ack));
         } else {
-            isWhole = false;
+            isComplete = false;
         }
     }
 
-    /** Returns where it was written. Of earlier releases, the two measure the latency at different moments. */
-    private static int content(Event line) {
-        return Objects.hash(line.whole("partition"), line.whole("offset"));
+    /** The hash omits the latency, because earlier releases measured it separately for the stream and the ledger. */
+    private static int positionHash(Event ack) {
+        return Objects.hash(ack.whole("partition"), ack.whole("offset"));
     }
 
-    /** Returns a number that hardly any other run has. */
-    static long mark(long sequence, Event line) {
-        return Long.MIN_VALUE | sequence << 32 | line.whole("latencyUs") & 0xffffffffL;
+    /**
+     * Packs the sequence number and the latency into a value that is unlikely to occur in another run. The value is
+     * negative, so it can't collide with a fingerprint that is a timestamp.
+     */
+    static long fingerprint(long sequence, Event ack) {
+        long latencyUs = ack.whole("latencyUs") & 0xffffffffL;
+        return Long.MIN_VALUE | (sequence << Integer.SIZE) | latencyUs;
     }
 
     int size() {
-        return bySequence.size();
+        return positionHashBySequence.size();
     }
 
-    /** Returns the first sequence whose partition or offset differ, or that one of the two lacks. */
-    Optional<Long> firstDifference(Acks others) {
-        if (!isWhole || !others.isWhole) {
+    /**
+     * Returns the first sequence number that has a different partition or offset in the other set, or that only one
+     * set contains. The result is empty if either set was too large to keep.
+     */
+    Optional<Long> firstDifference(Acks other) {
+        if (!isComplete || !other.isComplete) {
             return Optional.empty();
         }
-        return bySequence.keySet().stream()
-                .filter(sequence -> !bySequence.get(sequence).equals(others.bySequence.get(sequence)))
-                .min(Long::compare)
-                .or(() -> others.bySequence.keySet().stream()
-                        .filter(sequence -> !bySequence.containsKey(sequence))
-                        .min(Long::compare));
+        return firstNotMatchedBy(other).or(() -> other.firstNotMatchedBy(this));
+    }
+
+    private Optional<Long> firstNotMatchedBy(Acks other) {
+        return positionHashBySequence.entrySet().stream()
+                .filter(ack -> !ack.getValue().equals(other.positionHashBySequence.get(ack.getKey())))
+                .map(Map.Entry::getKey)
+                .min(Long::compare);
     }
 }

@@ -3,74 +3,103 @@ package scripts.lib.teaching.grade;
 import java.util.*;
 import java.util.stream.IntStream;
 
-/** Finds runs that were handed in more than once, also where names and some events were changed. */
+/** Finds runs that were submitted more than once, even if names and some events were edited in the copy. */
 final class DuplicateDetector {
-    /** Which share of the smaller stream another one has to have. */
-    private static final double SAME = 0.3;
+    /** Two runs are duplicates if they share at least this fraction of the smaller run's fingerprints. */
+    private static final double MIN_SHARED_RATIO = 0.3;
 
-    private DuplicateDetector() {}
+    private final List<String> names;
+    private final List<GradedRun> runs;
+    private final List<List<Remark>> remarksByRun = new ArrayList<>();
 
-    /** Returns remarks on each run, in the order of the runs. */
-    static List<List<Remark>> among(List<String> names, List<GradedRun> runs) {
-        Map<Long, Integer> first = new HashMap<>();
-        List<List<Remark>> remarks = new ArrayList<>();
-        for (int i = 0; i < runs.size(); i++) {
-            remarks.add(new ArrayList<>());
-            int[] common = new int[runs.size()];
-            for (long mark : runs.get(i).marks()) {
-                Integer other = first.putIfAbsent(mark, i);
-                if (other != null) {
-                    common[other]++;
+    private DuplicateDetector(List<String> names, List<GradedRun> runs) {
+        this.names = names;
+        this.runs = runs;
+        runs.forEach(run -> remarksByRun.add(new ArrayList<>()));
+    }
+
+    /**
+     * Returns the remarks about each run, in the order of the runs.
+     *
+     * @param names the submission name of each run
+     */
+    static List<List<Remark>> detect(List<String> names, List<GradedRun> runs) {
+        DuplicateDetector detector = new DuplicateDetector(names, runs);
+        detector.compareFingerprints();
+        for (int run = 0; run < runs.size(); run++) {
+            detector.checkStudentName(run);
+        }
+        return detector.remarksByRun;
+    }
+
+    private void compareFingerprints() {
+        Map<Long, Integer> firstRunByFingerprint = new HashMap<>();
+        for (int run = 0; run < runs.size(); run++) {
+            int[] sharedCounts = new int[runs.size()];
+            for (long fingerprint : runs.get(run).fingerprints()) {
+                Integer earlierRun = firstRunByFingerprint.putIfAbsent(fingerprint, run);
+                if (earlierRun != null) {
+                    sharedCounts[earlierRun]++;
                 }
             }
-            for (int other = 0; other < i; other++) {
-                int smaller = Math.min(
-                        runs.get(i).marks().size(), runs.get(other).marks().size());
-                if (common[other] == 0 || common[other] < SAME * smaller) {
-                    continue;
+
+            for (int earlierRun = 0; earlierRun < run; earlierRun++) {
+                int shared = sharedCounts[earlierRun];
+                int smallerCount = Math.min(fingerprintCount(run), fingerprintCount(earlierRun));
+                if (shared > 0 && shared >= MIN_SHARED_RATIO * smallerCount) {
+                    reportDuplicate(run, earlierRun);
+                    reportDuplicate(earlierRun, run);
                 }
-                boolean isOthers = isCopy(names, runs, i, other), isOwn = isCopy(names, runs, other, i);
-                remarks.get(i).add(remark(isOwn && !isOthers, names.get(other)));
-                remarks.get(other).add(remark(isOthers && !isOwn, names.get(i)));
             }
         }
-        for (int i = 0; i < runs.size(); i++) {
-            // Names alone decide nothing: two may share one, or write it in another alphabet.
-            Remark.Kind kind = remarks.get(i).isEmpty() ? Remark.Kind.NOTE : Remark.Kind.DISAGREES;
-            ofOther(names, runs, i, kind).ifPresent(remarks.get(i)::add);
+    }
+
+    private int fingerprintCount(int run) {
+        return runs.get(run).fingerprints().size();
+    }
+
+    /** A run that is evidently the original gets only a note. */
+    private void reportDuplicate(int run, int duplicate) {
+        boolean isOriginal = looksCopied(duplicate, run) && !looksCopied(run, duplicate);
+        String duplicateName = names.get(duplicate);
+        Remark remark = isOriginal ? Remark.note("copied", duplicateName) : Remark.disagrees("copy", duplicateName);
+        remarksByRun.get(run).add(remark);
+    }
+
+    /** Returns true if the run names the student who submitted its duplicate, or if its files were altered. */
+    private boolean looksCopied(int run, int duplicate) {
+        String student = studentIn(run);
+        boolean namesOtherStudent =
+                !student.isEmpty() && !isSubmittedBy(run, student) && isSubmittedBy(duplicate, student);
+        return namesOtherStudent || runs.get(run).has(Remark.Kind.DISAGREES);
+    }
+
+    /** Adds a remark if the run names a student who matches another submission, but not this one. */
+    private void checkStudentName(int run) {
+        String student = studentIn(run);
+        if (student.isEmpty() || isSubmittedBy(run, student)) {
+            return;
         }
-        return remarks;
+
+        // A name alone is weak evidence. Two students may share one, or may spell it in another alphabet.
+        List<Remark> remarks = remarksByRun.get(run);
+        Remark.Kind kind = remarks.isEmpty() ? Remark.Kind.NOTE : Remark.Kind.DISAGREES;
+        IntStream.range(0, runs.size())
+                .filter(other -> other != run && isSubmittedBy(other, student))
+                .findFirst()
+                .ifPresent(other -> remarks.add(new Remark(kind, "student", student, names.get(other))));
     }
 
-    private static Remark remark(boolean isCopied, String other) {
-        return isCopied ? Remark.note("copied", other) : Remark.disagrees("copy", other);
+    private String studentIn(int run) {
+        return runs.get(run).setup().text("student", "");
     }
 
-    /** Returns whether of two equal runs this is shown to be the copy: it has the other's name, or was changed. */
-    private static boolean isCopy(List<String> names, List<GradedRun> runs, int run, int other) {
-        String student = runs.get(run).setup().text("student", "");
-        boolean isNamed = !student.isEmpty() && !isOf(names.get(run), student) && isOf(names.get(other), student);
-        return isNamed || runs.get(run).has(Remark.Kind.DISAGREES);
+    /** Compares complete words, so that the student "Li" doesn't match the submission "Olivia". */
+    private boolean isSubmittedBy(int run, String student) {
+        return splitIntoWords(names.get(run)).containsAll(splitIntoWords(student));
     }
 
-    /** Returns that a run names a student after whom another one is named. */
-    private static Optional<Remark> ofOther(List<String> names, List<GradedRun> runs, int run, Remark.Kind kind) {
-        String student = runs.get(run).setup().text("student", "");
-        if (student.isEmpty() || isOf(names.get(run), student)) {
-            return Optional.empty();
-        }
-        return IntStream.range(0, runs.size())
-                .filter(other -> other != run && isOf(names.get(other), student))
-                .mapToObj(other -> new Remark(kind, "student", student, names.get(other)))
-                .findFirst();
-    }
-
-    /** Returns whether a name has all words of the student's: "Olivia" is not Li's. */
-    private static boolean isOf(String name, String student) {
-        return words(name).containsAll(words(student));
-    }
-
-    private static Set<String> words(String name) {
+    private static Set<String> splitIntoWords(String name) {
         return Set.copyOf(List.of(name.toLowerCase(Locale.ROOT).split("[^\\p{L}\\p{N}]+")));
     }
 }

@@ -4,119 +4,156 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.*;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
 
-/** What a run's event stream says that its other files say as well. */
+/** Collects the facts from a run's event stream that can be compared with its other files and with other runs. */
 final class EventSummary {
-    /** Of a run that took an hour, so that a thousand runs fit into the memory. */
-    private static final int MOST_MARKS = 4_000;
+    /** Limits the memory used by long runs, so that a thousand one-hour runs fit in the heap. */
+    private static final int MAX_FINGERPRINTS = 4_000;
 
-    private static final int MOST_CHECKS = 1_000;
+    private static final int MAX_CHECKS_PER_TYPE = 1_000;
 
-    /** A step of the lab. @param ms how long it took; -1 if it did not end */
-    record Step(String title, long began, long ms) {}
+    /**
+     * A step of the lab.
+     *
+     * @param durationMs {@link #UNFINISHED} if the stream doesn't contain the end of the step
+     */
+    record Step(String title, long startMicros, long durationMs) {
+        static final long UNFINISHED = -1;
 
-    /** What a producer was told. */
-    static final class Producer {
-        final Acks acks = new Acks();
-        /** How many acknowledgements it had in the end; -1: it does not say it. */
-        long acknowledged = -1;
+        boolean isFinished() {
+            return durationMs >= 0;
+        }
     }
 
-    Event setup = new Event(Map.of());
-    String language = "en";
-    /** By name: with the lab's own, a witness tells of others, and a stream may go on with another run's. */
-    final Map<String, Producer> producers = new LinkedHashMap<>();
+    /** The acknowledgements that one producer received. */
+    static final class Producer {
+        private static final long UNKNOWN = -1;
 
-    /** By type: what was checked, and what came of it. */
-    final Map<String, List<Event>> checks = new TreeMap<>();
+        final Acks acks = new Acks();
+
+        /** The total from the producer's final event. It is negative if the producer didn't report one. */
+        long acknowledged = UNKNOWN;
+    }
+
+    /** The scalar fields of the {@code experiment} event. */
+    Event setup = new Event(Map.of());
+
+    String language = "en";
+
+    /**
+     * The producers by name. Besides the built-in producer, a stream can contain producers that the witness proxy
+     * observed, and producers from another run that appended to the same file.
+     */
+    final Map<String, Producer> producers = new LinkedHashMap<>();
 
     final List<Step> steps = new ArrayList<>();
     final List<Event> faults = new ArrayList<>();
-    /** When the lab said that a fault had been. */
-    final Set<Long> outages = new HashSet<>();
 
-    /** Moments to the microsecond, and latencies: two runs have hardly any in common, but changed copies have most. */
-    final Set<Long> marks = new HashSet<>();
+    /** The fault times that the {@code outage} events refer to. */
+    final Set<Long> outageTimesMicros = new HashSet<>();
 
+    /**
+     * Microsecond timestamps and acknowledgement latencies. Independent runs share almost none of these values, but an
+     * edited copy keeps most of them.
+     */
+    final Set<Long> fingerprints = new HashSet<>();
+
+    /** How long the machine had no idle core. */
     long busyMs;
-    long damaged;
 
-    /** Reads a file, if it is there. */
+    long damagedLines;
+
+    private final Map<String, List<Event>> checksByType = new TreeMap<>();
+
+    /** Summarizes an event file. The result is empty if the path isn't a regular file. */
     static Optional<EventSummary> read(Path file) throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (!RunFiles.isRegularFile(file)) {
             return Optional.empty();
         }
-        EventSummary facts = new EventSummary();
+
+        EventSummary summary = new EventSummary();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
-            new EventReader(facts::accept, damage -> facts.damaged++).readAll(in);
+            new EventReader(summary::onEvent, damage -> summary.damagedLines++).readAll(in);
         }
-        return Optional.of(facts);
-    }
-
-    private void accept(Event event) {
-        if (event.isOfLedger()) {
-            return;
-        }
-        if (marks.size() < MOST_MARKS) {
-            marks.add(event.time());
-        }
-        switch (event.type()) {
-            case "experiment" -> setup = new Event(event.scalars());
-            case "phase" -> step(event);
-            case "busy" -> busyMs += event.whole("ms");
-            case "fault", "link" -> faults.add(event);
-            case "outage" -> outages.add(event.time("at"));
-            case "ack" -> {
-                producer(event).acks.add(event.whole("seq"), event);
-                if (marks.size() < MOST_MARKS) {
-                    marks.add(Acks.mark(event.whole("seq"), event));
-                }
-            }
-            case "producer" -> producer(event).acknowledged = event.whole("acknowledged", -1);
-            default -> {
-                if (event.type().endsWith("verdict")) {
-                    check(event);
-                }
-            }
-        }
-    }
-
-    private Producer producer(Event event) {
-        return producers.computeIfAbsent(event.text("producer", ""), name -> new Producer());
+        return Optional.of(summary);
     }
 
     boolean hasAcks() {
         return producers.values().stream().anyMatch(producer -> producer.acks.size() > 0);
     }
 
-    private void check(Event event) {
-        List<Event> same = checks.computeIfAbsent(event.type(), type -> new ArrayList<>());
-        if (same.size() < MOST_CHECKS) {
-            same.add(event);
-        }
-    }
-
-    private void step(Event event) {
-        language = event.text("language", language);
-        boolean isStart = event.text("state").equals("start");
-        long began = isStart || steps.isEmpty() ? event.time() : steps.remove(steps.size() - 1).began;
-        steps.add(new Step(event.text("phase"), began, isStart ? -1 : Math.round(event.number("ms"))));
-    }
-
-    /** Returns the title of the step that was under way at a time. */
-    Optional<String> stepAt(long time) {
+    /** Returns the title of the last step that had started by the given time. */
+    Optional<String> stepAt(long timeMicros) {
         return steps.stream()
-                .filter(step -> step.began <= time)
-                .reduce((one, next) -> next)
+                .filter(step -> step.startMicros <= timeMicros)
+                .reduce((earlier, later) -> later)
                 .map(Step::title);
     }
 
+    /** Returns the check results with the given event type, such as {@code load-verdict}. */
     List<Event> checks(String type) {
-        return checks.getOrDefault(type, List.of());
+        return checksByType.getOrDefault(type, List.of());
+    }
+
+    List<Event> allChecks() {
+        return checksByType.values().stream().flatMap(List::stream).toList();
+    }
+
+    private void onEvent(Event event) {
+        if (event.isOfLedger()) {
+            return;
+        }
+        if (fingerprints.size() < MAX_FINGERPRINTS) {
+            fingerprints.add(event.time());
+        }
+
+        switch (event.type()) {
+            case "experiment" -> setup = new Event(event.scalars());
+            case "phase" -> addStep(event);
+            case "busy" -> busyMs += event.whole("ms");
+            case "fault", "link" -> faults.add(event);
+            case "outage" -> outageTimesMicros.add(event.time("at"));
+            case "ack" -> addAck(event);
+            case "producer" -> producerOf(event).acknowledged = event.whole("acknowledged", Producer.UNKNOWN);
+            default -> {
+                if (event.type().endsWith("verdict")) {
+                    addCheck(event);
+                }
+            }
+        }
+    }
+
+    private void addAck(Event ack) {
+        long sequence = ack.whole("seq");
+        producerOf(ack).acks.add(sequence, ack);
+        if (fingerprints.size() < MAX_FINGERPRINTS) {
+            fingerprints.add(Acks.fingerprint(sequence, ack));
+        }
+    }
+
+    private Producer producerOf(Event event) {
+        return producers.computeIfAbsent(event.text("producer", ""), name -> new Producer());
+    }
+
+    private void addCheck(Event check) {
+        List<Event> checks = checksByType.computeIfAbsent(check.type(), type -> new ArrayList<>());
+        if (checks.size() < MAX_CHECKS_PER_TYPE) {
+            checks.add(check);
+        }
+    }
+
+    /** A start event adds an unfinished step, and the end event replaces it with the finished step. */
+    private void addStep(Event event) {
+        language = event.text("language", language);
+
+        boolean isStart = event.text("state").equals("start");
+        long startMicros = isStart || steps.isEmpty() ? event.time() : steps.remove(steps.size() - 1).startMicros;
+        String title = event.text("phase");
+        long durationMs = isStart ? Step.UNFINISHED : Math.round(event.number("ms"));
+        steps.add(new Step(title, startMicros, durationMs));
     }
 }

@@ -8,109 +8,136 @@ import scripts.lib.analysis.outage.Gap;
 import scripts.lib.core.cli.Messages;
 
 /**
- * The same fault in several runs, and why it cost them differently much.
+ * Compares the write stalls that the same fault caused in several runs, and explains the difference.
  *
- * @param step of the lab, or what was done
- * @param costs the longest first
+ * @param step the title of the fault, as in {@link FaultCost#step}
+ * @param costs the stall in each run, longest first
  */
-record FaultComparison(String step, List<Cost> costs) {
-    /** Seconds, below which a difference needs no reason. */
-    private static final double WORTH_A_REASON = 1;
+record FaultComparison(String step, List<RunCost> costs) {
+    /** Stalls that differ by less than this are reported as similar. */
+    private static final double MIN_EXPLAINED_DIFFERENCE_SECONDS = 1;
 
-    /** What it cost one run. */
-    record Cost(Grades.Entry entry, FaultCost fault) {
-        private double of(Gap.Phase phase) {
-            return fault.secondsOf(phase);
+    /** These phases have a different explanation if the fault affected links instead of nodes. */
+    private static final Set<Gap.Phase> LINK_DEPENDENT_PHASES = Set.of(Gap.Phase.QUORUM, Gap.Phase.LEAD);
+
+    /** The impact of the fault on one run. */
+    record RunCost(Grades.Entry entry, FaultCost fault) {
+        private String scenario() {
+            return entry.setting("scenario");
+        }
+
+        private String timeouts() {
+            return entry.setting("timeouts");
+        }
+
+        /** Returns a key that is equal for the same fault in different runs. */
+        private String faultKey() {
+            return scenario() + fault.number() + fault.step();
         }
     }
 
-    private record Range(double least, double most) {
-        static Range of(List<Cost> costs, ToDoubleFunction<Cost> seconds) {
-            DoubleSummaryStatistics all = costs.stream().mapToDouble(seconds).summaryStatistics();
-            return new Range(all.getMin(), all.getMax());
+    /** The shortest and the longest of several durations, in seconds. */
+    private record Range(double min, double max) {
+        static Range of(List<RunCost> costs, ToDoubleFunction<RunCost> seconds) {
+            DoubleSummaryStatistics statistics =
+                    costs.stream().mapToDouble(seconds).summaryStatistics();
+            return new Range(statistics.getMin(), statistics.getMax());
+        }
+
+        static Range forPhase(List<RunCost> costs, Gap.Phase phase) {
+            return of(costs, cost -> cost.fault.secondsIn(phase));
         }
 
         double width() {
-            return most - least;
+            return max - min;
         }
     }
 
-    /** Returns the faults that somebody had to wait for, in the order in which they were done. */
-    static List<FaultComparison> of(List<Grades.Entry> entries) {
-        Map<String, List<Cost>> bySteps = new LinkedHashMap<>();
-        entries.stream()
-                .flatMap(entry -> entry.run().outages().stream().map(fault -> new Cost(entry, fault)))
+    /** Returns a comparison for each fault that stalled writes, ordered by scenario and then by injection order. */
+    static List<FaultComparison> compare(List<Grades.Entry> entries) {
+        Map<String, List<RunCost>> costsByFault = entries.stream()
+                .flatMap(entry -> entry.run().faultCosts().stream().map(fault -> new RunCost(entry, fault)))
                 .filter(cost -> cost.fault.seconds() > 0)
-                .sorted(Comparator.comparing((Cost cost) -> cost.entry.setting("scenario"))
-                        .thenComparing(cost -> cost.fault.number()))
-                .forEach(cost -> bySteps.computeIfAbsent(
-                                cost.entry.setting("scenario") + cost.fault.number() + cost.fault.step(),
-                                k -> new ArrayList<>())
-                        .add(cost));
-        return bySteps.values().stream()
+                .sorted(Comparator.comparing(RunCost::scenario).thenComparing(cost -> cost.fault.number()))
+                .collect(Collectors.groupingBy(RunCost::faultKey, LinkedHashMap::new, Collectors.toList()));
+
+        return costsByFault.values().stream()
                 .map(costs -> new FaultComparison(costs.get(0).fault.step(), longestFirst(costs)))
                 .toList();
     }
 
-    private static List<Cost> longestFirst(List<Cost> costs) {
+    private static List<RunCost> longestFirst(List<RunCost> costs) {
         return costs.stream()
-                .sorted(Comparator.comparing((Cost cost) -> -cost.fault.seconds()))
+                .sorted(Comparator.comparing((RunCost cost) -> -cost.fault.seconds()))
                 .toList();
     }
 
-    /** Says how much they differ, in which phase most, and what decides how long that takes. */
-    String why(Messages words) {
-        Range all = Range.of(costs, cost -> cost.fault.seconds());
+    /**
+     * Describes how much the stalls differ, which phase differs most, and the usual cause of that phase's length.
+     * Returns an empty string if there is only one run.
+     */
+    String explain(Messages messages) {
         if (costs.size() < 2) {
             return "";
         }
-        if (all.width() < WORTH_A_REASON) {
-            return words.text("why-differ.alike", all.least, all.most);
+        Range total = Range.of(costs, cost -> cost.fault.seconds());
+        if (total.width() < MIN_EXPLAINED_DIFFERENCE_SECONDS) {
+            return messages.text("why-differ.alike", total.min, total.max);
         }
-        Gap.Phase phase = Stream.of(Gap.Phase.values())
-                .max(Comparator.comparing(
-                        each -> Range.of(costs, cost -> cost.of(each)).width()))
-                .orElseThrow();
-        Range ofPhase = Range.of(costs, cost -> cost.of(phase));
-        String most = words.text(
-                "why-differ.most", all.least, all.most, words.text("phase." + phase), ofPhase.least, ofPhase.most);
-        boolean isOfLinks = costs.get(0).fault.isOfLinks()
-                && Set.of(Gap.Phase.QUORUM, Gap.Phase.LEAD).contains(phase);
-        String decides = words.text("why-differ." + (isOfLinks ? "links-" : "") + phase);
-        return Stream.of(most, decides, ofTimeouts(phase, words), ofBusy(words))
+
+        Gap.Phase phase = mostVariablePhase();
+        Range phaseRange = Range.forPhase(costs, phase);
+        String phaseName = messages.text("phase." + phase);
+        String difference =
+                messages.text("why-differ.most", total.min, total.max, phaseName, phaseRange.min, phaseRange.max);
+
+        boolean isCausedByLinks = costs.get(0).fault.isLinkFault() && LINK_DEPENDENT_PHASES.contains(phase);
+        String cause = messages.text("why-differ." + (isCausedByLinks ? "links-" : "") + phase);
+
+        return Stream.of(difference, cause, describeTimeouts(phase, messages), describeBusyMachines(messages))
                 .filter(sentence -> !sentence.isEmpty())
                 .collect(Collectors.joining(" "));
     }
 
-    /** Says which part the timeouts have, where all runs with some took less than all with others. */
-    private String ofTimeouts(Gap.Phase phase, Messages words) {
-        Map<String, List<Cost>> byTimeouts = costs.stream()
-                .filter(cost -> !cost.entry.setting("timeouts").isEmpty())
-                .collect(Collectors.groupingBy(
-                        cost -> cost.entry.setting("timeouts"), TreeMap::new, Collectors.toList()));
-        if (byTimeouts.size() < 2) {
+    private Gap.Phase mostVariablePhase() {
+        return Stream.of(Gap.Phase.values())
+                .max(Comparator.comparing(phase -> Range.forPhase(costs, phase).width()))
+                .orElseThrow();
+    }
+
+    /**
+     * Gives the phase's range for each timeout setting. Returns an empty string if the ranges overlap, because the
+     * setting then doesn't explain the difference.
+     */
+    private String describeTimeouts(Gap.Phase phase, Messages messages) {
+        Map<String, List<RunCost>> costsByTimeouts = costs.stream()
+                .filter(cost -> !cost.timeouts().isEmpty())
+                .collect(Collectors.groupingBy(RunCost::timeouts, TreeMap::new, Collectors.toList()));
+        if (costsByTimeouts.size() < 2) {
             return "";
         }
-        List<Map.Entry<String, Range>> ranges = byTimeouts.entrySet().stream()
-                .map(same -> Map.entry(same.getKey(), Range.of(same.getValue(), cost -> cost.of(phase))))
-                .sorted(Comparator.comparing(range -> range.getValue().least))
+
+        List<Map.Entry<String, Range>> ranges = costsByTimeouts.entrySet().stream()
+                .map(group -> Map.entry(group.getKey(), Range.forPhase(group.getValue(), phase)))
+                .sorted(Comparator.comparing(range -> range.getValue().min))
                 .toList();
         for (int i = 1; i < ranges.size(); i++) {
-            if (ranges.get(i).getValue().least <= ranges.get(i - 1).getValue().most) {
+            if (ranges.get(i).getValue().min <= ranges.get(i - 1).getValue().max) {
                 return "";
             }
         }
+
         return ranges.stream()
-                .map(range -> words.text(
-                        "why-differ.timeouts", range.getKey(), range.getValue().least, range.getValue().most))
+                .map(range -> messages.text(
+                        "why-differ.timeouts", range.getKey(), range.getValue().min, range.getValue().max))
                 .collect(Collectors.joining(" "));
     }
 
-    private String ofBusy(Messages words) {
-        String busy = costs.stream()
+    private String describeBusyMachines(Messages messages) {
+        String names = costs.stream()
                 .filter(cost -> cost.entry.run().busyMs() > 0)
                 .map(cost -> cost.entry.name())
                 .collect(Collectors.joining(", "));
-        return busy.isEmpty() ? "" : words.text("why-differ.busy", busy);
+        return names.isEmpty() ? "" : messages.text("why-differ.busy", names);
     }
 }

@@ -7,29 +7,39 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.events.Event;
 
 /**
- * What a fault cost the partition that waited longest.
+ * The longest write stall that one fault caused on any partition.
  *
- * @param step the title of the lab's step that it was; what was done, where there are no steps
- * @param seconds 0 if nobody had to wait
- * @param isOver false if it lasted at least that long
- * @param isOfLinks whether links were cut or slowed, and no node was broken
+ * @param number the position of the fault in the run
+ * @param step the title of the lab step that injected the fault, or the fault's mode if the run has no steps
+ * @param seconds the length of the stall, or 0 if writes didn't stall
+ * @param hasEnded false if the end of the stall wasn't observed, so that {@code seconds} is a lower bound
+ * @param isLinkFault true if the fault cut or delayed links instead of affecting a node
  */
 record FaultCost(
-        int number, String step, double seconds, boolean isOver, boolean isOfLinks, Map<Gap.Phase, Double> phases) {
-    static FaultCost of(Outage outage, EventSummary stream) {
-        Gap worst = outage.worst();
-        String step = stream.stepAt(Event.micros(outage.fault().applied()))
-                .orElse(outage.fault().mode());
-        boolean isOfLinks = outage.fault().links().isPresent();
-        if (worst == null) {
-            return new FaultCost(outage.number(), step, 0, true, isOfLinks, Map.of());
+        int number,
+        String step,
+        double seconds,
+        boolean hasEnded,
+        boolean isLinkFault,
+        Map<Gap.Phase, Double> secondsByPhase) {
+    private static final double MS_PER_SECOND = 1e3;
+
+    static FaultCost of(Outage outage, EventSummary events) {
+        Gap longest = outage.worst();
+        Outage.Fault fault = outage.fault();
+        String step = events.stepAt(Event.micros(fault.applied())).orElse(fault.mode());
+        boolean isLinkFault = fault.links().isPresent();
+        if (longest == null) {
+            return new FaultCost(outage.number(), step, 0, true, isLinkFault, Map.of());
         }
-        Map<Gap.Phase, Double> phases = new TreeMap<>();
-        worst.phases().ms().forEach((phase, ms) -> phases.put(phase, ms / 1e3));
-        return new FaultCost(outage.number(), step, worst.ms() / 1e3, worst.ended(), isOfLinks, phases);
+
+        Map<Gap.Phase, Double> secondsByPhase = new TreeMap<>();
+        longest.phases().ms().forEach((phase, ms) -> secondsByPhase.put(phase, ms / MS_PER_SECOND));
+        double seconds = longest.ms() / MS_PER_SECOND;
+        return new FaultCost(outage.number(), step, seconds, longest.ended(), isLinkFault, secondsByPhase);
     }
 
-    double secondsOf(Gap.Phase phase) {
-        return phases.getOrDefault(phase, 0.0);
+    double secondsIn(Gap.Phase phase) {
+        return secondsByPhase.getOrDefault(phase, 0.0);
     }
 }

@@ -8,149 +8,168 @@ import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.os.ChecksumFile;
 
-/** Compares the other files of a run with its stream and its verdict. */
+/** Checks a run's checksums, and compares its ledgers, notebooks and report with its events and its verdict. */
 final class FileConsistencyCheck {
-    private static final int MOST_LINES = 3;
+    /** If a notebook lacks more lines than this, the rest are only counted. */
+    private static final int MAX_QUOTED_LINES = 3;
 
-    private final Path folder;
-    private final EventSummary stream;
+    private final Path directory;
+    private final EventSummary events;
     private final List<Remark> remarks = new ArrayList<>();
 
-    private FileConsistencyCheck(Path folder, EventSummary stream) {
-        this.folder = folder;
-        this.stream = stream;
+    private FileConsistencyCheck(Path directory, EventSummary events) {
+        this.directory = directory;
+        this.events = events;
     }
 
-    static List<Remark> of(Path folder, EventSummary stream, Optional<Event> verdict) throws IOException {
-        FileConsistencyCheck agreement = new FileConsistencyCheck(folder, stream);
-        agreement.sums();
-        agreement.ledger();
-        agreement.load();
-        agreement.faults();
+    /** Returns the problems found. The verdict is the content of verdict.json, if the run has that file. */
+    static List<Remark> run(Path directory, EventSummary events, Optional<Event> verdict) throws IOException {
+        FileConsistencyCheck check = new FileConsistencyCheck(directory, events);
+        check.checkChecksums();
+        check.checkLedger();
+        check.checkLoadLedger();
+        check.checkOutageTimes();
         if (verdict.isPresent()) {
-            agreement.notebook(RunFiles.NOTEBOOK, verdict.get());
-            agreement.notebook(RunFiles.JUPYTER, verdict.get());
-            agreement.page(verdict.get());
+            check.checkNotebook(RunFiles.NOTEBOOK, verdict.get());
+            check.checkNotebook(RunFiles.JUPYTER_NOTEBOOK, verdict.get());
+            check.checkReport(verdict.get());
         }
-        return agreement.remarks;
+        return check.remarks;
     }
 
-    private void sums() throws IOException {
-        Map<String, String> noted = ChecksumFile.noted(folder);
-        for (String name : ChecksumFile.changed(folder, noted, RunFiles.RECORDED)) {
+    private void checkChecksums() throws IOException {
+        Map<String, String> checksums = ChecksumFile.noted(directory);
+        for (String name : ChecksumFile.changed(directory, checksums, RunFiles.IMMUTABLE)) {
             remarks.add(Remark.disagrees("changed", name));
         }
-        for (String name : ChecksumFile.changed(folder, noted, RunFiles.EDITED)) {
+        for (String name : ChecksumFile.changed(directory, checksums, RunFiles.EDITABLE)) {
             remarks.add(Remark.note("edited", name));
         }
-        for (String name : noted.keySet()) {
-            if (isLookedAt(name) && !Files.exists(folder.resolve(name))) {
+
+        for (String name : checksums.keySet()) {
+            if (shouldReportIfMissing(name) && !Files.exists(directory.resolve(name))) {
                 remarks.add(Remark.missing("file", name));
             }
         }
-        if (noted.isEmpty()) {
+        if (checksums.isEmpty()) {
             remarks.add(Remark.note("no-sums"));
         }
     }
 
-    /** Returns whether nobody else says that a file is missing. */
-    private static boolean isLookedAt(String name) {
-        boolean isNeeded = name.equals(RunFiles.LEDGER) || name.equals(RunFiles.VERDICT);
-        return !isNeeded && (RunFiles.RECORDED.contains(name) || RunFiles.EDITED.contains(name));
+    /** Other checks report a missing ledger or verdict, and files that grading doesn't read may be absent. */
+    private static boolean shouldReportIfMissing(String name) {
+        boolean isReportedElsewhere = name.equals(RunFiles.LEDGER) || name.equals(RunFiles.VERDICT);
+        return !isReportedElsewhere && (RunFiles.IMMUTABLE.contains(name) || RunFiles.EDITABLE.contains(name));
     }
 
-    // ---- Ledgers ----
-
-    private void ledger() throws IOException {
-        Optional<LedgerFacts> read = LedgerFacts.read(folder.resolve(RunFiles.LEDGER));
-        if (read.isEmpty()) {
-            if (stream.hasAcks()) {
+    private void checkLedger() throws IOException {
+        LedgerSummary ledger =
+                LedgerSummary.read(directory.resolve(RunFiles.LEDGER)).orElse(null);
+        if (ledger == null) {
+            if (events.hasAcks()) {
                 remarks.add(Remark.missing("file", RunFiles.LEDGER));
             }
             return;
         }
-        LedgerFacts ledger = read.get();
-        if (!ledger.isOfLab()) {
+        if (!ledger.isFromBuiltInProducer()) {
             return;
         }
-        EventSummary.Producer producer = stream.producers.get(ledger.producer);
+
+        EventSummary.Producer producer = events.producers.get(ledger.producer);
         if (producer == null) {
-            String others = Event.shortened(String.join(", ", stream.producers.keySet()));
-            remarks.add(Remark.disagrees("producer", ledger.producer, others));
+            String otherProducers = Event.shortened(String.join(", ", events.producers.keySet()));
+            remarks.add(Remark.disagrees("producer", ledger.producer, otherProducers));
             return;
         }
-        boolean hasEnded = ledger.isCounted() && producer.acknowledged >= 0;
-        if (hasEnded && ledger.acknowledged != producer.acknowledged) {
+
+        boolean hasProducerFinished = ledger.hasExactTotal() && producer.acknowledged >= 0;
+        if (hasProducerFinished) {
+            compareAcks(ledger, producer);
+        }
+        compareTotalWithChecks(RunFiles.LEDGER, ledger, events.checks("verdict"));
+    }
+
+    private void compareAcks(LedgerSummary ledger, EventSummary.Producer producer) {
+        if (ledger.acknowledged != producer.acknowledged) {
             remarks.add(Remark.disagrees("ledger-count", RunFiles.LEDGER, ledger.acknowledged, producer.acknowledged));
         }
-        Optional<Long> difference = hasEnded ? ledger.acks.firstDifference(producer.acks) : Optional.empty();
+        Optional<Long> difference = ledger.acks.firstDifference(producer.acks);
         difference.ifPresent(sequence -> remarks.add(Remark.disagrees("ack", sequence)));
-        checked(RunFiles.LEDGER, ledger, stream.checks("verdict"));
     }
 
-    private void load() throws IOException {
-        Optional<LedgerFacts> load = LedgerFacts.read(folder.resolve(RunFiles.LOAD_LEDGER));
-        load.ifPresent(ledger -> checked(RunFiles.LOAD_LEDGER, ledger, stream.checks("load-verdict")));
+    private void checkLoadLedger() throws IOException {
+        LedgerSummary.read(directory.resolve(RunFiles.LOAD_LEDGER))
+                .ifPresent(
+                        ledger -> compareTotalWithChecks(RunFiles.LOAD_LEDGER, ledger, events.checks("load-verdict")));
     }
 
-    /** Compares what a ledger has with what was checked of it. */
-    private void checked(String name, LedgerFacts ledger, List<Event> checks) {
-        List<Long> counted = checks.stream()
+    /** At least one delivery check must have counted as many acknowledged records as the ledger. */
+    private void compareTotalWithChecks(String fileName, LedgerSummary ledger, List<Event> checks) {
+        List<Long> totals = checks.stream()
                 .filter(check -> check.has("acknowledged"))
                 .map(check -> check.whole("acknowledged"))
                 .toList();
-        if (ledger.isCounted() && !counted.isEmpty() && !counted.contains(ledger.acknowledged)) {
-            remarks.add(Remark.disagrees("ledger-count", name, ledger.acknowledged, counted.get(0)));
+        if (ledger.hasExactTotal() && !totals.isEmpty() && !totals.contains(ledger.acknowledged)) {
+            remarks.add(Remark.disagrees("ledger-count", fileName, ledger.acknowledged, totals.get(0)));
         }
     }
 
-    /** Each outage that the lab has taken apart is that of a fault, to the microsecond. */
-    private void faults() {
-        Set<Long> known = new HashSet<>();
-        for (Event fault : stream.faults) {
-            known.addAll(List.of(fault.at(), fault.time()));
+    /** Every outage event must match the time of a fault to the microsecond. */
+    private void checkOutageTimes() {
+        Set<Long> faultTimesMicros = new HashSet<>();
+        for (Event fault : events.faults) {
+            faultTimesMicros.add(fault.at());
+            faultTimesMicros.add(fault.time());
         }
-        boolean isMoved = !known.containsAll(stream.outages);
-        if (isMoved) {
+
+        if (!faultTimesMicros.containsAll(events.outageTimesMicros)) {
             remarks.add(Remark.disagrees("fault"));
         }
     }
 
-    // ---- What people read ----
-
-    /** A student may write into the notebook; what the run printed stays in it. */
-    private void notebook(String name, Event verdict) throws IOException {
-        Optional<StoredText> notebook = StoredText.read(folder.resolve(name));
-        if (notebook.isEmpty()) {
+    /** Students may add text to a notebook, but it must still contain all output of the run. */
+    private void checkNotebook(String fileName, Event verdict) throws IOException {
+        StoredText notebook = StoredText.read(directory.resolve(fileName)).orElse(null);
+        if (notebook == null) {
             return;
         }
-        String text = verdict.has("text") ? "" + verdict.value("text") : "";
-        boolean isSaid = notebook.get().says(text) || notebook.get().says(Markdown.sentence(text));
-        if (!isSaid) {
-            remarks.add(Remark.disagrees("last-line", name, Event.shortened(text)));
+
+        String verdictText = verdict.has("text") ? String.valueOf(verdict.value("text")) : "";
+        boolean containsVerdict =
+                notebook.containsSentence(verdictText) || notebook.containsSentence(Markdown.sentence(verdictText));
+        if (!containsVerdict) {
+            remarks.add(Remark.disagrees("last-line", fileName, Event.shortened(verdictText)));
         }
-        int missing = 0;
-        List<Event> steps = verdict.objects("steps");
+
+        checkStepOutput(fileName, notebook, verdict.objects("steps"));
+    }
+
+    private void checkStepOutput(String fileName, StoredText notebook, List<Event> steps) {
+        int missingLines = 0;
         for (int i = 0; i < steps.size(); i++) {
-            for (Object line : steps.get(i).list("lines")) {
-                if (notebook.get().has("" + line)) {
+            for (Object value : steps.get(i).list("lines")) {
+                String line = String.valueOf(value);
+                if (notebook.containsLine(line)) {
                     continue;
                 }
-                if (missing++ < MOST_LINES) {
-                    remarks.add(Remark.disagrees("line", name, i + 1, Event.shortened("" + line)));
+                missingLines++;
+                if (missingLines <= MAX_QUOTED_LINES) {
+                    remarks.add(Remark.disagrees("line", fileName, i + 1, Event.shortened(line)));
                 }
             }
         }
-        if (missing > MOST_LINES) {
-            remarks.add(Remark.disagrees("lines", name, missing - MOST_LINES));
+
+        if (missingLines > MAX_QUOTED_LINES) {
+            remarks.add(Remark.disagrees("lines", fileName, missingLines - MAX_QUOTED_LINES));
         }
     }
 
-    private void page(Event verdict) throws IOException {
-        Optional<StoredText> page = StoredText.read(folder.resolve(RunFiles.PAGE));
-        Optional<String> outcome = page.flatMap(StoredText::outcome);
-        if (outcome.isPresent() && !outcome.get().equals(verdict.text("verdict", ""))) {
-            remarks.add(Remark.disagrees("page", RunFiles.PAGE, outcome.get(), verdict.text("verdict", "")));
+    private void checkReport(Event verdict) throws IOException {
+        Optional<String> shown =
+                StoredText.read(directory.resolve(RunFiles.REPORT)).flatMap(StoredText::reportVerdict);
+        String expected = verdict.text("verdict", "");
+        if (shown.isPresent() && !shown.get().equals(expected)) {
+            remarks.add(Remark.disagrees("page", RunFiles.REPORT, shown.get(), expected));
         }
     }
 }

@@ -12,34 +12,41 @@ import java.util.*;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.report.Html;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
-/** The page of a class: its runs side by side, and why their outages differ. It is one file, and has no script. */
+/**
+ * Generates the HTML report for a class, which lists the runs and explains why their outages differ. The report is a
+ * single file without JavaScript.
+ */
 public final class GradePage {
-    private static final String BEGINNING = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
-    private static final List<String> STYLES =
+    /** Identifies a file as a grade report, which may be overwritten. */
+    private static final String FILE_HEADER = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
+
+    private static final List<String> STYLESHEETS =
             List.of("report/colours.css", "report/page.css", "report/top.css", "grade/grade.css");
+    private static final List<String> SETUP_FIELDS = List.of("scenario", "timeouts", "kafka", "machine", "run");
 
     private final Grades grades;
     private final GradeTable table;
-    private final Messages words;
+    private final Messages messages;
 
-    public GradePage(Grades grades, Messages words) {
+    public GradePage(Grades grades, Messages messages) {
         this.grades = grades;
-        this.words = words;
-        table = new GradeTable(grades, words);
+        this.messages = messages;
+        table = new GradeTable(grades, messages);
     }
 
-    /** Refuses a file that is there and is no page of this kind. */
-    public static void requireOurs(Path file) throws IOException {
-        boolean isLink = Files.isSymbolicLink(file) && Files.isRegularFile(file);
-        OwnFiles.requireOurs(isLink ? file.toRealPath() : file, "a page of grade", BEGINNING);
+    /** Exits with a usage error if the file exists and isn't a grade report. */
+    public static void requireOverwritable(Path file) throws IOException {
+        boolean isLinkToFile = Files.isSymbolicLink(file) && Files.isRegularFile(file);
+        OwnFiles.requireOurs(isLinkToFile ? file.toRealPath() : file, "a page of grade", FILE_HEADER);
     }
 
     public void write(Path file) throws IOException {
-        // A link that the user has named stays one, as /dev/stdout does.
+        // Replacing a pipe, a device or a symbolic link such as /dev/stdout would destroy it, so write through it.
         if (OwnFiles.isPipeOrDevice(file) || Files.isSymbolicLink(file)) {
             Files.writeString(file, html());
         } else {
@@ -48,129 +55,136 @@ public final class GradePage {
     }
 
     String html() throws IOException {
-        StringBuilder style = new StringBuilder();
-        for (String name : STYLES) {
-            style.append(resource(name));
+        StringBuilder css = new StringBuilder();
+        for (String stylesheet : STYLESHEETS) {
+            css.append(readResource(stylesheet));
         }
-        List<Html> parts = new ArrayList<>(List.of(head(), runs()));
-        FaultComparison.of(grades.entries).forEach(fault -> parts.add(fault(fault)));
+
+        List<Html> sections = new ArrayList<>(List.of(header(), runTable()));
+        FaultComparison.compare(grades.entries).forEach(comparison -> sections.add(faultSection(comparison)));
         if (grades.entries.stream().anyMatch(entry -> !entry.run().answers().isEmpty())) {
-            parts.add(answers());
+            sections.add(answerSection());
         }
-        return BEGINNING
-                + resource("grade/page.html")
-                        .replace("$LANGUAGE", words.language)
-                        .replace("$STYLE", style)
-                        .replace("$CONTENT", Html.join(parts));
+
+        return FILE_HEADER
+                + readResource("grade/page.html")
+                        .replace("$LANGUAGE", messages.language)
+                        .replace("$STYLE", css)
+                        .replace("$CONTENT", Html.join(sections));
     }
 
-    private static String resource(String name) throws IOException {
+    private static String readResource(String name) throws IOException {
         try (InputStream in = GradePage.class.getClassLoader().getResourceAsStream(name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    private Html head() {
-        String tone = grades.exitCode() == 0 ? "pass" : "incomplete";
-        if (grades.count(Remark.Kind.DISAGREES) > 0) {
-            tone = "fail";
-        }
+    private Html header() {
+        String severityClass = switch (grades.exitCode()) {
+            case Cli.OK -> "pass";
+            case Cli.ANOMALY -> "fail";
+            default -> "incomplete";
+        };
         return Html.of("div")
-                .with("class", "verdict " + tone)
+                .with("class", "verdict " + severityClass)
                 .add(Html.of("h1", table.summary()))
-                .add(Html.of("p", words.text("grade.limits")));
+                .add(Html.of("p", messages.text("grade.limits")));
     }
 
-    // ---- The runs ----
+    private Html runTable() {
+        Html headerRow = Html.of("tr");
+        table.columnTitles().forEach(title -> headerRow.add(Html.of("th", title)));
+        headerRow.add(Html.of("th", messages.text("grade.setup")));
 
-    private Html runs() {
-        Html titles = Html.of("tr");
-        table.titles().forEach(title -> titles.add(Html.of("th", title)));
-        titles.add(Html.of("th", words.text("grade.setup")));
-        Html rows = Html.of("table").with("class", "runs").add(titles);
-        grades.entries.forEach(entry -> rows.add(row(entry)));
-        return rows;
+        Html runTable = Html.of("table").with("class", "runs").add(headerRow);
+        grades.entries.forEach(entry -> runTable.add(runRow(entry)));
+        return runTable;
     }
 
-    private Html row(Grades.Entry entry) {
-        Html row = Html.of("tr");
+    /** Extends the text table's row: the last cell also lists the remarks, and an extra cell shows the setup. */
+    private Html runRow(Grades.Entry entry) {
         List<String> cells = table.cells(entry);
-        cells.subList(0, cells.size() - 1).forEach(cell -> row.add(Html.of("td", cell)));
-        Html remarks = Html.of("td", cells.get(cells.size() - 1));
+        int lastColumn = cells.size() - 1;
+        Html row = Html.of("tr");
+        cells.subList(0, lastColumn).forEach(cell -> row.add(Html.of("td", cell)));
+
+        Html remarksCell = Html.of("td", cells.get(lastColumn));
         for (Remark.Kind kind : Remark.Kind.values()) {
-            for (String remark : Grades.texts(entry, kind, words)) {
-                remarks.add(Html.of("p", remark).with("class", kind.name().toLowerCase(Locale.ROOT)));
+            for (String remark : entry.describeRemarks(kind, messages)) {
+                remarksCell.add(Html.of("p", remark).with("class", kind.name().toLowerCase(Locale.ROOT)));
             }
         }
-        return row.add(remarks).add(Html.of("td", setup(entry)));
+        return row.add(remarksCell).add(Html.of("td", describeSetup(entry)));
     }
 
-    private String setup(Grades.Entry entry) {
-        return List.of("scenario", "timeouts", "kafka", "machine", "run").stream()
+    private static String describeSetup(Grades.Entry entry) {
+        return SETUP_FIELDS.stream()
                 .map(entry::setting)
                 .filter(value -> !value.isEmpty())
                 .collect(Collectors.joining(" \u00b7 "));
     }
 
-    // ---- Why outages differ ----
-
-    private Html fault(FaultComparison fault) {
-        double longest = fault.costs().get(0).fault().seconds();
+    private Html faultSection(FaultComparison comparison) {
+        double longestSeconds = comparison.costs().get(0).fault().seconds();
         Html list = Html.of("ol").with("class", "incidents");
-        for (FaultComparison.Cost cost : fault.costs()) {
-            String seconds = words.text("outages.seconds", cost.fault().seconds());
+        for (FaultComparison.RunCost cost : comparison.costs()) {
+            String duration = messages.text("outages.seconds", cost.fault().seconds());
             Html title = Html.of("p", cost.entry().name() + " ")
-                    .add(Html.of("span", seconds).with("class", "of"));
-            list.add(Html.of("li").add(title).add(bar(cost.fault(), longest)));
+                    .add(Html.of("span", duration).with("class", "of"));
+            list.add(Html.of("li").add(title).add(phaseBar(cost.fault(), longestSeconds)));
         }
+
         return Html.of("section")
-                .add(Html.of("h2", fault.step()))
-                .add(Html.of("p", fault.why(words)))
+                .add(Html.of("h2", comparison.step()))
+                .add(Html.of("p", comparison.explain(messages)))
                 .add(list);
     }
 
-    private Html bar(FaultCost fault, double longest) {
-        Html bar = Html.of("ul").with("class", "bar").with("style", "--length: " + share(fault.seconds(), longest));
-        for (Map.Entry<Gap.Phase, Double> phase : fault.phases().entrySet()) {
-            String seconds = words.text("outages.seconds", phase.getValue());
-            String name = words.text("phase." + phase.getKey());
+    /** Draws a stall as a bar with one segment per phase. The bar's length is relative to the longest stall. */
+    private Html phaseBar(FaultCost fault, double longestSeconds) {
+        String length = formatRatio(fault.seconds(), longestSeconds);
+        Html bar = Html.of("ul").with("class", "bar").with("style", "--length: " + length);
+        for (Map.Entry<Gap.Phase, Double> phase : fault.secondsByPhase().entrySet()) {
+            String duration = messages.text("outages.seconds", phase.getValue());
+            String name = messages.text("phase." + phase.getKey());
             bar.add(Html.of("li")
                     .with("class", phase.getKey())
-                    .with("style", "--share: " + share(phase.getValue(), fault.seconds()))
-                    .with("title", seconds + " " + name)
-                    .add(Html.of("b", seconds))
+                    .with("style", "--share: " + formatRatio(phase.getValue(), fault.seconds()))
+                    .with("title", duration + " " + name)
+                    .add(Html.of("b", duration))
                     .text(" ")
                     .add(Html.of("span", name)));
         }
         return bar;
     }
 
-    private static String share(double part, double all) {
-        return String.format(Locale.ROOT, "%.4f", all == 0 ? 0 : part / all);
+    private static String formatRatio(double part, double total) {
+        return String.format(Locale.ROOT, "%.4f", total == 0 ? 0 : part / total);
     }
 
-    // ---- Answers ----
-
-    /** Returns each question with how many were right, and the answers that were not. */
-    private Html answers() {
-        Map<String, List<String>> wrong = new LinkedHashMap<>();
-        Map<String, Integer> asked = new LinkedHashMap<>();
+    /** Lists each question with the number of correct answers, followed by the wrong answers. */
+    private Html answerSection() {
+        Map<String, Integer> answerCounts = new LinkedHashMap<>();
+        Map<String, List<String>> wrongAnswersByQuestion = new LinkedHashMap<>();
         for (Grades.Entry entry : grades.entries) {
             for (MysteryAnswers.GradedAnswer answer : entry.run().answers()) {
-                String question = answer.questionIn(words);
-                asked.merge(question, 1, Integer::sum);
-                List<String> others = wrong.computeIfAbsent(question, none -> new ArrayList<>());
+                String question = answer.questionIn(messages);
+                answerCounts.merge(question, 1, Integer::sum);
+                List<String> wrongAnswers = wrongAnswersByQuestion.computeIfAbsent(question, key -> new ArrayList<>());
                 if (!answer.isRight()) {
-                    others.add(entry.name() + ": " + answer.line(words));
+                    wrongAnswers.add(entry.name() + ": " + answer.line(messages));
                 }
             }
         }
-        Html section = Html.of("section").add(Html.of("h2", words.text("grade.questions")));
-        asked.forEach((question, times) -> {
-            int right = times - wrong.get(question).size();
-            section.add(Html.of("h3", question + " " + words.text("grade.right", right, times)));
+
+        Html section = Html.of("section").add(Html.of("h2", messages.text("grade.questions")));
+        answerCounts.forEach((question, answerCount) -> {
+            List<String> wrongAnswers = wrongAnswersByQuestion.get(question);
+            int correctCount = answerCount - wrongAnswers.size();
+            section.add(Html.of("h3", question + " " + messages.text("grade.right", correctCount, answerCount)));
+
             Html list = Html.of("ul");
-            wrong.get(question).forEach(line -> list.add(Html.of("li", line)));
+            wrongAnswers.forEach(line -> list.add(Html.of("li", line)));
             section.add(list);
         });
         return section;

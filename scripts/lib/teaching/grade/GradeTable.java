@@ -8,100 +8,109 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
 
-/** Prints a class: a row for each run, and below what does not agree, and which answers are wrong. */
+/** Formats the grades as text: a table with one row per run, followed by the problems and the wrong answers. */
 public final class GradeTable {
-    private static final String NONE = "-";
+    private static final String EMPTY_CELL = "-";
 
     private final Grades grades;
-    private final Messages words;
+    private final Messages messages;
 
-    public GradeTable(Grades grades, Messages words) {
+    public GradeTable(Grades grades, Messages messages) {
         this.grades = grades;
-        this.words = words;
+        this.messages = messages;
     }
 
-    /** @param width how many columns there are */
-    public String text(int width) {
+    /** Returns the complete output, wrapped to the given terminal width. */
+    public String format(int width) {
         String details = grades.entries.stream()
-                .map(this::details)
-                .filter(lines -> !lines.isEmpty())
-                .flatMap(List::stream)
+                .flatMap(entry -> details(entry).stream())
                 .map(line -> TerminalWidth.fold(Cli.printable(line), width) + "\n")
                 .collect(Collectors.joining());
-        return TextTable.of(rows(), titles().size(), width) + "\n" + details + (details.isEmpty() ? "" : "\n")
-                + TerminalWidth.fold(words.text("grade.limits"), width) + "\n"
-                + TerminalWidth.fold(summary(), width) + "\n";
+
+        StringBuilder text = new StringBuilder();
+        text.append(TextTable.of(rows(), columnTitles().size(), width)).append('\n');
+        if (!details.isEmpty()) {
+            text.append(details).append('\n');
+        }
+        text.append(TerminalWidth.fold(messages.text("grade.limits"), width)).append('\n');
+        text.append(TerminalWidth.fold(summary(), width)).append('\n');
+        return text.toString();
     }
 
-    /** Returns how many agree, and how many do not. */
+    /** Returns a line that counts the runs that are consistent, inconsistent, or impossible to check. */
     String summary() {
-        long disagree = grades.count(Remark.Kind.DISAGREES);
-        long missing = grades.entries.stream()
+        int total = grades.entries.size();
+        long inconsistent = grades.countRunsWith(Remark.Kind.DISAGREES);
+        long unchecked = grades.entries.stream()
                 .filter(entry -> !entry.has(Remark.Kind.DISAGREES) && entry.has(Remark.Kind.MISSING))
                 .count();
-        int all = grades.entries.size();
-        return words.text("grade.summary", all, all - disagree - missing, disagree, missing);
+        return messages.text("grade.summary", total, total - inconsistent - unchecked, inconsistent, unchecked);
     }
 
-    List<String> titles() {
+    List<String> columnTitles() {
         return Stream.of("run", "student", "verdict", "answers", "longest", "agrees")
-                .map(title -> words.text("grade." + title))
+                .map(column -> messages.text("grade." + column))
                 .toList();
-    }
-
-    private List<List<String>> rows() {
-        List<List<String>> rows = new ArrayList<>();
-        rows.add(titles().stream().map(title -> title.toUpperCase(Locale.ROOT)).toList());
-        grades.entries.forEach(entry -> rows.add(cells(entry)));
-        return rows;
     }
 
     List<String> cells(Grades.Entry entry) {
         GradedRun run = entry.run();
-        double longest = run.longestSeconds();
+        String student = entry.setting("student");
+        double longestStallSeconds = run.longestStallSeconds();
         return List.of(
                 entry.name(),
-                orNone(entry.student()),
-                verdict(run),
-                run.answers().isEmpty()
-                        ? NONE
-                        : words.text(
-                                "grade.right", run.rightAnswers(), run.answers().size()),
-                longest == 0 ? NONE : words.text("outages.seconds", longest),
-                agrees(entry));
+                student.isEmpty() ? EMPTY_CELL : student,
+                verdictCell(run),
+                answersCell(run),
+                longestStallSeconds == 0 ? EMPTY_CELL : messages.text("outages.seconds", longestStallSeconds),
+                consistencyCell(entry));
     }
 
-    private static String orNone(String text) {
-        return text.isEmpty() ? NONE : text;
+    private List<List<String>> rows() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(columnTitles().stream()
+                .map(title -> title.toUpperCase(Locale.ROOT))
+                .toList());
+        grades.entries.forEach(entry -> rows.add(cells(entry)));
+        return rows;
     }
 
-    private String verdict(GradedRun run) {
-        if (run.verdict().isEmpty() && run.openStep() == 0) {
-            return NONE;
+    private String verdictCell(GradedRun run) {
+        if (!run.hasUnfinishedStep()) {
+            return run.verdict().isEmpty() ? EMPTY_CELL : run.verdict();
         }
         String verdict = run.verdict().isEmpty() ? "incomplete" : run.verdict();
-        return run.openStep() == 0 ? verdict : words.text("grade.open-step", verdict, run.openStep());
+        return messages.text("grade.open-step", verdict, run.unfinishedStep());
     }
 
-    private String agrees(Grades.Entry entry) {
-        if (entry.has(Remark.Kind.DISAGREES)) {
-            return words.text("grade.no");
+    private String answersCell(GradedRun run) {
+        if (run.answers().isEmpty()) {
+            return EMPTY_CELL;
         }
-        return words.text(entry.has(Remark.Kind.MISSING) ? "grade.unknown" : "grade.yes");
+        return messages.text(
+                "grade.right", run.correctAnswerCount(), run.answers().size());
     }
 
-    /** Returns what is to be said of a run, under its name. */
+    private String consistencyCell(Grades.Entry entry) {
+        if (entry.has(Remark.Kind.DISAGREES)) {
+            return messages.text("grade.no");
+        }
+        return messages.text(entry.has(Remark.Kind.MISSING) ? "grade.unknown" : "grade.yes");
+    }
+
+    /** Returns a line for each problem and each wrong answer, prefixed with the run's name. */
     private List<String> details(Grades.Entry entry) {
         List<String> lines = new ArrayList<>();
         for (Remark.Kind kind : Remark.Kind.values()) {
             if (kind != Remark.Kind.NOTE) {
-                lines.addAll(Grades.texts(entry, kind, words));
+                lines.addAll(entry.describeRemarks(kind, messages));
             }
         }
         entry.run().answers().stream()
                 .filter(answer -> !answer.isRight())
-                .map(answer -> answer.line(words))
+                .map(answer -> answer.line(messages))
                 .forEach(lines::add);
+
         return lines.stream().map(line -> entry.name() + ": " + line).toList();
     }
 }

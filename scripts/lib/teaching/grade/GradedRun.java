@@ -4,7 +4,6 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.*;
 import scripts.lib.analysis.outage.Outage;
@@ -12,106 +11,152 @@ import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.teaching.mystery.MysteryAnswers;
+import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
 
 /**
- * What is known of a run that was handed in.
+ * The result of reading and checking one submitted run.
  *
- * @param verdict by the checks in the stream; by verdict.json, where these are missing; empty: neither is there
- * @param openStep the number of the step that did not end; 0: all did
- * @param outages what each fault cost
- * @param marks of its stream, by which copies are known
+ * @param setup the run's settings, such as the student and the scenario
+ * @param verdict {@code pass}, {@code fail} or {@code incomplete}, or empty if the run has no verdict
+ * @param unfinishedStep the number of the first unfinished step, counted from 1, or 0 if all steps finished
+ * @param answers the answers to mystery questions, followed by the guesses
+ * @param busyMs how long the machine had no idle core
+ * @param fingerprints values from the event stream that {@link DuplicateDetector} uses to find copies
  */
 record GradedRun(
         Event setup,
         String language,
         String verdict,
-        int openStep,
-        List<MysteryAnswers.GradedAnswer> answers,
-        List<FaultCost> outages,
+        int unfinishedStep,
+        List<GradedAnswer> answers,
+        List<FaultCost> faultCosts,
         long busyMs,
         List<Remark> remarks,
-        Set<Long> marks) {
-    private static final int MOST_BYTES = 10_000_000;
+        Set<Long> fingerprints) {
+    private static final int MAX_VERDICT_BYTES = 10_000_000;
+    private static final int NO_STEP = 0;
 
-    /** Returns one that could not be read. */
-    static GradedRun refused(Remark why) {
-        return new GradedRun(new Event(Map.of()), "", "", 0, List.of(), List.of(), 0, List.of(why), Set.of());
+    /** Returns a placeholder for a submission that couldn't be read. */
+    static GradedRun rejected(Remark reason) {
+        return new GradedRun(new Event(Map.of()), "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), Set.of());
     }
 
-    static GradedRun of(Path folder) throws IOException {
-        Optional<Event> verdict = json(folder.resolve(RunFiles.VERDICT));
-        Optional<EventSummary> read = EventSummary.read(folder.resolve(RunFiles.EVENTS));
+    static GradedRun read(Path directory) throws IOException {
+        Path eventsFile = directory.resolve(RunFiles.EVENTS);
+        Optional<Event> verdictJson = readVerdictJson(directory.resolve(RunFiles.VERDICT));
+        Optional<EventSummary> summary = EventSummary.read(eventsFile);
+        EventSummary events = summary.orElseGet(EventSummary::new);
+
+        // If the student ran the standalone scripts instead of the lab command, there are no steps and no verdict.json.
+        boolean isManualRun = summary.isPresent() && events.steps.isEmpty();
+
         List<Remark> remarks = new ArrayList<>();
-        boolean isByHand = read.isPresent() && read.get().steps.isEmpty();
-        if (verdict.isEmpty()) {
-            remarks.add(isByHand ? Remark.note("by-hand") : Remark.missing("file", RunFiles.VERDICT));
+        if (verdictJson.isEmpty()) {
+            remarks.add(isManualRun ? Remark.note("by-hand") : Remark.missing("file", RunFiles.VERDICT));
         }
-        if (read.isEmpty()) {
+        if (summary.isEmpty()) {
             remarks.add(Remark.missing("file", RunFiles.EVENTS));
         }
-        EventSummary stream = read.orElseGet(EventSummary::new);
-        if (stream.damaged > 0) {
-            remarks.add(Remark.missing("damaged", RunFiles.EVENTS, stream.damaged));
+        if (events.damagedLines > 0) {
+            remarks.add(Remark.missing("damaged", RunFiles.EVENTS, events.damagedLines));
         }
-        List<MysteryAnswers.GradedAnswer> answers =
-                new ArrayList<>(verdict.map(GradedRun::answers).orElse(List.of()));
-        List<FaultCost> outages = List.of();
-        if (read.isPresent()) {
-            verdict.ifPresent(json -> remarks.addAll(VerdictConsistencyCheck.of(json, stream)));
-            remarks.addAll(FileConsistencyCheck.of(folder, stream, verdict));
-            remarks.addAll(answersAgain(answers, stream));
-            List<Outage> found =
-                    OutageAnalysis.of(folder.resolve(RunFiles.EVENTS).toFile()).outages();
-            outages = found.stream().map(outage -> FaultCost.of(outage, stream)).toList();
-            answers.addAll(guesses(folder));
+
+        List<GradedAnswer> answers =
+                new ArrayList<>(verdictJson.map(GradedRun::storedAnswers).orElse(List.of()));
+        List<FaultCost> faultCosts = List.of();
+        if (summary.isPresent()) {
+            verdictJson.ifPresent(json -> remarks.addAll(VerdictConsistencyCheck.run(json, events)));
+            remarks.addAll(FileConsistencyCheck.run(directory, events, verdictJson));
+            remarks.addAll(checkStoredAnswers(answers, events));
+            faultCosts = analyzeFaults(eventsFile, events);
+            answers.addAll(solvedGuesses(eventsFile));
         }
-        String checked = VerdictConsistencyCheck.worst(stream);
-        int open = openStep(verdict, stream);
-        String said = verdict.map(json -> json.text("verdict", "")).orElse("");
-        boolean isSaid = checked.isEmpty() || checked.equals("pass") && !said.isEmpty();
+
         return new GradedRun(
-                stream.setup.fields().isEmpty() && verdict.isPresent()
-                        ? new Event(verdict.get().scalars())
-                        : stream.setup,
-                stream.language,
-                isSaid || verdict.isEmpty() && !isByHand ? said : checked,
-                open,
+                chooseSetup(verdictJson, events),
+                events.language,
+                chooseVerdict(verdictJson, events, isManualRun),
+                findUnfinishedStep(verdictJson, events),
                 answers,
-                outages,
-                stream.busyMs,
+                faultCosts,
+                events.busyMs,
                 remarks,
-                stream.marks);
+                events.fingerprints);
     }
 
-    private static Optional<Event> json(Path file) throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+    boolean has(Remark.Kind kind) {
+        return remarks.stream().anyMatch(remark -> remark.kind() == kind);
+    }
+
+    boolean hasUnfinishedStep() {
+        return unfinishedStep != NO_STEP;
+    }
+
+    long correctAnswerCount() {
+        return answers.stream().filter(GradedAnswer::isRight).count();
+    }
+
+    /** Returns the longest write stall that a fault caused on any partition, or 0 if writes never stalled. */
+    double longestStallSeconds() {
+        return faultCosts.stream().mapToDouble(FaultCost::seconds).max().orElse(0);
+    }
+
+    private static Optional<Event> readVerdictJson(Path file) throws IOException {
+        if (!RunFiles.isRegularFile(file)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(new Event(JSON.std.mapFrom(in.readNBytes(MOST_BYTES))));
+            return Optional.of(new Event(JSON.std.mapFrom(in.readNBytes(MAX_VERDICT_BYTES))));
         }
     }
 
-    private static int openStep(Optional<Event> verdict, EventSummary stream) {
-        List<Event> steps = verdict.map(json -> json.objects("steps")).orElse(List.of());
-        for (int i = 0; i < steps.size(); i++) {
-            if (steps.get(i).denies("complete")) {
-                return i + 1;
-            }
-        }
-        for (int i = 0; i < stream.steps.size(); i++) {
-            if (stream.steps.get(i).ms() < 0) {
-                return i + 1;
-            }
-        }
-        return 0;
+    private static List<FaultCost> analyzeFaults(Path eventsFile, EventSummary events) throws IOException {
+        List<Outage> outages = OutageAnalysis.of(eventsFile.toFile()).outages();
+        return outages.stream().map(outage -> FaultCost.of(outage, events)).toList();
     }
 
-    // ---- Answers ----
+    private static Event chooseSetup(Optional<Event> verdictJson, EventSummary events) {
+        if (events.setup.fields().isEmpty() && verdictJson.isPresent()) {
+            return new Event(verdictJson.get().scalars());
+        }
+        return events.setup;
+    }
 
-    private static List<MysteryAnswers.GradedAnswer> answers(Event verdict) {
-        return verdict.objects("answers").stream()
-                .map(answer -> new MysteryAnswers.GradedAnswer(
+    /**
+     * A failed or incomplete check in the event stream overrides verdict.json. A passed check doesn't, because a run
+     * can fail for other reasons. Without verdict.json, only a manual run has a verdict.
+     */
+    private static String chooseVerdict(Optional<Event> verdictJson, EventSummary events, boolean isManualRun) {
+        String checked = VerdictConsistencyCheck.worstCheckVerdict(events);
+        if (verdictJson.isEmpty()) {
+            return isManualRun ? checked : "";
+        }
+
+        String reported = verdictJson.get().text("verdict", "");
+        boolean useReported = checked.isEmpty() || (checked.equals("pass") && !reported.isEmpty());
+        return useReported ? reported : checked;
+    }
+
+    private static int findUnfinishedStep(Optional<Event> verdictJson, EventSummary events) {
+        List<Event> reportedSteps =
+                verdictJson.map(json -> json.objects("steps")).orElse(List.of());
+        for (int i = 0; i < reportedSteps.size(); i++) {
+            if (reportedSteps.get(i).denies("complete")) {
+                return i + 1;
+            }
+        }
+
+        for (int i = 0; i < events.steps.size(); i++) {
+            if (!events.steps.get(i).isFinished()) {
+                return i + 1;
+            }
+        }
+        return NO_STEP;
+    }
+
+    private static List<GradedAnswer> storedAnswers(Event verdictJson) {
+        return verdictJson.objects("answers").stream()
+                .map(answer -> new GradedAnswer(
                         answer.text("question"),
                         answer.text("answer", ""),
                         Boolean.TRUE.equals(answer.value("right")),
@@ -120,50 +165,37 @@ record GradedRun(
                 .toList();
     }
 
-    /** Returns the guesses that the run has answered. */
-    private static List<MysteryAnswers.GradedAnswer> guesses(Path folder) throws IOException {
-        return Guesses.judge(folder.resolve(RunFiles.EVENTS).toFile()).stream()
+    /** Returns the guesses whose solution is known from the run. */
+    private static List<GradedAnswer> solvedGuesses(Path eventsFile) throws IOException {
+        return Guesses.judge(eventsFile.toFile()).stream()
                 .filter(guess -> !guess.solution().isEmpty())
                 .toList();
     }
 
-    /** Returns what was judged otherwise than the faults in the stream have it. */
-    private static List<Remark> answersAgain(List<MysteryAnswers.GradedAnswer> stored, EventSummary stream) {
-        if (stored.isEmpty()) {
+    /** Regrades the mystery answers from the faults in the event stream, and reports results that differ. */
+    private static List<Remark> checkStoredAnswers(List<GradedAnswer> storedAnswers, EventSummary events) {
+        if (storedAnswers.isEmpty()) {
             return List.of();
         }
-        Messages words = Messages.of(stream.language.equals("ru") ? "ru" : "en", "mystery-messages");
-        long lost = stream.checks.values().stream()
-                .flatMap(List::stream)
+
+        Messages messages = Messages.of(events.language.equals("ru") ? "ru" : "en", "mystery-messages");
+        long lostRecords = events.allChecks().stream()
                 .mapToLong(check -> check.whole("lost", 0))
                 .sum();
         List<Map<String, Object>> faults =
-                stream.faults.stream().map(Event::fields).toList();
-        List<MysteryAnswers.GradedAnswer> again =
-                new MysteryAnswers(words).judgeAgain(stored, faults, lost).orElse(stored);
+                events.faults.stream().map(Event::fields).toList();
+        List<GradedAnswer> regradedAnswers = new MysteryAnswers(messages)
+                .judgeAgain(storedAnswers, faults, lostRecords)
+                .orElse(storedAnswers);
+
         List<Remark> remarks = new ArrayList<>();
-        for (int i = 0; i < stored.size(); i++) {
-            MysteryAnswers.GradedAnswer then = stored.get(i), now = again.get(i);
-            boolean isSame = then.isRight() == now.isRight() && then.solution().equals(now.solution());
-            if (!isSame) {
-                remarks.add(Remark.disagrees("answer", then.question(), now.solution()));
+        for (int i = 0; i < storedAnswers.size(); i++) {
+            GradedAnswer stored = storedAnswers.get(i);
+            GradedAnswer regraded = regradedAnswers.get(i);
+            if (stored.isRight() != regraded.isRight() || !stored.solution().equals(regraded.solution())) {
+                remarks.add(Remark.disagrees("answer", stored.question(), regraded.solution()));
             }
         }
         return remarks;
-    }
-
-    long rightAnswers() {
-        return answers.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
-    }
-
-    // ---- In short ----
-
-    boolean has(Remark.Kind kind) {
-        return remarks.stream().anyMatch(remark -> remark.kind() == kind);
-    }
-
-    /** Returns the longest wait of a partition because of a fault; 0: there was none. */
-    double longestSeconds() {
-        return outages.stream().mapToDouble(FaultCost::seconds).max().orElse(0);
     }
 }

@@ -6,27 +6,60 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
-/** The runs of a class, each under the name that it was handed in with. */
+/** The graded runs of a class, sorted by submission name. */
 public final class Grades {
-    /** A run and its name. @param remarks those on its files, and on the other runs */
+    /**
+     * One run and the name under which it was submitted.
+     *
+     * @param remarks the remarks about duplicates, followed by the remarks about the run's files
+     */
     record Entry(String name, GradedRun run, List<Remark> remarks) {
         boolean has(Remark.Kind kind) {
             return remarks.stream().anyMatch(remark -> remark.kind() == kind);
         }
 
-        String student() {
-            return run.setup().text("student", "");
-        }
-
+        /** Returns a field of the run's setup, or an empty string if the field is absent. */
         String setting(String field) {
             return run.setup().text(field, "");
+        }
+
+        List<String> describeRemarks(Remark.Kind kind, Messages messages) {
+            return remarks.stream()
+                    .filter(remark -> remark.kind() == kind)
+                    .map(remark -> remark.describe(messages))
+                    .toList();
+        }
+    }
+
+    /** Grades each run as it is found, because a run from a zip file is deleted after the callback. */
+    private static final class RunCollector implements Submissions.Visitor {
+        private final List<List<String>> paths = new ArrayList<>();
+        private final List<GradedRun> runs = new ArrayList<>();
+
+        @Override
+        public void onRun(List<String> path, Path directory) {
+            try {
+                add(path, GradedRun.read(directory));
+            } catch (IOException | RuntimeException e) {
+                // One unreadable run must not prevent the remaining runs from being graded.
+                onRejected(path, Remark.missing("unreadable", Cli.printable(Cli.reason(e))));
+            }
+        }
+
+        @Override
+        public void onRejected(List<String> path, Remark reason) {
+            add(path, GradedRun.rejected(reason));
+        }
+
+        private void add(List<String> path, GradedRun run) {
+            paths.add(path);
+            runs.add(run);
         }
     }
 
@@ -36,116 +69,79 @@ public final class Grades {
         this.entries = entries;
     }
 
-    /** Returns the texts of grade, and of what it shows. */
+    /** Returns the messages for grades, including the messages for mystery answers and outages. */
     public static Messages messages(String language) {
         return Messages.of(language, "grade-messages", "mystery-messages", Outage.MESSAGES);
     }
 
-    /** Reads what was handed in. */
-    public static Grades read(List<Path> named) {
-        return read(named, SafeZipExtractor.MOST_BYTES);
+    /** Finds and grades all runs in the given directories and zip files. */
+    public static Grades read(List<Path> submissions) {
+        return read(submissions, SafeZipExtractor.DEFAULT_MAX_BYTES);
     }
 
-    static Grades read(List<Path> named, long mostBytes) {
-        List<List<String>> names = new ArrayList<>();
-        List<GradedRun> runs = new ArrayList<>();
-        Submissions.Reader reader = new Submissions.Reader() {
-            @Override
-            public void read(List<String> path, Path run) {
-                add(path, gradedOrRefused(run));
-            }
-
-            @Override
-            public void refuse(List<String> path, Remark why) {
-                add(path, GradedRun.refused(why));
-            }
-
-            private void add(List<String> path, GradedRun run) {
-                names.add(path);
-                runs.add(run);
-            }
-        };
-        for (Path path : named) {
-            new Submissions(reader, mostBytes).read(path);
+    static Grades read(List<Path> submissions, long maxExtractedBytes) {
+        RunCollector collector = new RunCollector();
+        for (Path submission : submissions) {
+            new Submissions(collector, maxExtractedBytes).scan(submission);
         }
-        List<String> unique = RunNames.of(names);
-        List<List<Remark>> others = DuplicateDetector.among(unique, runs);
-        return new Grades(IntStream.range(0, runs.size())
-                .mapToObj(i ->
-                        new Entry(unique.get(i), runs.get(i), joined(runs.get(i).remarks(), others.get(i))))
-                .sorted(Comparator.comparing(Entry::name, String.CASE_INSENSITIVE_ORDER))
-                .toList());
-    }
 
-    /** One that cannot be read keeps nobody from the others. */
-    private static GradedRun gradedOrRefused(Path run) {
-        try {
-            return GradedRun.of(run);
-        } catch (IOException | RuntimeException e) {
-            return GradedRun.refused(Remark.missing("unreadable", Cli.printable(Cli.reason(e))));
+        List<GradedRun> runs = collector.runs;
+        List<String> names = RunNames.derive(collector.paths);
+        List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(names, runs);
+
+        List<Entry> entries = new ArrayList<>();
+        for (int i = 0; i < runs.size(); i++) {
+            List<Remark> remarks = new ArrayList<>(duplicateRemarks.get(i));
+            remarks.addAll(runs.get(i).remarks());
+            entries.add(new Entry(names.get(i), runs.get(i), remarks));
         }
+        entries.sort(Comparator.comparing(Entry::name, String.CASE_INSENSITIVE_ORDER));
+        return new Grades(List.copyOf(entries));
     }
 
-    private static List<Remark> joined(List<Remark> some, List<Remark> more) {
-        List<Remark> all = new ArrayList<>(more);
-        all.addAll(some);
-        return all;
-    }
-
-    // ---- What it comes to ----
-
-    /** Returns how many runs have remarks of a kind. */
-    long count(Remark.Kind kind) {
+    long countRunsWith(Remark.Kind kind) {
         return entries.stream().filter(entry -> entry.has(kind)).count();
     }
 
     public int exitCode() {
-        if (count(Remark.Kind.DISAGREES) > 0) {
+        if (countRunsWith(Remark.Kind.DISAGREES) > 0) {
             return Cli.ANOMALY;
         }
-        boolean isWhole = entries.stream().allMatch(entry -> entry.run.openStep() == 0);
-        return isWhole && count(Remark.Kind.MISSING) == 0 ? Cli.OK : Cli.INCOMPLETE;
+        boolean allFinished = entries.stream().noneMatch(entry -> entry.run.hasUnfinishedStep());
+        return allFinished && countRunsWith(Remark.Kind.MISSING) == 0 ? Cli.OK : Cli.INCOMPLETE;
     }
 
-    /** Returns the language that all runs have; English, if they differ. */
+    /** Returns Russian if all readable runs are in Russian, and English otherwise. */
     public String language() {
-        boolean areRussian = entries.stream()
+        List<String> languages = entries.stream()
                 .map(entry -> entry.run.language())
                 .filter(language -> !language.isEmpty())
-                .allMatch("ru"::equals);
-        return areRussian
-                        && entries.stream()
-                                .anyMatch(entry -> entry.run.language().equals("ru"))
-                ? "ru"
-                : "en";
+                .distinct()
+                .toList();
+        return languages.equals(List.of("ru")) ? "ru" : "en";
     }
 
-    /** Emits an event for each run, in English. */
+    /** Emits one event per run. The remarks in events are always in English. */
     public void emitTo(Consumer<EventFields> events) {
         Messages english = messages("en");
         for (Entry entry : entries) {
+            GradedRun run = entry.run;
             EventFields fields = new EventFields()
                     .with("name", entry.name)
-                    .with("student", entry.run.setup().value("student"))
-                    .with("run", entry.run.setup().value("run"))
-                    .with("verdict", entry.run.verdict())
+                    .with("student", run.setup().value("student"))
+                    .with("run", run.setup().value("run"))
+                    .with("verdict", run.verdict())
                     .with("agrees", !entry.has(Remark.Kind.DISAGREES) && !entry.has(Remark.Kind.MISSING))
-                    .with("disagreements", texts(entry, Remark.Kind.DISAGREES, english))
-                    .with("missing", texts(entry, Remark.Kind.MISSING, english))
-                    .with("notes", texts(entry, Remark.Kind.NOTE, english))
-                    .with("openStep", entry.run.openStep() == 0 ? null : entry.run.openStep())
-                    .with("longestMs", Math.round(entry.run.longestSeconds() * 1000));
-            List<Map<String, Object>> answers = entry.run.answers().stream()
+                    .with("disagreements", entry.describeRemarks(Remark.Kind.DISAGREES, english))
+                    .with("missing", entry.describeRemarks(Remark.Kind.MISSING, english))
+                    .with("notes", entry.describeRemarks(Remark.Kind.NOTE, english))
+                    .with("openStep", run.hasUnfinishedStep() ? run.unfinishedStep() : null)
+                    .with("longestMs", Math.round(run.longestStallSeconds() * 1000));
+
+            List<Map<String, Object>> answers = run.answers().stream()
                     .map(MysteryAnswers.GradedAnswer::fields)
                     .toList();
             events.accept(answers.isEmpty() ? fields : fields.with("answers", answers));
         }
-    }
-
-    static List<String> texts(Entry entry, Remark.Kind kind, Messages words) {
-        return entry.remarks.stream()
-                .filter(remark -> remark.kind() == kind)
-                .map(remark -> remark.in(words))
-                .toList();
     }
 }

@@ -4,7 +4,6 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.*;
-import java.util.stream.Stream;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
@@ -16,11 +15,11 @@ import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
-import scripts.lib.teaching.mystery.MysteryAnswers;
+import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
 
-/** What a student expected before each step, and how it came in the same run. */
+/** Parses the predictions that a student makes before each step, and grades them against the same run's events. */
 public final class Guesses {
-    /** What can be guessed, in the order of the lab. */
+    /** The questions, in the order of the lab's steps. The lowercase names appear in arguments and in events. */
     public enum Question {
         RATE("How many records a second does this machine take?"),
         CONTROLLER("Which node is the active controller after the first fault?"),
@@ -40,180 +39,209 @@ public final class Guesses {
         }
     }
 
-    /** What a phase is called, and how that begins. */
-    private static final Map<Gap.Phase, String> PHASES = Map.of(
+    /** The names that students use for the phases of a stall. Any prefix of a name is accepted. */
+    private static final Map<Gap.Phase, String> PHASE_NAMES = Map.of(
             Gap.Phase.QUORUM, "quorum", Gap.Phase.ELECT, "election", Gap.Phase.LEAD, "leaders", Gap.Phase.ACK, "ack");
 
-    /** By how much an estimate may be wrong: what is measured differs from run to run. */
-    private static final double TOLERANCE = 0.3;
+    /** Measurements vary between runs, so a guessed rate or duration may be off by this fraction. */
+    private static final double RELATIVE_TOLERANCE = 0.3;
 
-    private static final double TOLERANCE_SECONDS = 1;
+    private static final double MIN_TOLERANCE_SECONDS = 1;
+    private static final double MS_PER_SECOND = 1e3;
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final String THOUSANDS_SEPARATOR = "(?<=\\d)[, _](?=\\d{3})";
 
-    private record Guess(String text, long time) {}
+    private record Guess(String text, long timeMicros) {}
 
-    /** What was right, and since when that could be seen. */
-    private record Solution(String text, double number, long seen) {}
+    /**
+     * The correct answer to a question.
+     *
+     * @param revealedMicros when the student could first observe the answer; only earlier guesses can be correct
+     */
+    private record Solution(String text, double value, long revealedMicros) {}
 
     private final Map<Question, List<Guess>> guesses = new EnumMap<>(Question.class);
     private final Map<Question, Solution> solutions = new EnumMap<>(Question.class);
-    /** Who was seen as the active controller, by the time. */
-    private final NavigableMap<Long, Integer> controllers = new TreeMap<>();
+    private final NavigableMap<Long, Integer> controllerByTimeMicros = new TreeMap<>();
 
     private Guesses() {}
 
-    // ---- To note them ----
+    /**
+     * Splits an argument such as {@code wait=4s} into the question and the guess.
+     *
+     * @throws Cli.Exit if the question is unknown or the guess is invalid
+     */
+    public static Map.Entry<Question, String> parse(String argument) {
+        int separator = argument.indexOf('=');
+        String name = argument.substring(0, separator).strip();
+        String guess = argument.substring(separator + 1).strip();
 
-    /** Returns the question and the guess of "wait=4s". Throws an Exit where that is none. */
-    public static Map.Entry<Question, String> parse(String typed) {
-        String name = typed.substring(0, typed.indexOf('=')).strip();
-        String guess = typed.substring(typed.indexOf('=') + 1).strip();
         Question question = Arrays.stream(Question.values())
-                .filter(each -> each.toString().equalsIgnoreCase(name))
+                .filter(candidate -> candidate.toString().equalsIgnoreCase(name))
                 .findFirst()
                 .orElseThrow(() -> new Cli.Exit(
                         Cli.USAGE, "'" + name + "' is not a question: " + Arrays.toString(Question.values()) + "."));
-        if (!isUnderstood(question, guess)) {
+        if (!isValid(question, guess)) {
             throw new Cli.Exit(Cli.USAGE, "'" + guess + "' does not answer '" + question.text + "'");
         }
         return Map.entry(question, guess);
     }
 
-    private static boolean isUnderstood(Question question, String guess) {
+    private static boolean isValid(Question question, String guess) {
+        if (question == Question.PHASE) {
+            return PHASE_NAMES.containsValue(expandPhaseName(guess));
+        }
         try {
-            return question == Question.PHASE ? PHASES.containsValue(phase(guess)) : number(question, guess) >= 0;
+            return parseNumber(question, guess) >= 0;
         } catch (TypeConversionException | NumberFormatException e) {
             return false;
         }
     }
 
-    private static String phase(String guess) {
-        String typed = guess.toLowerCase(Locale.ROOT);
-        return PHASES.values().stream()
-                .filter(name -> !typed.isEmpty() && name.startsWith(typed))
+    /** Returns the phase name that starts with the guess, or an empty string if none does. */
+    private static String expandPhaseName(String guess) {
+        String prefix = guess.toLowerCase(Locale.ROOT);
+        return PHASE_NAMES.values().stream()
+                .filter(name -> !prefix.isEmpty() && name.startsWith(prefix))
                 .findFirst()
                 .orElse("");
     }
 
-    private static double number(Question question, String guess) {
+    private static double parseNumber(Question question, String guess) {
         return switch (question) {
-            case WAIT -> InputParser.duration(guess).toMillis() / 1e3;
+            case WAIT -> InputParser.duration(guess).toMillis() / MS_PER_SECOND;
             case CONTROLLER -> Integer.parseInt(NodeName.id(guess));
-            default -> Double.parseDouble(guess.replaceAll("(?<=\\d)[, _](?=\\d{3})", ""));
+            default -> Double.parseDouble(guess.replaceAll(THOUSANDS_SEPARATOR, ""));
         };
     }
 
-    // ---- To judge them ----
-
-    /** Judges the guesses in a run's events, as far as the run has come. */
-    public static List<MysteryAnswers.GradedAnswer> judge(File events) throws IOException {
-        Guesses all = new Guesses();
-        OutageStream stream = new OutageStream();
-        try (InputStream in = TextFile.open(events)) {
-            new EventReader(
-                            event -> {
-                                all.accept(event);
-                                stream.add(event);
-                            },
-                            damage -> {})
-                    .readAll(in);
+    /** Grades the guesses in an event file. A guess has an empty solution if the run hasn't revealed it yet. */
+    public static List<GradedAnswer> judge(File eventsFile) throws IOException {
+        Guesses grader = new Guesses();
+        OutageStream outageStream = new OutageStream();
+        try (InputStream in = TextFile.open(eventsFile)) {
+            EventReader reader = new EventReader(
+                    event -> {
+                        grader.onEvent(event);
+                        outageStream.add(event);
+                    },
+                    damage -> {});
+            reader.readAll(in);
         }
-        if (all.guesses.isEmpty()) {
+        if (grader.guesses.isEmpty()) {
             return List.of();
         }
-        List<Outage> outages = OutageAnalysis.of(stream).outages();
+
+        List<Outage> outages = OutageAnalysis.of(outageStream).outages();
         if (!outages.isEmpty()) {
-            all.solve(outages.get(0));
-            long next = outages.size() > 1 ? Event.micros(outages.get(1).fault().applied()) : Long.MAX_VALUE;
-            all.solveController(outages.get(0).fault(), next);
+            grader.solveWaitAndPhase(outages.get(0));
+            long secondFaultMicros =
+                    outages.size() > 1 ? Event.micros(outages.get(1).fault().applied()) : NEVER;
+            grader.solveController(outages.get(0).fault(), secondFaultMicros);
         }
-        return all.guesses.keySet().stream().map(all::judged).toList();
+        return grader.guesses.keySet().stream().map(grader::gradeQuestion).toList();
     }
 
-    private void accept(Event event) {
+    private void onEvent(Event event) {
         if (event.isOfLedger()) {
             return;
         }
         switch (event.type()) {
-            case "guess" -> noted(event);
-            case "perf-summary" -> solve(Question.RATE, event.number("recordsPerSec"), event.time());
-            case "controller" -> controllers.put(event.time(), event.id("controller"));
-            case "verdict" -> solve(Question.LOST, event.whole("lost", 0), event.time());
+            case "guess" -> recordGuess(event);
+            case "perf-summary" -> recordSolution(Question.RATE, event.number("recordsPerSec"), event.time());
+            case "controller" -> controllerByTimeMicros.put(event.time(), event.id("controller"));
+            case "verdict" -> recordSolution(Question.LOST, event.whole("lost", 0), event.time());
             default -> {}
         }
     }
 
-    private void noted(Event event) {
+    /** Skips events that include a solution, because they are the output of an earlier grading. */
+    private void recordGuess(Event event) {
         for (Question question : Question.values()) {
             if (question.toString().equals(event.text("question")) && !event.has("solution")) {
-                guesses.computeIfAbsent(question, q -> new ArrayList<>())
+                guesses.computeIfAbsent(question, key -> new ArrayList<>())
                         .add(new Guess(event.text("guess"), event.time()));
             }
         }
     }
 
-    /** The first answer counts: somebody may measure or check again. */
-    private void solve(Question question, double number, long seen) {
-        solutions.putIfAbsent(question, new Solution(String.format(Locale.ROOT, "%,.0f", number), number, seen));
+    /** Keeps the first solution, because the student may repeat a measurement or a check. */
+    private void recordSolution(Question question, double value, long revealedMicros) {
+        String text = String.format(Locale.ROOT, "%,.0f", value);
+        solutions.putIfAbsent(question, new Solution(text, value, revealedMicros));
     }
 
-    /** @param next when the next fault was */
-    private void solveController(Outage.Fault first, long next) {
-        long at = Event.micros(first.applied());
-        // Watchers say who the controller is when that changes: one that lives on was seen before the fault.
-        Stream<Integer> before = Optional.ofNullable(controllers.floorEntry(at)).map(Map.Entry::getValue).stream();
-        // A watcher that began late has not seen the election, but who came out of it.
-        Stream<Integer> later = controllers.tailMap(next).values().stream();
-        Stream.of(controllers.subMap(at, next).values().stream(), before, later)
-                .flatMap(seen -> seen)
-                .filter(controller -> controller >= 0 && !first.nodes().contains(controller))
+    private void solveController(Outage.Fault firstFault, long secondFaultMicros) {
+        long faultMicros = Event.micros(firstFault.applied());
+
+        Collection<Integer> betweenFaults =
+                controllerByTimeMicros.subMap(faultMicros, secondFaultMicros).values();
+        List<Integer> candidates = new ArrayList<>(betweenFaults);
+
+        // Watchers report only changes, so a controller that survived the fault was last reported before it.
+        Map.Entry<Long, Integer> beforeFault = controllerByTimeMicros.floorEntry(faultMicros);
+        if (beforeFault != null) {
+            candidates.add(beforeFault.getValue());
+        }
+
+        // A watcher that started late missed the election, but still reports the winner.
+        candidates.addAll(controllerByTimeMicros.tailMap(secondFaultMicros).values());
+
+        candidates.stream()
+                .filter(controller -> controller >= 0 && !firstFault.nodes().contains(controller))
                 .findFirst()
-                .ifPresent(controller -> solve(Question.CONTROLLER, controller, at));
+                .ifPresent(controller -> recordSolution(Question.CONTROLLER, controller, faultMicros));
     }
 
-    private void solve(Outage first) {
-        long at = Event.micros(first.fault().applied());
-        Gap worst = first.worst();
-        if (worst == null || !worst.ended()) {
+    private void solveWaitAndPhase(Outage firstOutage) {
+        long faultMicros = Event.micros(firstOutage.fault().applied());
+        Gap stall = firstOutage.worst();
+        if (stall == null || !stall.ended()) {
             return;
         }
-        double seconds = worst.ms() / 1e3;
-        solutions.put(Question.WAIT, new Solution(String.format(Locale.ROOT, "%.1f s", seconds), seconds, at));
-        worst.phases().ms().entrySet().stream()
-                .filter(phase -> PHASES.containsKey(phase.getKey()))
+
+        double seconds = stall.ms() / MS_PER_SECOND;
+        solutions.put(Question.WAIT, new Solution(String.format(Locale.ROOT, "%.1f s", seconds), seconds, faultMicros));
+
+        stall.phases().ms().entrySet().stream()
+                .filter(phase -> PHASE_NAMES.containsKey(phase.getKey()))
                 .max(Map.Entry.comparingByValue())
-                .ifPresent(phase ->
-                        solutions.put(Question.PHASE, new Solution(PHASES.get(phase.getKey()), 0, Long.MAX_VALUE)));
+                .map(longest -> PHASE_NAMES.get(longest.getKey()))
+                .ifPresent(name -> solutions.put(Question.PHASE, new Solution(name, 0, NEVER)));
     }
 
-    private MysteryAnswers.GradedAnswer judged(Question question) {
+    /** Grades the last guess that was made before the solution was revealed. */
+    private GradedAnswer gradeQuestion(Question question) {
         Solution solution = solutions.get(question);
-        List<Guess> all = guesses.get(question);
-        Guess last = all.get(all.size() - 1);
+        List<Guess> attempts = guesses.get(question);
+        Guess lastAttempt = attempts.get(attempts.size() - 1);
         if (solution == null) {
-            return new MysteryAnswers.GradedAnswer(question.text, last.text, false, "", "");
+            return new GradedAnswer(question.text, lastAttempt.text, false, "", "");
         }
-        Guess counted = all.stream()
-                .filter(guess -> guess.time < solution.seen)
-                .reduce((one, next) -> next)
-                .orElse(last);
-        boolean isLate = counted.time >= solution.seen;
-        boolean isRight = !isLate && isRight(question, counted.text, solution);
+
+        Guess guess = attempts.stream()
+                .filter(attempt -> attempt.timeMicros < solution.revealedMicros)
+                .reduce((earlier, later) -> later)
+                .orElse(lastAttempt);
+        boolean isLate = guess.timeMicros >= solution.revealedMicros;
+        boolean isCorrect = !isLate && matches(question, guess.text, solution);
         String reason = isLate ? "The guess was noted when that could be seen." : "";
-        return new MysteryAnswers.GradedAnswer(question.text, counted.text, isRight, solution.text, reason);
+        return new GradedAnswer(question.text, guess.text, isCorrect, solution.text, reason);
     }
 
-    private static boolean isRight(Question question, String guess, Solution solution) {
-        if (!isUnderstood(question, guess)) {
+    private static boolean matches(Question question, String guess, Solution solution) {
+        if (!isValid(question, guess)) {
             return false;
         }
         if (question == Question.PHASE) {
-            return phase(guess).equals(solution.text);
+            return expandPhaseName(guess).equals(solution.text);
         }
-        double apart = Math.abs(number(question, guess) - solution.number);
+
+        double error = Math.abs(parseNumber(question, guess) - solution.value);
         return switch (question) {
-            case WAIT -> apart <= Math.max(TOLERANCE_SECONDS, TOLERANCE * solution.number);
-            case RATE -> apart <= TOLERANCE * solution.number;
-            default -> apart == 0;
+            case WAIT -> error <= Math.max(MIN_TOLERANCE_SECONDS, RELATIVE_TOLERANCE * solution.value);
+            case RATE -> error <= RELATIVE_TOLERANCE * solution.value;
+            default -> error == 0;
         };
     }
 }

@@ -2,13 +2,19 @@ package scripts.lib.teaching.grade;
 
 import scripts.lib.core.cli.Messages;
 
-/** Something that a teacher should know about a run, in any language. */
+/**
+ * A finding about a run. It stores a message key and arguments, so that it can be shown in any language.
+ *
+ * @param key the message key without its {@code remark.} prefix
+ */
 record Remark(Kind kind, String key, Object... args) {
+    /** The lowercase names are CSS classes in the HTML report. */
     enum Kind {
-        /** Two files, or two parts of one, cannot both be as the lab wrote them. */
+        /** The run contradicts itself or duplicates another run. */
         DISAGREES,
-        /** Something is not there, so that nothing can be compared with it. */
+        /** A file is missing or unreadable, so some comparisons are impossible. */
         MISSING,
+        /** The remark is informational and doesn't affect the result. */
         NOTE
     }
 
@@ -24,7 +30,7 @@ record Remark(Kind kind, String key, Object... args) {
         return new Remark(Kind.NOTE, key, args);
     }
 
-    String in(Messages words) {
-        return words.text("remark." + key, args);
+    String describe(Messages messages) {
+        return messages.text("remark." + key, args);
     }
 }

@@ -1,25 +1,37 @@
 package scripts.lib.teaching.grade;
 
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.List;
 
-/** The files of a run that are looked at. */
+/** The files in a run directory that grading reads. */
 final class RunFiles {
-    static final String EVENTS = "events.jsonl", VERDICT = "verdict.json", LEDGER = "ledger.jsonl";
-    static final String LOAD_LEDGER = "load-ledger.jsonl", NOTEBOOK = "notebook.md", JUPYTER = "notebook.ipynb";
-    static final String PAGE = "report.html";
+    static final String EVENTS = "events.jsonl";
+    static final String VERDICT = "verdict.json";
+    static final String LEDGER = "ledger.jsonl";
+    static final String LOAD_LEDGER = "load-ledger.jsonl";
+    static final String NOTEBOOK = "notebook.md";
+    static final String JUPYTER_NOTEBOOK = "notebook.ipynb";
+    static final String REPORT = "report.html";
 
-    /** What nobody has a reason to change after the run. */
-    static final List<String> RECORDED =
+    /** Students have no legitimate reason to change these files after the run. */
+    static final List<String> IMMUTABLE =
             List.of(VERDICT, EVENTS, LEDGER, "consumers.jsonl", LOAD_LEDGER, "ledger-witness.jsonl", "perf.hlog");
 
     /**
-     * Where a student may write an answer, or which may be drawn anew. They may also lie beside runs, as a page of
-     * several does, so that they make a folder a run only if there is none in it.
+     * Students may write answers in these files or regenerate them. The files can also appear next to runs, as a report
+     * that compares several runs does. They therefore mark a directory as a run only if it contains no other runs.
      */
-    static final List<String> EDITED = List.of(NOTEBOOK, JUPYTER, PAGE);
+    static final List<String> EDITABLE = List.of(NOTEBOOK, JUPYTER_NOTEBOOK, REPORT);
 
-    /** One of these makes a folder a run. */
-    static final List<String> SIGNS = List.of(EVENTS, VERDICT, LEDGER);
+    /** A directory that contains any of these files is a run. */
+    static final List<String> RUN_MARKERS = List.of(EVENTS, VERDICT, LEDGER);
 
     private RunFiles() {}
+
+    /** Returns false for a symbolic link, which could point outside the submission. */
+    static boolean isRegularFile(Path file) {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+    }
 }

@@ -2,36 +2,49 @@ package scripts.lib.teaching.grade;
 
 import java.util.*;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import scripts.lib.core.cli.Cli;
 
-/** Names runs after the students who handed them in, as far as folders and files say that. */
+/** Derives a display name for each run from its path, which usually contains the student's name. */
 final class RunNames {
-    /** What Moodle adds to a student's name. */
-    private static final String OF_MOODLE = "_\\d+_assignsubmission_.*";
+    /** Moodle appends this suffix to the student's name. */
+    private static final String MOODLE_SUFFIX = "_\\d+_assignsubmission_.*";
+
+    private static final String ZIP_EXTENSION = "(?i)\\.zip$";
 
     private RunNames() {}
 
-    /** @param paths of each run, from what was named on the command line, as it was typed, down to the run */
-    static List<String> of(List<List<String>> paths) {
-        Map<String, Set<String>> inside = paths.stream()
+    /**
+     * Returns the names in the order of the paths. If several runs have the same name, their paths are appended.
+     *
+     * @param paths for each run, the command-line argument followed by the directories and zip files below it
+     */
+    static List<String> derive(List<List<String>> paths) {
+        Map<String, Set<String>> childrenByArgument = paths.stream()
                 .filter(path -> path.size() > 1)
                 .collect(Collectors.groupingBy(
                         path -> path.get(0), Collectors.mapping(path -> path.get(1), Collectors.toSet())));
-        List<String> names = paths.stream()
-                .map(path -> path.size() > 1 && inside.get(path.get(0)).size() > 1 ? path.get(1) : last(path.get(0)))
-                .map(name -> name.replaceFirst("(?i)\\.zip$", "").replaceFirst(OF_MOODLE, ""))
-                .toList();
-        return IntStream.range(0, names.size())
-                .mapToObj(i -> Cli.printable(
-                        Collections.frequency(names, names.get(i)) == 1
-                                ? names.get(i)
-                                : names.get(i) + " (" + String.join("/", paths.get(i)) + ")"))
-                .toList();
+        List<String> shortNames =
+                paths.stream().map(path -> shortName(path, childrenByArgument)).toList();
+
+        List<String> names = new ArrayList<>();
+        for (int i = 0; i < paths.size(); i++) {
+            String name = shortNames.get(i);
+            boolean isUnique = Collections.frequency(shortNames, name) == 1;
+            names.add(Cli.printable(isUnique ? name : name + " (" + String.join("/", paths.get(i)) + ")"));
+        }
+        return names;
     }
 
-    private static String last(String typed) {
-        String[] parts = typed.replaceFirst("/+$", "").split("/");
-        return parts[parts.length - 1];
+    /** An argument with several children holds a class, so the child names the student. Otherwise the argument does. */
+    private static String shortName(List<String> path, Map<String, Set<String>> childrenByArgument) {
+        String argument = path.get(0);
+        boolean holdsClass = path.size() > 1 && childrenByArgument.get(argument).size() > 1;
+        String name = holdsClass ? path.get(1) : fileName(argument);
+        return name.replaceFirst(ZIP_EXTENSION, "").replaceFirst(MOODLE_SUFFIX, "");
+    }
+
+    private static String fileName(String argument) {
+        String[] segments = argument.replaceFirst("/+$", "").split("/");
+        return segments[segments.length - 1];
     }
 }

@@ -15,138 +15,143 @@ import java.util.zip.ZipFile;
 import scripts.lib.core.os.ChecksumFile;
 
 /**
- * Unpacks the runs of a zip file that may come from anybody: only files that a run has, and further zip files; into
- * folders of our own, so that no entry decides where it is written; one at a time, and no more than a run can have.
+ * Extracts runs from an untrusted zip file, one at a time. It extracts only known run files and nested zip files, and
+ * limits their size. The caller chooses the destination, so an entry's path never determines where it is written.
  */
 final class SafeZipExtractor implements Closeable {
-    /** The largest runs have some hundred megabytes of events. */
-    static final long MOST_BYTES = 1L << 30;
+    /** The largest runs have a few hundred megabytes of events. */
+    static final long DEFAULT_MAX_BYTES = 1L << 30;
 
-    private static final int MOST_ENTRIES = 100_000;
-    /** Windows writes names so where they are not in UTF-8. */
+    private static final int MAX_ENTRIES = 100_000;
+    private static final int BUFFER_BYTES = 1 << 16;
+    private static final long BYTES_PER_MB = 1 << 20;
+
+    /** Russian versions of Windows use this encoding for entry names that aren't in UTF-8. */
     private static final String DOS_CYRILLIC = "IBM866";
 
-    private static final Set<String> KNOWN = new HashSet<>(RunFiles.SIGNS);
+    private static final Set<String> EXTRACTED_FILES = new HashSet<>(RunFiles.RUN_MARKERS);
 
     static {
-        KNOWN.addAll(RunFiles.RECORDED);
-        KNOWN.addAll(RunFiles.EDITED);
-        KNOWN.add(ChecksumFile.NAME);
+        EXTRACTED_FILES.addAll(RunFiles.IMMUTABLE);
+        EXTRACTED_FILES.addAll(RunFiles.EDITABLE);
+        EXTRACTED_FILES.add(ChecksumFile.NAME);
     }
 
     private final ZipFile zip;
-    private final long mostBytes;
-    /** The files of each folder, by its name in the zip file: "" or one that ends with a slash. */
-    private final SortedMap<String, List<ZipEntry>> folders = new TreeMap<>();
-    /** The zip files in it, by their names there. */
-    private final SortedMap<String, ZipEntry> archives = new TreeMap<>();
+    private final long maxBytes;
 
-    /** The folders at its top, whatever they have. */
-    private final Set<String> students = new TreeSet<>();
+    /** Each key is a path that ends with a slash, or an empty string for the root. */
+    private final SortedMap<String, List<ZipEntry>> filesByDirectory = new TreeMap<>();
 
-    /** @param mostBytes how much a folder or a zip file in it may have */
-    SafeZipExtractor(Path file, long mostBytes) throws IOException {
-        this.mostBytes = mostBytes;
+    private final SortedMap<String, ZipEntry> nestedZipsByPath = new TreeMap<>();
+    private final Set<String> topLevelDirectories = new TreeSet<>();
+
+    /** Opens a zip file. The size limit applies separately to each extracted directory and each nested zip file. */
+    SafeZipExtractor(Path file, long maxBytes) throws IOException {
+        this.maxBytes = maxBytes;
         zip = open(file);
-        if (zip.size() > MOST_ENTRIES) {
+        if (zip.size() > MAX_ENTRIES) {
             zip.close();
             throw new ZipException("it has " + zip.size() + " files");
         }
+
         for (ZipEntry entry : Collections.list(zip.entries())) {
-            list(entry);
+            index(entry);
         }
     }
 
     private static ZipFile open(Path file) throws IOException {
         try {
             return new ZipFile(file.toFile(), StandardCharsets.UTF_8);
-        } catch (ZipException otherNames) {
-            Charset names =
+        } catch (ZipException maybeNotUtf8) {
+            Charset fallback =
                     Charset.isSupported(DOS_CYRILLIC) ? Charset.forName(DOS_CYRILLIC) : StandardCharsets.ISO_8859_1;
-            return new ZipFile(file.toFile(), names);
+            return new ZipFile(file.toFile(), fallback);
         }
     }
 
-    private void list(ZipEntry entry) {
-        String name = entry.getName().replace('\\', '/').replaceFirst("^/+", "");
-        boolean isOfMac = name.startsWith("__MACOSX/") || name.contains("/._");
-        if (isOfMac || name.isEmpty()) {
+    private void index(ZipEntry entry) {
+        String path = entry.getName().replace('\\', '/').replaceFirst("^/+", "");
+        boolean isMacMetadata = path.startsWith("__MACOSX/") || path.contains("/._");
+        if (isMacMetadata || path.isEmpty()) {
             return;
         }
-        if (name.contains("/")) {
-            students.add(top(name));
+
+        if (path.contains("/")) {
+            topLevelDirectories.add(firstSegment(path));
         }
-        if (name.endsWith("/")) {
+        if (path.endsWith("/")) {
             return;
         }
-        String folder = name.substring(0, name.lastIndexOf('/') + 1);
-        String last = last(name);
-        if (last.toLowerCase(Locale.ROOT).endsWith(".zip")) {
-            archives.putIfAbsent(name, entry);
-        } else if (KNOWN.contains(last)) {
-            folders.computeIfAbsent(folder, none -> new ArrayList<>()).add(entry);
+
+        String directory = path.substring(0, path.lastIndexOf('/') + 1);
+        String fileName = fileName(entry);
+        if (fileName.toLowerCase(Locale.ROOT).endsWith(".zip")) {
+            nestedZipsByPath.putIfAbsent(path, entry);
+        } else if (EXTRACTED_FILES.contains(fileName)) {
+            filesByDirectory
+                    .computeIfAbsent(directory, key -> new ArrayList<>())
+                    .add(entry);
         }
     }
 
-    private static String last(String name) {
-        return name.substring(name.lastIndexOf('/') + 1);
+    static String firstSegment(String path) {
+        return path.split("/", 2)[0];
     }
 
-    /** Returns the first folder of a name. */
-    static String top(String name) {
-        return name.split("/", 2)[0];
+    private static String fileName(ZipEntry entry) {
+        String path = entry.getName().replace('\\', '/');
+        return path.substring(path.lastIndexOf('/') + 1);
     }
 
-    /** Returns the folders that have one of some files, each before those in it. */
-    List<String> foldersWith(List<String> names) {
-        return folders.keySet().stream()
-                .filter(folder -> folders.get(folder).stream().anyMatch(file -> names.contains(fileName(file))))
+    /** Returns the directories that contain any of the files. A parent comes before its subdirectories. */
+    List<String> directoriesContaining(List<String> fileNames) {
+        return filesByDirectory.entrySet().stream()
+                .filter(directory -> directory.getValue().stream().anyMatch(file -> fileNames.contains(fileName(file))))
+                .map(Map.Entry::getKey)
                 .toList();
     }
 
-    Set<String> archives() {
-        return archives.keySet();
+    Set<String> nestedZips() {
+        return nestedZipsByPath.keySet();
     }
 
-    Set<String> students() {
-        return students;
+    /** Returns all top-level directories, including directories without any run files. */
+    Set<String> topLevelDirectories() {
+        return topLevelDirectories;
     }
 
-    /** Unpacks the files of a folder into an empty one. */
-    void unpackFolder(String name, Path to) throws IOException {
-        long left = mostBytes;
-        for (ZipEntry file : folders.get(name)) {
-            left -= copy(file, to.resolve(fileName(file)), left);
+    /** Extracts the run files of one directory. The target directory must be empty. */
+    void extractDirectory(String directory, Path target) throws IOException {
+        long remainingBytes = maxBytes;
+        for (ZipEntry file : filesByDirectory.get(directory)) {
+            remainingBytes -= extract(file, target.resolve(fileName(file)), remainingBytes);
         }
     }
 
-    /** Unpacks a zip file that is in this one. */
-    void unpackArchive(String name, Path to) throws IOException {
-        copy(archives.get(name), to, mostBytes);
+    void extractNestedZip(String path, Path targetFile) throws IOException {
+        extract(nestedZipsByPath.get(path), targetFile, maxBytes);
     }
 
-    private static String fileName(ZipEntry file) {
-        return last(file.getName().replace('\\', '/'));
-    }
-
-    /** Counts what really comes out: what the entry says of its size may be anything. @return the bytes */
-    private long copy(ZipEntry entry, Path to, long most) throws IOException {
-        byte[] buffer = new byte[1 << 16];
-        long bytes = 0;
-        if (Files.exists(to)) {
+    /** Counts and returns the bytes actually written, because the entry's declared size can be false. */
+    private long extract(ZipEntry entry, Path targetFile, long limitBytes) throws IOException {
+        if (Files.exists(targetFile)) {
             throw new ZipException("it has two files of the name " + entry.getName());
         }
+
+        byte[] buffer = new byte[BUFFER_BYTES];
+        long totalBytes = 0;
         try (InputStream in = zip.getInputStream(entry);
-                OutputStream out = Files.newOutputStream(to)) {
-            for (int count; (count = in.read(buffer)) > 0; ) {
-                bytes += count;
-                if (bytes > most) {
-                    throw new ZipException("it unpacks to more than " + (mostBytes >> 20) + " MB");
+                OutputStream out = Files.newOutputStream(targetFile)) {
+            for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+                totalBytes += count;
+                if (totalBytes > limitBytes) {
+                    throw new ZipException("it unpacks to more than " + maxBytes / BYTES_PER_MB + " MB");
                 }
                 out.write(buffer, 0, count);
             }
         }
-        return bytes;
+        return totalBytes;
     }
 
     @Override

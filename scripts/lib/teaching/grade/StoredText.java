@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.regex.Matcher;
@@ -15,71 +14,76 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 
-/** A notebook or a page, as text that people read. */
+/** The searchable text of a submitted notebook or HTML report. */
 final class StoredText {
-    private static final int MOST_BYTES = 50_000_000;
-    /** The page's verdict has a class of its own, which gives it its colour. */
-    private static final Pattern OUTCOME = Pattern.compile("class=\"verdict (pass|fail|incomplete)\"");
+    private static final int MAX_FILE_BYTES = 50_000_000;
+
+    /** Matches the CSS class that sets the color of the verdict in the HTML report. */
+    private static final Pattern VERDICT_CLASS = Pattern.compile("class=\"verdict (pass|fail|incomplete)\"");
+
+    private static final List<String> JUPYTER_TEXT_FIELDS = List.of("source", "outputs", "text");
 
     private final String text;
     private final Set<String> lines;
-    private final String words;
+    private final String normalizedText;
 
     private StoredText(String text) {
         this.text = text;
         lines = text.lines().map(String::stripTrailing).collect(Collectors.toSet());
-        words = words(text);
+        normalizedText = normalize(text);
     }
 
+    /** Reads a file. The result is empty if the path isn't a regular file. */
     static Optional<StoredText> read(Path file) throws IOException {
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        if (!RunFiles.isRegularFile(file)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            String text = new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
-            return Optional.of(new StoredText(file.toString().endsWith(".ipynb") ? ofCells(text) : text));
+            String content = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8);
+            return Optional.of(new StoredText(file.toString().endsWith(".ipynb") ? extractCellText(content) : content));
         }
     }
 
-    /** Returns the texts of a notebook of Jupyter, which has them as strings or as lists of lines. */
-    private static String ofCells(String json) throws IOException {
+    /** Searches for a sentence, ignoring spaces and punctuation. */
+    boolean containsSentence(String sentence) {
+        return normalizedText.contains(normalize(sentence));
+    }
+
+    /** Searches for a complete line, exactly as the lab would have printed it. */
+    boolean containsLine(String line) {
+        return lines.contains(Cli.printable(line).stripTrailing());
+    }
+
+    /** Returns the verdict that an HTML report shows. */
+    Optional<String> reportVerdict() {
+        Matcher matcher = VERDICT_CLASS.matcher(text);
+        return matcher.find() ? Optional.of(matcher.group(1)) : Optional.empty();
+    }
+
+    private static String extractCellText(String notebookJson) throws IOException {
         StringBuilder text = new StringBuilder();
-        addTo(text, JSON.std.mapFrom(json).get("cells"));
+        appendText(text, JSON.std.mapFrom(notebookJson).get("cells"));
         return text.toString();
     }
 
-    private static void addTo(StringBuilder text, Object part) {
-        if (part instanceof String line) {
-            text.append(line);
-        } else if (part instanceof List<?> parts) {
-            parts.forEach(each -> addTo(text, each));
-        } else if (part instanceof Map<?, ?> fields) {
-            for (String field : List.of("source", "outputs", "text")) {
+    /** Jupyter stores text either as one string or as a list of lines. */
+    private static void appendText(StringBuilder text, Object json) {
+        if (json instanceof String string) {
+            text.append(string);
+        } else if (json instanceof List<?> elements) {
+            elements.forEach(element -> appendText(text, element));
+        } else if (json instanceof Map<?, ?> fields) {
+            for (String field : JUPYTER_TEXT_FIELDS) {
                 if (fields.containsKey(field)) {
-                    addTo(text, fields.get(field));
+                    appendText(text, fields.get(field));
                 }
                 text.append('\n');
             }
         }
     }
 
-    /** Returns letters and digits alone: forms of a text differ in the rest. */
-    private static String words(String text) {
+    /** Keeps only letters and digits, because each file format wraps and marks up the same text differently. */
+    private static String normalize(String text) {
         return text.replaceAll("[^\\p{L}\\p{N}]+", "");
-    }
-
-    boolean says(String sentence) {
-        return words.contains(words(sentence));
-    }
-
-    /** Returns whether a line is there, as a run has printed it. */
-    boolean has(String line) {
-        return lines.contains(Cli.printable(line).stripTrailing());
-    }
-
-    /** Returns the outcome that a page shows. */
-    Optional<String> outcome() {
-        Matcher shown = OUTCOME.matcher(text);
-        return shown.find() ? Optional.of(shown.group(1)) : Optional.empty();
     }
 }

@@ -2,7 +2,6 @@ package scripts.lib.teaching.grade;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.stream.Collectors;
@@ -11,212 +10,231 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 
 /**
- * Finds the runs in what students have handed in: folders, zip files, and both within each other, as course systems
- * pack them. A run from a zip file is unpacked only as long as it is read.
+ * Finds the runs in students' submissions. Course systems nest directories and zip files in any combination, so the
+ * search is recursive. A run in a zip file is extracted to a temporary directory only while it is being read.
+ *
+ * <p>The private {@code scan} methods return true if they reported a run or a rejection to the visitor.
  */
 final class Submissions {
-    /** Who reads a run. */
-    interface Reader {
-        /** @param names from what was named on the command line down to the run */
-        void read(List<String> names, Path run);
+    /**
+     * Receives the results of a scan. Each {@code path} is the command-line argument followed by the names of the
+     * directories and zip files below it.
+     */
+    interface Visitor {
+        /** Called for each run. The directory may be deleted when this method returns. */
+        void onRun(List<String> path, Path directory);
 
-        /** @param why there is no run that can be read */
-        void refuse(List<String> names, Remark why);
+        /** Called for a submission that can't be read or doesn't contain a run. */
+        void onRejected(List<String> path, Remark reason);
     }
 
-    /** Reads a part of what was handed in, and returns whether there was a run, or something that was refused. */
-    private interface Part {
-        boolean read() throws IOException;
+    private interface Scan {
+        boolean run() throws IOException;
     }
 
-    /** Reads what was unpacked into a folder. */
-    private interface Unpacked {
-        boolean read(Path room) throws IOException;
+    private interface TempDirectoryScan {
+        boolean run(Path tempDirectory) throws IOException;
     }
 
-    /** Zip files within each other. */
-    private static final int DEEPEST = 6;
+    private static final int MAX_ZIP_DEPTH = 6;
+    private static final List<String> UNSUPPORTED_ARCHIVES = List.of(".rar", ".7z", ".tar", ".tgz", ".gz");
 
-    private static final List<String> OTHER_ARCHIVES = List.of(".rar", ".7z", ".tar", ".tgz", ".gz");
+    private final Visitor visitor;
+    private final long maxExtractedBytes;
 
-    private final Reader reader;
-    private final long mostBytes;
-    /** How many zip files are open, each within the one before. */
-    private int depth;
+    /** The number of nested zip files that are currently open. */
+    private int zipDepth;
 
-    Submissions(Reader reader, long mostBytes) {
-        this.reader = reader;
-        this.mostBytes = mostBytes;
+    Submissions(Visitor visitor, long maxExtractedBytes) {
+        this.visitor = visitor;
+        this.maxExtractedBytes = maxExtractedBytes;
     }
 
-    /** Reads what a path of the command line has. */
-    void read(Path named) {
-        if (!Files.exists(named)) {
-            throw new Cli.Exit(Cli.USAGE, "There is no " + Cli.printable(named) + ".");
+    /** Scans a directory or a zip file that was given on the command line. */
+    void scan(Path argument) {
+        if (!Files.exists(argument)) {
+            throw new Cli.Exit(Cli.USAGE, "There is no " + Cli.printable(argument) + ".");
         }
-        boolean isHere = named.normalize().toString().isEmpty();
-        List<String> names = List.of((isHere ? named.toAbsolutePath().normalize() : named).toString());
-        if (!isAny(named, names)) {
-            reader.refuse(names, Remark.missing("no-run"));
+
+        // "." would be useless as the name of a run, so use the directory's real name.
+        boolean isWorkingDirectory = argument.normalize().toString().isEmpty();
+        Path root = isWorkingDirectory ? argument.toAbsolutePath().normalize() : argument;
+        List<String> path = List.of(root.toString());
+        if (!scanFile(argument, path)) {
+            rejectAsEmpty(path);
         }
     }
 
-    private boolean isAny(Path path, List<String> names) {
-        return orRefused(names, () -> {
-            if (Files.isDirectory(path)) {
-                return inFolder(path, names);
+    private boolean scanFile(Path file, List<String> path) {
+        return scanOrReject(path, () -> {
+            if (Files.isDirectory(file)) {
+                return scanDirectory(file, path);
             }
-            if (isArchive(path, ".zip")) {
-                return inZip(path, names);
+            if (hasExtension(file, ".zip")) {
+                return scanZip(file, path);
             }
-            boolean isOther = OTHER_ARCHIVES.stream().anyMatch(end -> isArchive(path, end));
-            if (isOther) {
-                reader.refuse(names, Remark.missing("not-zip"));
+
+            boolean isUnsupported = UNSUPPORTED_ARCHIVES.stream().anyMatch(extension -> hasExtension(file, extension));
+            if (isUnsupported) {
+                visitor.onRejected(path, Remark.missing("not-zip"));
             }
-            return isOther;
+            return isUnsupported;
         });
     }
 
-    /** Refuses what cannot be read, whatever is wrong with it: it keeps nobody from the others. */
-    private boolean orRefused(List<String> names, Part part) {
-        String why;
+    /** Turns any failure into a rejection, so that one bad submission doesn't stop the scan. */
+    private boolean scanOrReject(List<String> path, Scan scan) {
+        String reason;
         try {
-            return part.read();
+            return scan.run();
         } catch (IOException e) {
-            why = OwnFiles.reason(e);
+            reason = OwnFiles.reason(e);
         } catch (RuntimeException e) {
-            why = Cli.reason(e);
+            reason = Cli.reason(e);
         }
-        reader.refuse(names, Remark.missing("unreadable", Cli.printable(why)));
+
+        visitor.onRejected(path, Remark.missing("unreadable", Cli.printable(reason)));
         return true;
     }
 
-    private static boolean isArchive(Path file, String end) {
-        return file.toString().toLowerCase(Locale.ROOT).endsWith(end);
-    }
-
-    // ---- Folders ----
-
-    private boolean inFolder(Path folder, List<String> names) throws IOException {
-        if (!hasAny(folder, RunFiles.SIGNS)) {
-            if (isAnyInside(folder, names)) {
+    private boolean scanDirectory(Path directory, List<String> path) throws IOException {
+        if (!containsAny(directory, RunFiles.RUN_MARKERS)) {
+            if (scanChildren(directory, path)) {
                 return true;
             }
-            if (!hasAny(folder, RunFiles.EDITED)) {
+            if (!containsAny(directory, RunFiles.EDITABLE)) {
                 return false;
             }
         }
-        reader.read(names, folder);
+
+        visitor.onRun(path, directory);
         return true;
     }
 
-    private boolean isAnyInside(Path folder, List<String> names) throws IOException {
-        List<Path> inside;
-        try (Stream<Path> all = Files.list(folder)) {
-            inside = all.filter(path -> !Files.isSymbolicLink(path)).sorted().toList();
+    private boolean scanChildren(Path directory, List<String> path) throws IOException {
+        List<Path> children;
+        try (Stream<Path> files = Files.list(directory)) {
+            children =
+                    files.filter(file -> !Files.isSymbolicLink(file)).sorted().toList();
         }
-        Set<String> without = new TreeSet<>();
-        int found = 0;
-        for (Path path : inside) {
-            String name = path.getFileName().toString();
-            if (isAny(path, with(names, name))) {
-                found++;
-            } else if (Files.isDirectory(path)) {
-                without.add(name);
+
+        int submissionCount = 0;
+        Set<String> directoriesWithoutRun = new TreeSet<>();
+        for (Path child : children) {
+            String name = child.getFileName().toString();
+            if (scanFile(child, append(path, name))) {
+                submissionCount++;
+            } else if (Files.isDirectory(child)) {
+                directoriesWithoutRun.add(name);
             }
         }
-        if (found > 1) {
-            refuse(names, without);
-        }
-        return found > 0;
+
+        rejectStudentsWithoutRun(path, submissionCount, directoriesWithoutRun);
+        return submissionCount > 0;
     }
 
-    /** Names the students who have handed in something else, where others have handed in runs beside them. */
-    private void refuse(List<String> names, Set<String> without) {
-        if (names.size() == 1) {
-            without.forEach(name -> reader.refuse(with(names, name), Remark.missing("no-run")));
-        }
-    }
-
-    private static boolean hasAny(Path folder, List<String> names) {
-        return names.stream().anyMatch(name -> Files.isRegularFile(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
-    }
-
-    // ---- Zip files ----
-
-    private boolean inZip(Path file, List<String> names) throws IOException {
-        if (depth == DEEPEST) {
+    private boolean scanZip(Path file, List<String> path) throws IOException {
+        if (zipDepth == MAX_ZIP_DEPTH) {
             return false;
         }
-        depth++;
-        try (SafeZipExtractor zip = new SafeZipExtractor(file, mostBytes)) {
-            Set<String> found = new TreeSet<>();
-            for (String folder : zip.foldersWith(RunFiles.SIGNS)) {
-                readRun(zip, folder, names);
-                found.add(folder);
-            }
-            for (String archive : zip.archives()) {
-                readArchive(zip, archive, with(names, archive.split("/")));
-                found.add(archive);
-            }
-            List<String> edited = new ArrayList<>(zip.foldersWith(RunFiles.EDITED));
-            Collections.reverse(edited); // those within others first
-            for (String folder : edited) {
-                if (found.stream().anyMatch(inside -> inside.startsWith(folder))) {
-                    continue;
-                }
-                readRun(zip, folder, names);
-                found.add(folder);
-            }
-            Set<String> students = found.stream().map(SafeZipExtractor::top).collect(Collectors.toSet());
-            Set<String> without = new TreeSet<>(zip.students());
-            without.removeAll(students);
-            if (students.size() > 1) {
-                refuse(names, without);
-            }
-            return !found.isEmpty();
+
+        zipDepth++;
+        try (SafeZipExtractor zip = new SafeZipExtractor(file, maxExtractedBytes)) {
+            Set<String> reported = visitZipEntries(zip, path);
+
+            Set<String> submitters =
+                    reported.stream().map(SafeZipExtractor::firstSegment).collect(Collectors.toSet());
+            Set<String> directoriesWithoutRun = new TreeSet<>(zip.topLevelDirectories());
+            directoriesWithoutRun.removeAll(submitters);
+            rejectStudentsWithoutRun(path, submitters.size(), directoriesWithoutRun);
+            return !reported.isEmpty();
         } finally {
-            depth--;
+            zipDepth--;
         }
     }
 
-    private void readRun(SafeZipExtractor zip, String folder, List<String> names) {
-        List<String> deeper = with(names, folder.split("/"));
-        orRefused(
-                deeper,
-                () -> inRoom(room -> {
-                    zip.unpackFolder(folder, room);
-                    reader.read(deeper, room);
-                    return true;
-                }));
+    /** Returns the paths within the zip file of the runs and nested zip files that it contains. */
+    private Set<String> visitZipEntries(SafeZipExtractor zip, List<String> path) {
+        Set<String> reported = new TreeSet<>();
+        for (String directory : zip.directoriesContaining(RunFiles.RUN_MARKERS)) {
+            visitZippedRun(zip, directory, path);
+            reported.add(directory);
+        }
+        for (String nestedZip : zip.nestedZips()) {
+            visitNestedZip(zip, nestedZip, append(path, nestedZip.split("/")));
+            reported.add(nestedZip);
+        }
+
+        // A notebook or report counts as a run only if no run lies below it, so visit subdirectories first.
+        List<String> candidates = new ArrayList<>(zip.directoriesContaining(RunFiles.EDITABLE));
+        Collections.reverse(candidates);
+        for (String directory : candidates) {
+            if (reported.stream().noneMatch(entry -> entry.startsWith(directory))) {
+                visitZippedRun(zip, directory, path);
+                reported.add(directory);
+            }
+        }
+        return reported;
     }
 
-    private void readArchive(SafeZipExtractor zip, String archive, List<String> names) {
-        boolean isAny = orRefused(
-                names,
-                () -> inRoom(room -> {
-                    Path unpacked = room.resolve("archive.zip");
-                    zip.unpackArchive(archive, unpacked);
-                    return isAny(unpacked, names);
-                }));
-        if (!isAny) {
-            reader.refuse(names, Remark.missing("no-run"));
+    private void visitZippedRun(SafeZipExtractor zip, String directory, List<String> zipPath) {
+        List<String> path = append(zipPath, directory.split("/"));
+        scanInTempDirectory(path, tempDirectory -> {
+            zip.extractDirectory(directory, tempDirectory);
+            visitor.onRun(path, tempDirectory);
+            return true;
+        });
+    }
+
+    private void visitNestedZip(SafeZipExtractor zip, String nestedZip, List<String> path) {
+        boolean isReported = scanInTempDirectory(path, tempDirectory -> {
+            Path extracted = tempDirectory.resolve("archive.zip");
+            zip.extractNestedZip(nestedZip, extracted);
+            return scanFile(extracted, path);
+        });
+        if (!isReported) {
+            rejectAsEmpty(path);
         }
     }
 
-    /** Has something unpacked and read, and deletes it. */
-    private static boolean inRoom(Unpacked unpacked) throws IOException {
-        Path room = Files.createTempDirectory("kraft-lab-grade"); // which only this user can read
-        try {
-            return unpacked.read(room);
-        } finally {
-            OwnFiles.delete(room);
+    /** Runs the scan with a temporary directory that only the current user can read, and then deletes it. */
+    private boolean scanInTempDirectory(List<String> path, TempDirectoryScan scan) {
+        return scanOrReject(path, () -> {
+            Path tempDirectory = Files.createTempDirectory("kraft-lab-grade");
+            try {
+                return scan.run(tempDirectory);
+            } finally {
+                OwnFiles.delete(tempDirectory);
+            }
+        });
+    }
+
+    /**
+     * A command-line argument with several submissions holds a class. Its remaining directories then belong to students
+     * who submitted something other than a run.
+     */
+    private void rejectStudentsWithoutRun(List<String> path, int submissionCount, Set<String> directoriesWithoutRun) {
+        boolean holdsClass = path.size() == 1 && submissionCount > 1;
+        if (holdsClass) {
+            directoriesWithoutRun.forEach(name -> rejectAsEmpty(append(path, name)));
         }
     }
 
-    private static List<String> with(List<String> names, String... more) {
-        List<String> all = new ArrayList<>(names);
-        Stream.of(more).filter(name -> !name.isEmpty()).forEach(all::add);
-        return all;
+    private void rejectAsEmpty(List<String> path) {
+        visitor.onRejected(path, Remark.missing("no-run"));
+    }
+
+    private static boolean hasExtension(Path file, String extension) {
+        return file.toString().toLowerCase(Locale.ROOT).endsWith(extension);
+    }
+
+    private static boolean containsAny(Path directory, List<String> fileNames) {
+        return fileNames.stream().anyMatch(name -> RunFiles.isRegularFile(directory.resolve(name)));
+    }
+
+    private static List<String> append(List<String> path, String... segments) {
+        List<String> extended = new ArrayList<>(path);
+        Stream.of(segments).filter(segment -> !segment.isEmpty()).forEach(extended::add);
+        return extended;
     }
 }

@@ -1,171 +1,192 @@
 package scripts.lib.teaching.grade;
 
 import java.util.*;
-import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 
-/** Compares verdict.json with what the checks wrote into the stream when they ended, and both with themselves. */
+/**
+ * Compares verdict.json with the results that the checks wrote to the event stream. It also looks for contradictions
+ * within either file.
+ */
 final class VerdictConsistencyCheck {
-    private static final List<String> FROM_BAD_TO_GOOD = List.of("fail", "incomplete", "pass");
-    /** What the last line begins with, in every language. */
-    private static final Set<String> OUTCOMES = Set.of("PASS", "FAIL", "INCOMPLETE", "INTERRUPTED");
+    private static final List<String> VERDICTS_WORST_FIRST = List.of("fail", "incomplete", "pass");
 
-    private final Event verdict;
-    private final EventSummary stream;
+    /** The lab's last line starts with one of these labels in every language. */
+    private static final Set<String> RESULT_LABELS = Set.of("PASS", "FAIL", "INCOMPLETE", "INTERRUPTED");
+
+    /** The replica check has no topic or group, so remarks use this name as its subject. */
+    private static final String REPLICAS_SUBJECT = "replicas";
+
+    private static final String NO_SUBJECT_FIELD = "";
+    private static final double MS_PER_SECOND = 1e3;
+
+    private final Event verdictJson;
+    private final EventSummary events;
     private final List<Remark> remarks = new ArrayList<>();
 
-    private VerdictConsistencyCheck(Event verdict, EventSummary stream) {
-        this.verdict = verdict;
-        this.stream = stream;
+    private VerdictConsistencyCheck(Event verdictJson, EventSummary events) {
+        this.verdictJson = verdictJson;
+        this.events = events;
     }
 
-    static List<Remark> of(Event verdict, EventSummary stream) {
-        VerdictConsistencyCheck agreement = new VerdictConsistencyCheck(verdict, stream);
-        agreement.identity();
-        agreement.sentence();
-        agreement.outcome();
-        agreement.counts();
-        agreement.steps();
-        stream.checks.values().stream().flatMap(List::stream).forEach(agreement::withItself);
-        return agreement.remarks;
+    /** Returns the contradictions found. */
+    static List<Remark> run(Event verdictJson, EventSummary events) {
+        VerdictConsistencyCheck check = new VerdictConsistencyCheck(verdictJson, events);
+        check.checkIdentity();
+        check.checkResultLabel();
+        check.checkOverallVerdict();
+        check.checkCounts();
+        check.checkStepDurations();
+        events.allChecks().forEach(check::checkPlausibility);
+        return check.remarks;
     }
 
-    private void identity() {
-        for (String field : List.of("run", "student", "machine")) {
-            String here = verdict.text(field, ""), there = stream.setup.text(field, "");
-            boolean isKnown = verdict.has(field) && stream.setup.has(field);
-            if (isKnown && !here.equals(there)) {
-                disagrees("identity", field, here, there);
-            }
-        }
-    }
-
-    private void sentence() {
-        String said = verdict.text("text", "").split("[ :]", 2)[0];
-        String outcome = verdict.text("verdict", "");
-        boolean isSame = said.equals("PASS") == outcome.equals("pass");
-        if (OUTCOMES.contains(said) && !isSame) {
-            disagrees("sentence", outcome, said);
-        }
-    }
-
-    // ---- The outcome of all checks ----
-
-    /** Returns the worst outcome that a check has written; empty if none has. */
-    static String worst(EventSummary stream) {
-        return stream.checks.values().stream()
-                .flatMap(List::stream)
+    /** Returns the worst verdict of any check in the event stream, or an empty string if no check has a verdict. */
+    static String worstCheckVerdict(EventSummary events) {
+        return events.allChecks().stream()
                 .map(check -> check.text("verdict", ""))
-                .filter(FROM_BAD_TO_GOOD::contains)
-                .min(Comparator.comparing(FROM_BAD_TO_GOOD::indexOf))
+                .filter(VERDICTS_WORST_FIRST::contains)
+                .min(Comparator.comparing(VERDICTS_WORST_FIRST::indexOf))
                 .orElse("");
     }
 
-    private void outcome() {
-        String said = verdict.text("verdict", ""), found = worst(stream);
-        if (found.isEmpty()) {
-            if (!said.equals("incomplete")) {
-                disagrees("unchecked", said);
+    private void checkIdentity() {
+        for (String field : List.of("run", "student", "machine")) {
+            String inVerdict = verdictJson.text(field, "");
+            String inEvents = events.setup.text(field, "");
+            if (verdictJson.has(field) && events.setup.has(field) && !inVerdict.equals(inEvents)) {
+                addDisagreement("identity", field, inVerdict, inEvents);
+            }
+        }
+    }
+
+    private void checkResultLabel() {
+        String label = verdictJson.text("text", "").split("[ :]", 2)[0];
+        String verdict = verdictJson.text("verdict", "");
+        boolean isConsistent = label.equals("PASS") == verdict.equals("pass");
+        if (RESULT_LABELS.contains(label) && !isConsistent) {
+            addDisagreement("sentence", verdict, label);
+        }
+    }
+
+    private void checkOverallVerdict() {
+        String reported = verdictJson.text("verdict", "");
+        String checked = worstCheckVerdict(events);
+        if (checked.isEmpty()) {
+            if (!reported.equals("incomplete")) {
+                addDisagreement("unchecked", reported);
             }
             return;
         }
-        boolean isBetter = FROM_BAD_TO_GOOD.indexOf(said) > FROM_BAD_TO_GOOD.indexOf(found);
-        if (isBetter || said.equals("fail") && !mayFail(found)) {
-            disagrees("verdict", said, found);
+
+        boolean isBetterThanChecks = VERDICTS_WORST_FIRST.indexOf(reported) > VERDICTS_WORST_FIRST.indexOf(checked);
+        if (isBetterThanChecks || (reported.equals("fail") && !canExplainFailure(checked))) {
+            addDisagreement("verdict", reported, checked);
         }
     }
 
-    /** Returns whether a run may fail though no check did: by an answer, or by a program of the student's own. */
-    private boolean mayFail(String found) {
-        boolean isSolved = verdict.objects("answers").stream().noneMatch(answer -> answer.denies("right"));
-        return found.equals("fail") || !isSolved || verdict.has("program") || !verdict.has("processing");
+    /**
+     * A run can fail without a failed check, because of a wrong answer or the student's program. Only a run with the
+     * built-in consumer group has a {@code processing} field, so any other run may have used the student's consumers.
+     */
+    private boolean canExplainFailure(String worstCheckVerdict) {
+        boolean hasWrongAnswer = verdictJson.objects("answers").stream().anyMatch(answer -> answer.denies("right"));
+        boolean mayHaveUserProgram = verdictJson.has("program") || !verdictJson.has("processing");
+        return worstCheckVerdict.equals("fail") || hasWrongAnswer || mayHaveUserProgram;
     }
 
-    // ---- What they counted ----
+    private void checkCounts() {
+        for (Event topic : verdictJson.objects("topics")) {
+            compareWithChecks(topic, "topic", "verdict");
+        }
+        verdictJson.object("load").ifPresent(load -> compareWithChecks(load, "topic", "load-verdict"));
+        verdictJson.object("processing").ifPresent(group -> compareWithChecks(group, "group", "processing-verdict"));
 
-    private void counts() {
-        for (Event topic : verdict.objects("topics")) {
-            compare(topic, "topic", stream.checks("verdict"));
+        if (verdictJson.has("replicas")) {
+            long replicas = verdictJson.whole("replicas");
+            long identicalReplicas = verdictJson.whole("sameReplicas", -1);
+            Event section = new Event(Map.of("replicas", replicas, "same", identicalReplicas));
+            compareWithChecks(section, NO_SUBJECT_FIELD, "replicas-verdict");
         }
-        verdict.object("load").ifPresent(load -> compare(load, "topic", stream.checks("load-verdict")));
-        verdict.object("processing").ifPresent(group -> compare(group, "group", stream.checks("processing-verdict")));
-        if (!verdict.has("replicas")) {
-            return;
-        }
-        Event replicas =
-                new Event(Map.of("replicas", verdict.whole("replicas"), "same", verdict.whole("sameReplicas", -1)));
-        compare(replicas, "", stream.checks("replicas-verdict"));
     }
 
-    /** Compares a part of verdict.json with the check of the same subject: somebody may have checked it again later. */
-    private void compare(Event part, String subject, List<Event> checks) {
-        String name = part.text(subject, "replicas");
-        List<List<String>> differences = checks.stream()
-                .filter(check -> check.text(subject, "replicas").equals(name))
-                .map(check -> differences(part, check))
+    /**
+     * Compares a section of verdict.json with the checks for the same topic or group. One matching check is enough,
+     * because the student may have repeated the check later.
+     */
+    private void compareWithChecks(Event section, String subjectField, String checkType) {
+        String subject = section.text(subjectField, REPLICAS_SUBJECT);
+        List<List<String>> differencesByCheck = events.checks(checkType).stream()
+                .filter(check -> check.text(subjectField, REPLICAS_SUBJECT).equals(subject))
+                .map(check -> describeDifferences(section, check))
                 .toList();
-        if (differences.isEmpty()) {
-            disagrees("no-check", name);
-        } else if (differences.stream().noneMatch(List::isEmpty)) {
-            disagrees("counts", name, String.join(", ", differences.get(0)));
+
+        if (differencesByCheck.isEmpty()) {
+            addDisagreement("no-check", subject);
+        } else if (differencesByCheck.stream().noneMatch(List::isEmpty)) {
+            addDisagreement("counts", subject, String.join(", ", differencesByCheck.get(0)));
         }
     }
 
-    private static List<String> differences(Event part, Event check) {
-        return part.scalars().entrySet().stream()
-                .filter(field ->
-                        field.getValue() instanceof Number || field.getKey().equals("verdict"))
-                .filter(field -> check.has(field.getKey()))
-                .filter(field -> !same(field.getValue(), check.value(field.getKey())))
-                .map(field -> field.getKey() + " " + field.getValue() + " / "
-                        + Event.shortened("" + check.value(field.getKey())))
-                .toList();
+    /** Compares the verdict and the numeric fields that both objects contain. */
+    private static List<String> describeDifferences(Event section, Event check) {
+        List<String> differences = new ArrayList<>();
+        section.scalars().forEach((field, reported) -> {
+            boolean isCompared = (reported instanceof Number || field.equals("verdict")) && check.has(field);
+            if (isCompared && !isSameValue(reported, check.value(field))) {
+                differences.add(field + " " + reported + " / " + Event.shortened(String.valueOf(check.value(field))));
+            }
+        });
+        return differences;
     }
 
-    private static boolean same(Object one, Object other) {
-        boolean areNumbers = one instanceof Number && other instanceof Number;
-        return areNumbers ? ((Number) one).doubleValue() == ((Number) other).doubleValue() : one.equals(other);
+    private static boolean isSameValue(Object first, Object second) {
+        if (first instanceof Number firstNumber && second instanceof Number secondNumber) {
+            return firstNumber.doubleValue() == secondNumber.doubleValue();
+        }
+        return first.equals(second);
     }
 
-    /** Finds what a check cannot have written: it passes with a loss, or its partitions have more than their sum. */
-    private void withItself(Event check) {
+    /** Reports impossible results, such as a pass with lost records or partition counts that exceed their total. */
+    private void checkPlausibility(Event check) {
         String subject = check.text("topic", check.text("group", check.type()));
-        if (check.text("verdict", "").equals("pass") && check.whole("lost", 0) > 0) {
-            disagrees("lost", subject, check.whole("lost"));
+        boolean passed = check.text("verdict", "").equals("pass");
+        if (passed && check.whole("lost", 0) > 0) {
+            addDisagreement("lost", subject, check.whole("lost"));
         }
-        String read = check.type().equals("load-verdict") ? "found" : "read";
-        boolean isOfLab = check.has("acknowledged") && check.has(read) && !check.has("clients");
-        if (isOfLab && check.text("verdict", "").equals("pass") && check.whole(read) < check.whole("acknowledged")) {
-            disagrees("read", subject, check.whole(read), check.whole("acknowledged"));
+
+        String readField = check.type().equals("load-verdict") ? "found" : "read";
+        boolean isBuiltInProducer = check.has("acknowledged") && check.has(readField) && !check.has("clients");
+        if (isBuiltInProducer && passed && check.whole(readField) < check.whole("acknowledged")) {
+            addDisagreement("read", subject, check.whole(readField), check.whole("acknowledged"));
         }
+
         for (String field : List.of("acknowledged", "lost", "duplicates")) {
-            long sum = check.objects("partitions").stream()
+            long partitionSum = check.objects("partitions").stream()
                     .mapToLong(partition -> partition.whole(field, 0))
                     .sum();
-            if (check.has(field) && sum > check.whole(field)) {
-                disagrees("sum", subject, field, check.whole(field), sum);
+            if (check.has(field) && partitionSum > check.whole(field)) {
+                addDisagreement("sum", subject, field, check.whole(field), partitionSum);
             }
         }
     }
 
-    // ---- Steps ----
-
-    /** Each step has its time in both: those of another run have others. */
-    private void steps() {
-        List<Event> steps = verdict.objects("steps");
+    /** Both files record the duration of each step, so a mismatch shows that they come from different runs. */
+    private void checkStepDurations() {
+        List<Event> steps = verdictJson.objects("steps");
         for (int i = 0; i < steps.size(); i++) {
-            long took = steps.get(i).whole("tookMs", 0);
-            boolean isThere = i < stream.steps.size();
-            long seen = isThere ? stream.steps.get(i).ms() : -1;
-            if (steps.get(i).denies("complete") || isThere && seen == took) {
-                continue;
+            long reportedMs = steps.get(i).whole("tookMs", 0);
+            boolean isInEvents = i < events.steps.size();
+            long eventsMs = isInEvents ? events.steps.get(i).durationMs() : EventSummary.Step.UNFINISHED;
+
+            boolean matches = isInEvents && eventsMs == reportedMs;
+            if (!matches && !steps.get(i).denies("complete")) {
+                addDisagreement("step", i + 1, reportedMs / MS_PER_SECOND, Math.max(0, eventsMs) / MS_PER_SECOND);
+                return;
             }
-            disagrees("step", i + 1, took / 1e3, Math.max(0, seen) / 1e3);
-            return;
         }
     }
 
-    private void disagrees(String key, Object... args) {
-        remarks.add(Remark.disagrees(key, Stream.of(args).toArray()));
+    private void addDisagreement(String key, Object... args) {
+        remarks.add(Remark.disagrees(key, args));
     }
 }

@@ -10,63 +10,68 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
 
-/** Tests which runs are taken for the same, and for those of another student. */
+/** Tests the detection of copied runs, and of runs that name another student. */
 class DuplicateDetectorTest {
-    private static GradedRun run(String student, long from, long to) {
-        Set<Long> marks = LongStream.range(from, to).boxed().collect(Collectors.toSet());
+    private static GradedRun run(String student, long firstFingerprint, long endFingerprint) {
+        Set<Long> fingerprints =
+                LongStream.range(firstFingerprint, endFingerprint).boxed().collect(Collectors.toSet());
         Event setup = new Event(Map.of("student", student));
-        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, List.of(), marks);
+        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, List.of(), fingerprints);
     }
 
-    private static List<List<String>> remarks(List<String> names, GradedRun... runs) {
-        return DuplicateDetector.among(names, List.of(runs)).stream()
+    private static List<List<String>> remarkKeys(List<String> names, GradedRun... runs) {
+        return DuplicateDetector.detect(names, List.of(runs)).stream()
                 .map(remarks -> remarks.stream().map(Remark::key).toList())
                 .toList();
     }
 
-    private static List<List<Remark.Kind>> kinds(List<String> names, GradedRun... runs) {
-        return DuplicateDetector.among(names, List.of(runs)).stream()
+    private static List<List<Remark.Kind>> remarkKinds(List<String> names, GradedRun... runs) {
+        return DuplicateDetector.detect(names, List.of(runs)).stream()
                 .map(remarks -> remarks.stream().map(Remark::kind).toList())
                 .toList();
     }
 
     @Test
-    void runsWithFewMomentsInCommonAreTwo() {
+    void ignoresRunsWithFewSharedFingerprints() {
         assertEquals(
                 List.of(List.of(), List.of()),
-                remarks(List.of("Ann", "Ben"), run("Ann", 0, 1000), run("Ben", 900, 2000)));
+                remarkKeys(List.of("Ann", "Ben"), run("Ann", 0, 1000), run("Ben", 900, 2000)));
     }
 
     @Test
-    void aCopyIsKnownByHalfOfIt() {
+    void detectsCopyThatSharesHalfOfItsFingerprints() {
         assertEquals(
                 List.of(List.of("copy"), List.of(), List.of("copy")),
-                remarks(List.of("Ann", "Ben", "Cleo"), run("", 0, 1000), run("", 5000, 6000), run("", 500, 1500)));
+                remarkKeys(List.of("Ann", "Ben", "Cleo"), run("", 0, 1000), run("", 5000, 6000), run("", 500, 1500)));
     }
 
     @Test
-    void aNameWithinAnotherIsNotThatStudent() {
+    void doesNotMatchStudentNameInsideLongerName() {
         assertEquals(
                 List.of(List.of(), List.of()),
-                remarks(List.of("run-1", "Olivia"), run("Li", 0, 1000), run("Olivia", 2000, 3000)));
+                remarkKeys(List.of("run-1", "Olivia"), run("Li", 0, 1000), run("Olivia", 2000, 3000)));
     }
 
-    /** Of the same name there may be two, and a folder may have it in another alphabet. */
+    /** Two students can share a name, and a directory can spell it in another alphabet. */
     @Test
-    void aNameAloneIsOnlyNoted() {
+    void reportsMatchingNameWithoutCopyAsNote() {
         List<String> names =
                 List.of("Anna Smith", "\u0410\u043d\u043d\u0430 \u041f\u0435\u0442\u0440\u043e\u0432\u0430");
+
         assertEquals(
                 List.of(List.of(), List.of(Remark.Kind.NOTE)),
-                kinds(names, run("Anna Smith", 0, 1000), run("Anna", 2000, 3000)));
+                remarkKinds(names, run("Anna Smith", 0, 1000), run("Anna", 2000, 3000)));
     }
 
     @Test
-    void aCopyThatNamesTheNeighbourIsNamed() {
+    void identifiesCopyByOriginalStudentName() {
         List<String> names = List.of("Ann Lee", "Ben");
         GradedRun run = run("Ann Lee", 0, 1000);
-        assertEquals(List.of(List.of("copied"), List.of("copy", "student")), remarks(names, run, run));
+
+        assertEquals(List.of(List.of("copied"), List.of("copy", "student")), remarkKeys(names, run, run));
+
         Remark.Kind disagrees = Remark.Kind.DISAGREES;
-        assertEquals(List.of(List.of(Remark.Kind.NOTE), List.of(disagrees, disagrees)), kinds(names, run, run));
+
+        assertEquals(List.of(List.of(Remark.Kind.NOTE), List.of(disagrees, disagrees)), remarkKinds(names, run, run));
     }
 }

@@ -19,50 +19,53 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.Grade;
 import scripts.Report;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.lab.PlantedSubmission;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 import support.TestCluster;
 
-/** Tests where the page of a class is written, and how it counts answers. */
+/** Tests the output destinations of the grade report, and its summary of answers. */
 class GradePageTest {
-    private static final String BEGINNING = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
+    private static final String FILE_HEADER = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path run;
 
     @BeforeEach
-    void handIn() throws Exception {
-        run = new PlantedSubmission(1, "Ann", "en").write(folder.resolve("run"));
+    void writeSubmission() throws Exception {
+        run = new PlantedSubmission(1, "Ann", "en").write(directory.resolve("run"));
     }
 
     private void gradeTo(Path page) {
-        TestCluster.run(Grade::run, "" + run, "--out", "" + page).exits(0);
+        TestCluster.run(Grade::run, "" + run, "--out", "" + page).exits(Cli.OK);
     }
 
-    /** The default is such a name, too. */
+    /** The default value of --out also has no parent directory. */
     @Test
-    void intoTheFolderInWhichItIsCalled() throws Exception {
+    void writesToWorkingDirectory() throws Exception {
         Path page = Path.of("grades-" + UUID.randomUUID() + ".html");
         try {
             gradeTo(page);
-            assertTrue(Files.readString(page).startsWith(BEGINNING));
+            assertTrue(Files.readString(page).startsWith(FILE_HEADER));
         } finally {
             Files.deleteIfExists(page);
         }
     }
 
-    /** Root could replace a device that everybody uses. */
+    /** If the command replaced special files, running it as root could destroy a system device. */
     @Test
     @DisabledOnOs(OS.WINDOWS)
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aPipeIsGivenThePageAndStaysAPipe() throws Exception {
-        Path pipe = folder.resolve("pipe"), copy = folder.resolve("copy");
+    void writesToPipeWithoutReplacingIt() throws Exception {
+        Path pipe = directory.resolve("pipe");
+        Path copy = directory.resolve("copy");
         assertEquals(0, new ProcessBuilder("mkfifo", "" + pipe).start().waitFor());
         Process reader = new ProcessBuilder("cat", "" + pipe)
                 .redirectOutput(copy.toFile())
                 .start();
+
         try {
             gradeTo(pipe);
             assertFalse(Files.isRegularFile(pipe));
@@ -70,33 +73,37 @@ class GradePageTest {
         } finally {
             reader.destroy();
         }
-        assertTrue(Files.readString(copy).startsWith(BEGINNING));
+        assertTrue(Files.readString(copy).startsWith(FILE_HEADER));
     }
 
     @Test
     @DisabledOnOs(OS.WINDOWS)
-    void aLinkLeadsToThePageAndStaysALink() throws Exception {
-        Path page = folder.resolve("page.html");
-        Path link = Files.createSymbolicLink(folder.resolve("link.html"), page);
-        for (int time = 1; time <= 2; time++) {
+    void writesThroughSymbolicLinkWithoutReplacingIt() throws Exception {
+        Path page = directory.resolve("page.html");
+        Path link = Files.createSymbolicLink(directory.resolve("link.html"), page);
+
+        for (int attempt = 1; attempt <= 2; attempt++) {
             gradeTo(link);
         }
+
         assertTrue(Files.isSymbolicLink(link));
-        assertTrue(Files.readString(page).startsWith(BEGINNING));
+        assertTrue(Files.readString(page).startsWith(FILE_HEADER));
     }
 
     @Test
-    void aQuestionIsOneInBothLanguages() throws Exception {
-        Path russian = new PlantedSubmission(2, "Boris", "ru").write(folder.resolve("russian"));
-        answer(run, "en", true);
-        answer(russian, "ru", false);
-        Path page = folder.resolve("grades.html");
-        TestCluster.run(Grade::run, "" + run, "" + russian, "--out", "" + page);
+    void groupsAnswersToSameQuestionAcrossLanguages() throws Exception {
+        Path russianRun = new PlantedSubmission(2, "Boris", "ru").write(directory.resolve("russian"));
+        addAnswer(run, "en", true);
+        addAnswer(russianRun, "ru", false);
+        Path page = directory.resolve("grades.html");
+
+        TestCluster.run(Grade::run, "" + run, "" + russianRun, "--out", "" + page);
+
         String html = Files.readString(page);
         assertTrue(html.matches("(?s).*<h3>[^<]+\\? 1 \\S+ 2</h3>.*"), html);
     }
 
-    private static void answer(Path run, String language, boolean isRight) throws Exception {
+    private static void addAnswer(Path run, String language, boolean isRight) throws Exception {
         String question = Grades.messages(language).text("ask.what");
         Map<String, Object> verdict =
                 JSON.std.mapFrom(run.resolve("verdict.json").toFile());
@@ -106,10 +113,11 @@ class GradePageTest {
     }
 
     @Test
-    void reportLeavesItAsItIs() throws Exception {
-        Path page = folder.resolve("grades.html");
+    void reportCommandRefusesToOverwriteGradeReport() throws Exception {
+        Path page = directory.resolve("grades.html");
         gradeTo(page);
-        TestCluster.run(Report::run, "" + run, "--out", "" + page).exits(12);
-        assertTrue(Files.readString(page).startsWith(BEGINNING));
+
+        TestCluster.run(Report::run, "" + run, "--out", "" + page).exits(Cli.REFUSED);
+        assertTrue(Files.readString(page).startsWith(FILE_HEADER));
     }
 }

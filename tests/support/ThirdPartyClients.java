@@ -7,9 +7,12 @@ import java.nio.file.*;
 import java.util.*;
 
 /**
- * Clients that are not ours. Producers have their defaults, and write some fifty records a second until they are ended.
+ * Provides commands that run Kafka clients written in other languages. The producers use mostly default settings, and
+ * write about 50 records per second until they are stopped. If a client isn't installed, the test is skipped.
  */
-public final class ForeignProducers {
+public final class ThirdPartyClients {
+    private static final String PYTHON = "/usr/bin/python3";
+
     private static final String KCAT = "while sleep 0.02; do echo text; done | kcat -P -b {bootstrap} -t {topic}";
 
     private static final String KAFKA_PYTHON = """
@@ -44,7 +47,7 @@ public final class ForeignProducers {
         main();
         """;
 
-    private static final String FORGETFUL = """
+    private static final String LOSSY_CONSUMER = """
         import os, sys
         from confluent_kafka import Consumer
         consumer = Consumer({'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP'], 'group.id': sys.argv[2],
@@ -59,48 +62,49 @@ public final class ForeignProducers {
             if read % 50: print('done', message.key().decode())
         """;
 
-    private ForeignProducers() {}
+    private ThirdPartyClients() {}
 
-    /** Returns the command of consumers that commit first, and process all records but each fiftieth. */
-    public static String forgetfulConsumers(Path folder) throws Exception {
-        require("/usr/bin/python3", "-c", "import confluent_kafka");
-        return "/usr/bin/python3 " + write(folder, "consumer.py", FORGETFUL) + " {group}";
+    /** Returns the command for a consumer that commits before processing, and skips every fiftieth record. */
+    public static String lossyConsumerCommand(Path directory) throws Exception {
+        assumeSucceeds(PYTHON, "-c", "import confluent_kafka");
+        return PYTHON + " " + writeProgram(directory, "consumer.py", LOSSY_CONSUMER) + " {group}";
     }
 
-    /** Returns the command that runs a client; skips the test where it is not installed. @param folder for its files */
-    public static String command(String client, Path folder) throws Exception {
+    /** Returns the command for a producer, and writes any files that it needs to the directory. */
+    public static String producerCommand(String client, Path directory) throws Exception {
         switch (client) {
             case "kcat" -> {
-                require("kcat", "-V");
+                assumeSucceeds("kcat", "-V");
                 return KCAT;
             }
             case "kafka-python" -> {
-                require("/usr/bin/python3", "-c", "import kafka");
-                return "/usr/bin/python3 " + write(folder, "app.py", KAFKA_PYTHON);
+                assumeSucceeds(PYTHON, "-c", "import kafka");
+                return PYTHON + " " + writeProgram(directory, "app.py", KAFKA_PYTHON);
             }
             case "confluent" -> {
-                require("/usr/bin/python3", "-c", "import confluent_kafka");
-                return "/usr/bin/python3 " + write(folder, "app.py", CONFLUENT);
+                assumeSucceeds(PYTHON, "-c", "import confluent_kafka");
+                return PYTHON + " " + writeProgram(directory, "app.py", CONFLUENT);
             }
             default -> {
-                require("npm", "install", "--prefer-offline", "--no-audit", "--prefix", "" + folder, client);
-                return "node " + write(folder, "app.js", KAFKAJS);
+                assumeSucceeds("npm", "install", "--prefer-offline", "--no-audit", "--prefix", "" + directory, client);
+                return "node " + writeProgram(directory, "app.js", KAFKAJS);
             }
         }
     }
 
-    private static String write(Path folder, String name, String program) throws IOException {
-        return Files.writeString(folder.resolve(name), program) + " {topic}";
+    /** Writes a program, and returns its path followed by the topic placeholder. */
+    private static String writeProgram(Path directory, String name, String program) throws IOException {
+        return Files.writeString(directory.resolve(name), program) + " {topic}";
     }
 
-    private static void require(String... command) throws Exception {
+    private static void assumeSucceeds(String... command) throws Exception {
         try {
             Process process =
                     new ProcessBuilder(command).redirectErrorStream(true).start();
             process.getInputStream().readAllBytes();
             assumeTrue(process.waitFor() == 0, String.join(" ", command) + " fails");
-        } catch (IOException notThere) {
-            assumeTrue(false, "there is no " + command[0]);
+        } catch (IOException notInstalled) {
+            assumeTrue(false, command[0] + " is not installed");
         }
     }
 }

@@ -3,10 +3,10 @@ package scripts.lib.analysis.report;
 import java.time.Instant;
 
 /**
- * How many records were acknowledged over time.
+ * The number of acknowledged records in consecutive time bins of equal width.
  *
- * @param from when the first of the times began that are counted by
- * @param seconds how long each of them is
- * @param records in each of them; the last one may not have been seen to its end
+ * @param from the start of the first bin
+ * @param binSeconds the width of each bin
+ * @param records the record count of each bin; the run may have ended partway through the last bin
  */
 public record AckRate(Instant from, long seconds, long[] records) {}

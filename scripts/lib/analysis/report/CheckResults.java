@@ -13,299 +13,295 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 
 /**
- * What the checks of a run found, in sentences, each thing once: what follows from the loss of a record, such as
- * another one at its offset, is not said beside it.
+ * Describes the verdicts of a run in sentences. Each problem is reported once, so the side effects of data loss, such
+ * as a different record at a lost record's offset, are omitted.
  */
 final class CheckResults {
-    private static final int NAMED_TOPICS = 5;
+    private static final int MAX_LISTED_TOPICS = 5;
 
     private final RunModel run;
-    private final ReportTranslator words;
-    private final List<Event> producers;
-    private final List<Event> loads;
-    private final Optional<Event> replicas;
-    private final ConsumerResults consumers;
+    private final ReportTranslator translator;
+    private final List<Event> deliveryVerdicts;
+    private final List<Event> loadVerdicts;
+    private final Optional<Event> replicaVerdict;
+    private final ConsumerResults consumerResults;
 
-    CheckResults(RunModel run, ReportTranslator words) {
+    CheckResults(RunModel run, ReportTranslator translator) {
         this.run = run;
-        this.words = words;
-        producers = run.verdicts.of(DELIVERY);
-        loads = run.verdicts.of(LOAD);
-        replicas = run.verdicts.of(REPLICAS).stream().findFirst();
-        consumers = new ConsumerResults(run.verdicts, words);
+        this.translator = translator;
+        deliveryVerdicts = run.verdicts.of(DELIVERY);
+        loadVerdicts = run.verdicts.of(LOAD);
+        replicaVerdict = run.verdicts.of(REPLICAS).stream().findFirst();
+        consumerResults = new ConsumerResults(run.verdicts, translator);
     }
-
-    // ---- The sum that matters ----
 
     boolean isDeliveryChecked() {
-        return !producers.isEmpty() || !loads.isEmpty();
+        return !deliveryVerdicts.isEmpty() || !loadVerdicts.isEmpty();
     }
 
-    /** Returns how many acknowledged records there are, of the producers and of the load. */
-    long acknowledged() {
-        return count(producers, "acknowledged") + count(loads, "acknowledged");
+    /** Returns the number of acknowledged records that the producers and the load test lost in total. */
+    long lostRecords() {
+        return lostOfProducers() + lostLoadRecords();
     }
 
     long lostOfProducers() {
-        return count(producers, "lost");
+        return count(deliveryVerdicts, "lost");
     }
 
-    /** Records of a load have no identity: one is lost as well if its offset has another now. */
-    private long lostOfLoad() {
-        return count(loads, "lost", "inconsistent");
+    /** Load test records have no IDs, so a record also counts as lost if its offset now holds a different record. */
+    private long lostLoadRecords() {
+        return count(loadVerdicts, "lost", "inconsistent");
     }
 
-    /** Returns how many acknowledged records are lost, of the producers and of the load. */
-    long lost() {
-        return lostOfProducers() + lostOfLoad();
+    private long acknowledgedRecords() {
+        return count(deliveryVerdicts, "acknowledged") + count(loadVerdicts, "acknowledged");
     }
 
-    boolean isLossFound() {
-        return lost() > 0;
+    private boolean hasDataLoss() {
+        return lostRecords() > 0;
     }
 
-    String nothingLost() {
-        return words.say("Nothing was lost. All {0} acknowledged records are in the log.", acknowledged());
+    String describeNoLoss() {
+        return translator.say("Nothing was lost. All {0} acknowledged records are in the log.", acknowledgedRecords());
     }
 
-    // ---- What failed, the worst first ----
-
+    /** Returns a sentence for each failure, starting with the most serious one. */
     List<String> failures() {
         List<String> failures = new ArrayList<>();
-        if (isLossFound()) {
-            failures.add(words.say("{0} acknowledged {0|record is|records are} lost.", lost()));
+        if (hasDataLoss()) {
+            failures.add(translator.say("{0} acknowledged {0|record is|records are} lost.", lostRecords()));
         }
-        failures.addAll(consumers.failures(isLossFound()));
-        failures.addAll(ofDelivery());
-        failures.addAll(ofWord());
-        ofTopics("fail")
-                .forEach(topic -> failures.add(words.say("Topic {0} failed its check: see check-topic.", topic)));
-        if (isOfReplicas("fail")) {
-            failures.add(words.say(
-                    "Replicas differ: only {0} of {1} are known to be the same.", sameReplicas(), replicas()));
+
+        failures.addAll(consumerResults.failures(hasDataLoss()));
+        failures.addAll(deliveryFailures());
+        for (Event verdict : run.verdicts.with("fail", WORD)) {
+            failures.add(describeReportedRecordsFailure(verdict));
+        }
+        for (String topic : topicsWithOutcome("fail")) {
+            failures.add(translator.say("Topic {0} failed its check: see check-topic.", topic));
+        }
+        if (hasReplicaOutcome("fail")) {
+            failures.add(translator.say(
+                    "Replicas differ: only {0} of {1} are known to be the same.",
+                    identicalReplicas(), totalReplicas()));
         }
         return failures;
     }
 
-    /**
-     * Returns why records are lost, as their checks say; of those of earlier releases, it is decided here.
-     *
-     * @param end what the run's verdict says, if it has one
-     */
-    List<String> whyLost(Optional<VerdictFile> end) {
-        String acks =
-                run.producers.acks().isEmpty() ? end.map(VerdictFile::acks).orElse("") : run.producers.acks();
-        String acksOfLoad = end.map(VerdictFile::acksOfLoad).orElse("");
-        Stream<Diagnosis> reasons = Stream.concat(
-                reasonsOf(producers, lostOfProducers(), acks), reasonsOf(loads, lostOfLoad(), acksOfLoad));
-        Messages texts = Messages.of(words.language, Diagnosis.MESSAGES);
-        return Diagnosis.sum(reasons).stream()
-                .map(reason -> reason.records() == lost() ? reason.sentencesOfThose(texts) : reason.sentences(texts))
-                .toList();
+    /** Returns the causes of the data loss, each with advice on how to prevent it. */
+    List<String> explainLoss(Optional<VerdictFile> verdictFile) {
+        String producerAcks = RunSetting.producerAcks(run, verdictFile);
+        String loadAcks = verdictFile.map(VerdictFile::loadAcks).orElse("");
+        Stream<Diagnosis> diagnoses = Stream.concat(
+                diagnoseLoss(deliveryVerdicts, lostOfProducers(), producerAcks),
+                diagnoseLoss(loadVerdicts, lostLoadRecords(), loadAcks));
+
+        Messages messages = Messages.of(translator.language, Diagnosis.MESSAGES);
+        List<String> explanations = new ArrayList<>();
+        for (Diagnosis diagnosis : Diagnosis.sum(diagnoses)) {
+            boolean explainsAll = diagnosis.records() == lostRecords();
+            explanations.add(explainsAll ? diagnosis.sentencesOfThose(messages) : diagnosis.sentences(messages));
+        }
+        return explanations;
     }
 
-    private Stream<Diagnosis> reasonsOf(List<Event> verdicts, long lost, String acks) {
-        return verdicts.stream().anyMatch(verdict -> verdict.has("reasons"))
-                ? verdicts.stream()
-                        .flatMap(verdict -> verdict.objects("reasons").stream())
-                        .flatMap(fields -> Diagnosis.of(fields).stream())
-                        .filter(Diagnosis::isOfLoss)
-                : Diagnosis.ofLoss(lost, acks, run.powerCuts.mayAllHaveLostPower()).stream();
+    /** Verdicts from earlier releases contain no diagnosis, so it is derived from the acks setting and power cuts. */
+    private Stream<Diagnosis> diagnoseLoss(List<Event> verdicts, long lost, String acks) {
+        if (verdicts.stream().noneMatch(verdict -> verdict.has("reasons"))) {
+            return Diagnosis.ofLoss(lost, acks, run.powerCuts.mayAllHaveLostPower()).stream();
+        }
+        return verdicts.stream()
+                .flatMap(verdict -> verdict.objects("reasons").stream())
+                .flatMap(fields -> Diagnosis.of(fields).stream())
+                .filter(Diagnosis::isOfLoss);
     }
 
-    private List<String> ofDelivery() {
-        List<Event> failed = run.verdicts.with("fail", DELIVERY);
-        List<String> found = new ArrayList<>();
+    private List<String> deliveryFailures() {
+        List<Event> failedVerdicts = run.verdicts.with("fail", DELIVERY);
+        List<String> failures = new ArrayList<>();
         for (Anomaly anomaly : Anomaly.values()) {
-            long count = failed.stream()
-                    .mapToLong(verdict -> besidesLost(verdict, anomaly))
+            long count = failedVerdicts.stream()
+                    .mapToLong(verdict -> countUnlessCausedByLoss(verdict, anomaly))
                     .sum();
             if (count > 0) {
-                inWords(anomaly, count).ifPresent(found::add);
+                describeAnomaly(anomaly, count).ifPresent(failures::add);
             }
         }
-        boolean isFailed = !failed.isEmpty() || !run.verdicts.with("fail", LOAD).isEmpty();
-        if (isFailed && found.isEmpty() && !isLossFound()) {
-            found.add(words.say("The delivery failed its check: see check-delivery."));
+
+        boolean hasFailed =
+                !failedVerdicts.isEmpty() || !run.verdicts.with("fail", LOAD).isEmpty();
+        if (hasFailed && failures.isEmpty() && !hasDataLoss()) {
+            failures.add(translator.say("The delivery failed its check: see check-delivery."));
         }
-        return found;
+        return failures;
     }
 
-    /** Returns what is wrong with records that are there; of others, other sentences speak. */
-    private Optional<String> inWords(Anomaly anomaly, long count) {
+    /** Describes anomalies of records that are in the log. Lost and unchecked records have their own sentences. */
+    private Optional<String> describeAnomaly(Anomaly anomaly, long count) {
         return switch (anomaly) {
             case DUPLICATE ->
-                Optional.of(words.say("{0} extra {0|copy of a record is|copies of records are} in the log.", count));
-            case REORDERED -> Optional.of(words.say("{0} {0|record is|records are} out of order.", count));
+                Optional.of(
+                        translator.say("{0} extra {0|copy of a record is|copies of records are} in the log.", count));
+            case REORDERED -> Optional.of(translator.say("{0} {0|record is|records are} out of order.", count));
             case INCONSISTENT ->
-                Optional.of(words.say(
+                Optional.of(translator.say(
                         "{0} {0|record is not at its acknowledged offset|records are not at their acknowledged"
                                 + " offsets}.",
                         count));
-            case ABORTED_READ -> Optional.of(words.say("{0} failed {0|record is|records are} in the log.", count));
-            case PHANTOM -> Optional.of(words.say("{0} {0|record was|records were} sent by nobody.", count));
+            case ABORTED_READ -> Optional.of(translator.say("{0} failed {0|record is|records are} in the log.", count));
+            case PHANTOM -> Optional.of(translator.say("{0} {0|record was|records were} sent by nobody.", count));
             default -> Optional.empty();
         };
     }
 
-    /** Returns how often an anomaly was found, without the lost records at whose offsets others are. */
-    private static long besidesLost(Event verdict, Anomaly anomaly) {
+    /** Returns the anomaly's count, or 0 for inconsistent offsets if the lost records can account for all of them. */
+    private static long countUnlessCausedByLoss(Event verdict, Anomaly anomaly) {
         long count = count(List.of(verdict), anomaly.field());
-        return anomaly == Anomaly.INCONSISTENT && count <= count(List.of(verdict), "lost") ? 0 : count;
+        boolean isCausedByLoss = anomaly == Anomaly.INCONSISTENT && count <= count(List.of(verdict), "lost");
+        return isCausedByLoss ? 0 : count;
     }
 
-    /** Returns what a program says of its records that is not so. */
-    private List<String> ofWord() {
-        List<String> found = new ArrayList<>();
-        for (Event word : run.verdicts.with("fail", WORD)) {
-            long missing = word.whole(word.has("group") ? "committedNotProcessed" : "saidNotStored", 0);
-            found.add(
-                    word.has("group")
-                            ? words.say(
-                                    "The group committed {0} {0|record|records} that the program does not say to be"
-                                            + " processed.",
-                                    missing)
-                            : words.say(
-                                    "{0} {0|record|records} that the program says to be stored {0|is|are} not in the"
-                                            + " log.",
-                                    missing));
+    /** Describes a mismatch between the log and the records that the user's program reported. */
+    private String describeReportedRecordsFailure(Event verdict) {
+        if (verdict.has("group")) {
+            return translator.say(
+                    "The group committed {0} {0|record|records} that the program does not say to be processed.",
+                    verdict.whole("committedNotProcessed", 0));
         }
-        return found;
+        return translator.say(
+                "{0} {0|record|records} that the program says to be stored {0|is|are} not in the log.",
+                verdict.whole("saidNotStored", 0));
     }
 
-    private boolean isOfReplicas(String verdict) {
-        return replicas.filter(compared -> compared.text("verdict").equals(verdict))
-                .isPresent();
-    }
-
-    private long replicas() {
-        return replicas.orElseThrow().whole("replicas");
-    }
-
-    private long sameReplicas() {
-        return replicas.orElseThrow().whole("same");
-    }
-
-    /** Returns the topics of which check-topic says so. */
-    private Stream<String> ofTopics(String verdict) {
-        return run.verdicts.with(verdict, TOPIC).stream().map(topic -> topic.text("topic", ""));
-    }
-
-    // ---- What is not proved ----
-
-    List<String> doubts() {
-        List<String> doubts = new ArrayList<>();
-        if (producers.isEmpty() && run.acks.count() > 0) {
-            doubts.add(words.say("The delivery was not checked."));
+    /** Returns sentences about the checks that were skipped or inconclusive. */
+    List<String> caveats() {
+        List<String> caveats = new ArrayList<>();
+        if (deliveryVerdicts.isEmpty() && run.acks.count() > 0) {
+            caveats.add(translator.say("The delivery was not checked."));
         }
         if (isDeliveryChecked()) {
-            doubts.addAll(ofUnproved());
+            caveats.addAll(deliveryCaveats());
         }
+
         if (run.verdicts.of(PROCESSING, CONSUMERS).isEmpty() && run.consumers.hasGroups()) {
-            doubts.add(words.say("The processing was not checked."));
+            caveats.add(translator.say("The processing was not checked."));
         }
-        doubts.addAll(consumers.doubts());
-        ofTopics("incomplete")
-                .forEach(topic -> doubts.add(words.say("Not all of topic {0} is proved: see check-topic.", topic)));
-        if (isOfReplicas("incomplete")) {
-            doubts.add(ofReplicas());
+        caveats.addAll(consumerResults.caveats());
+
+        for (String topic : topicsWithOutcome("incomplete")) {
+            caveats.add(translator.say("Not all of topic {0} is proved: see check-topic.", topic));
         }
-        for (Event word : run.verdicts.with("incomplete", WORD)) {
-            doubts.add(words.say("Not everything that the program says could be compared with the log."));
-            doubts.addAll(ReportTranslator.reasons(word.list("incomplete").stream()));
+        if (hasReplicaOutcome("incomplete")) {
+            caveats.add(describeIncompleteReplicaCheck());
         }
-        return doubts;
+        for (Event verdict : run.verdicts.with("incomplete", WORD)) {
+            caveats.add(translator.say("Not everything that the program says could be compared with the log."));
+            caveats.addAll(ReportTranslator.joinReasons(verdict.list("incomplete").stream()));
+        }
+        return caveats;
     }
 
-    private String ofReplicas() {
-        long same = sameReplicas();
-        return same == 0
-                ? words.say("No replicas could be compared.")
-                : words.say(
-                        "Not all replicas could be compared: {0} of {1} are known to be the same.", same, replicas());
+    private String describeIncompleteReplicaCheck() {
+        long identical = identicalReplicas();
+        if (identical == 0) {
+            return translator.say("No replicas could be compared.");
+        }
+        return translator.say(
+                "Not all replicas could be compared: {0} of {1} are known to be the same.", identical, totalReplicas());
     }
 
-    /** What a check could not see is open, also when it has failed for another reason. */
-    private List<String> ofUnproved() {
-        if (acknowledged() == 0) {
-            return List.of(words.say("Nothing was acknowledged, so nothing is proved."));
+    /** Unchecked records are reported even if the check failed for a different reason. */
+    private List<String> deliveryCaveats() {
+        if (acknowledgedRecords() == 0) {
+            return List.of(translator.say("Nothing was acknowledged, so nothing is proved."));
         }
-        List<Event> unproved = Stream.concat(producers.stream(), loads.stream())
-                .filter(verdict -> open(verdict) > 0
-                        || !verdict.list("incomplete").isEmpty()
-                        || verdict.text("verdict").equals("incomplete"))
+
+        List<Event> inconclusive = Stream.concat(deliveryVerdicts.stream(), loadVerdicts.stream())
+                .filter(CheckResults::isInconclusive)
                 .toList();
-        if (unproved.isEmpty()) {
+        if (inconclusive.isEmpty()) {
             return List.of();
         }
-        List<String> doubts = new ArrayList<>();
-        long open = unproved.stream().mapToLong(CheckResults::open).sum();
-        if (open > 0) {
-            doubts.add(words.say("{0} of {1} acknowledged records could not be checked.", open, acknowledged()));
-        } else if (count(unproved, "acknowledged") > 0) {
-            doubts.add(words.say("Not every acknowledged record could be checked."));
+
+        List<String> caveats = new ArrayList<>();
+        long unchecked = uncheckedRecords(inconclusive);
+        if (unchecked > 0) {
+            caveats.add(translator.say(
+                    "{0} of {1} acknowledged records could not be checked.", unchecked, acknowledgedRecords()));
+        } else if (count(inconclusive, "acknowledged") > 0) {
+            caveats.add(translator.say("Not every acknowledged record could be checked."));
         } else {
-            doubts.add(words.say("Some clients had nothing acknowledged: of them, nothing is proved."));
-            return doubts;
+            return List.of(translator.say("Some clients had nothing acknowledged: of them, nothing is proved."));
         }
-        doubts.addAll(
-                ReportTranslator.reasons(unproved.stream().flatMap(verdict -> verdict.list("incomplete").stream())));
-        return doubts;
+
+        Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
+        caveats.addAll(ReportTranslator.joinReasons(reasons));
+        return caveats;
     }
 
-    private static long open(Event verdict) {
-        return count(List.of(verdict), "unseen", "expired", "aborted");
+    private static boolean isInconclusive(Event verdict) {
+        return uncheckedRecords(List.of(verdict)) > 0
+                || !verdict.list("incomplete").isEmpty()
+                || verdict.text("verdict").equals("incomplete");
     }
 
-    // ---- What else there is to say ----
-
-    /** Returns how many records each check covered, and where, and what else is as it should be, or permitted. */
-    List<StatusLine> checks() {
-        List<StatusLine> checks = new ArrayList<>();
-        if (!producers.isEmpty()) {
-            checks.add(ofRecords("", producers, lostOfProducers()));
-        }
-        if (!loads.isEmpty()) {
-            checks.add(ofRecords(words.say("load") + ": ", loads, lostOfLoad()));
-        }
-        remarks().forEach(remark -> checks.add(new StatusLine(Severity.PASS, remark)));
-        return checks;
+    private static long uncheckedRecords(List<Event> verdicts) {
+        return count(verdicts, "unseen", "expired", "aborted");
     }
 
-    private StatusLine ofRecords(String whose, List<Event> verdicts, long lost) {
-        long all = Verdicts.count(verdicts, "acknowledged");
-        long open = verdicts.stream().mapToLong(CheckResults::open).sum();
-        String topics = topics(verdicts);
+    /** Returns the record counts and topics of the delivery checks, followed by the other checks that passed. */
+    List<StatusLine> statusLines() {
+        List<StatusLine> lines = new ArrayList<>();
+        if (!deliveryVerdicts.isEmpty()) {
+            lines.add(recordCountLine("", deliveryVerdicts, lostOfProducers()));
+        }
+        if (!loadVerdicts.isEmpty()) {
+            lines.add(recordCountLine(translator.say("load") + ": ", loadVerdicts, lostLoadRecords()));
+        }
+        for (String sentence : passedChecks()) {
+            lines.add(new StatusLine(Severity.PASS, sentence));
+        }
+        return lines;
+    }
+
+    private StatusLine recordCountLine(String prefix, List<Event> verdicts, long lost) {
+        long acknowledged = count(verdicts, "acknowledged");
+        String topics = describeTopics(verdicts);
         if (lost > 0) {
-            return new StatusLine(
-                    Severity.FAIL, whose + words.say("{0} of {1} records lost in {2}", lost, all, topics));
+            String text = translator.say("{0} of {1} records lost in {2}", lost, acknowledged, topics);
+            return new StatusLine(Severity.FAIL, prefix + text);
         }
-        return new StatusLine(
-                open > 0 || all == 0 ? Severity.INCOMPLETE : Severity.PASS,
-                whose + words.say("{0} of {1} records found in {2}", all - open, all, topics));
+
+        long unchecked = uncheckedRecords(verdicts);
+        Severity severity = unchecked > 0 || acknowledged == 0 ? Severity.INCOMPLETE : Severity.PASS;
+        String text = translator.say("{0} of {1} records found in {2}", acknowledged - unchecked, acknowledged, topics);
+        return new StatusLine(severity, prefix + text);
     }
 
-    private List<String> remarks() {
-        List<String> remarks = new ArrayList<>(consumers.remarks());
-        long twice = count(producers, Anomaly.DUPLICATE.field())
+    private List<String> passedChecks() {
+        List<String> sentences = new ArrayList<>(consumerResults.passedChecks());
+
+        long permittedDuplicates = count(deliveryVerdicts, Anomaly.DUPLICATE.field())
                 - count(run.verdicts.with("fail", DELIVERY), Anomaly.DUPLICATE.field());
-        if (twice > 0) {
-            remarks.add(words.say(
+        if (permittedDuplicates > 0) {
+            sentences.add(translator.say(
                     "{0} extra {0|copy of a record is|copies of records are} in the log, as the producer permits.",
-                    twice));
+                    permittedDuplicates));
         }
-        ofTopics("pass")
-                .forEach(topic -> remarks.add(words.say("check-topic found nothing wrong in topic {0}.", topic)));
+
+        for (String topic : topicsWithOutcome("pass")) {
+            sentences.add(translator.say("check-topic found nothing wrong in topic {0}.", topic));
+        }
         if (!run.verdicts.with("pass", WORD).isEmpty()) {
-            remarks.add(words.say("What the program says of its records is so."));
+            sentences.add(translator.say("What the program says of its records is so."));
         }
-        if (isOfReplicas("pass")) {
-            remarks.add(words.say("All {0} compared replicas are the same.", replicas()));
+        if (hasReplicaOutcome("pass")) {
+            sentences.add(translator.say("All {0} compared replicas are the same.", totalReplicas()));
         }
-        return remarks;
+        return sentences;
     }
 
-    private String topics(List<Event> verdicts) {
+    private String describeTopics(List<Event> verdicts) {
         List<String> topics = verdicts.stream()
                 .filter(verdict -> verdict.has("topic"))
                 .map(verdict -> verdict.text("topic"))
@@ -313,8 +309,30 @@ final class CheckResults {
                 .sorted()
                 .toList();
         if (topics.isEmpty()) {
-            return words.say("the log");
+            return translator.say("the log");
         }
-        return topics.size() > NAMED_TOPICS ? words.say("{0} topics", topics.size()) : words.list(topics);
+        return topics.size() > MAX_LISTED_TOPICS
+                ? translator.say("{0} topics", topics.size())
+                : translator.list(topics);
+    }
+
+    /** Returns the topics for which {@code check-topic} reported the given outcome. */
+    private List<String> topicsWithOutcome(String outcome) {
+        return run.verdicts.with(outcome, TOPIC).stream()
+                .map(verdict -> verdict.text("topic", ""))
+                .toList();
+    }
+
+    private boolean hasReplicaOutcome(String outcome) {
+        return replicaVerdict.isPresent()
+                && replicaVerdict.get().text("verdict").equals(outcome);
+    }
+
+    private long totalReplicas() {
+        return replicaVerdict.orElseThrow().whole("replicas");
+    }
+
+    private long identicalReplicas() {
+        return replicaVerdict.orElseThrow().whole("same");
     }
 }

@@ -6,90 +6,99 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Says of several runs how they differ: in what they were done with, then in what came of it. */
+/** Describes how several runs differ in their settings and in their results. */
 final class Comparison {
     private final List<RunSummary> runs;
-    private final ReportTranslator words;
-    private final String unknown;
+    private final ReportTranslator translator;
+    private final String unknownValue;
 
-    Comparison(List<RunSummary> runs, ReportTranslator words) {
+    Comparison(List<RunSummary> runs, ReportTranslator translator) {
         this.runs = runs;
-        this.words = words;
-        unknown = words.say("not known");
+        this.translator = translator;
+        unknownValue = translator.say("not known");
     }
 
-    /** Returns in which settings, and in which load, they differ. */
+    /** Returns a sentence that lists the settings that differ. The size of the load test counts as a setting. */
     String ofSettings() {
-        List<String> differences = names().stream()
-                .filter(this::isDifferent)
-                .map(name -> name + " (" + String.join("; ", valuesOf(name)) + ")")
+        Set<String> names = settingNames();
+        if (names.isEmpty()) {
+            return translator.say("What these runs were done with is not in their events.");
+        }
+
+        List<String> differences = names.stream()
+                .filter(this::differsBetweenRuns)
+                .map(name -> name + " (" + String.join("; ", settingValues(name)) + ")")
                 .toList();
-        if (names().isEmpty()) {
-            return words.say("What these runs were done with is not in their events.");
-        }
         if (!differences.isEmpty()) {
-            return words.say("These runs differ in {0}.", words.list(differences));
+            return translator.say("These runs differ in {0}.", translator.list(differences));
         }
-        boolean isAllKnown = names().stream().noneMatch(name -> valuesOf(name).contains(unknown));
-        return isAllKnown
-                ? words.say("These runs have the same settings and the same load.")
-                : words.say("As far as is known, these runs have the same settings and the same load.");
+
+        boolean areAllKnown =
+                names.stream().noneMatch(name -> settingValues(name).contains(unknownValue));
+        return areAllKnown
+                ? translator.say("These runs have the same settings and the same load.")
+                : translator.say("As far as is known, these runs have the same settings and the same load.");
     }
 
-    private boolean isDifferent(String name) {
-        return valuesOf(name).stream()
-                        .filter(value -> !value.equals(unknown))
-                        .distinct()
-                        .count()
-                > 1;
+    private boolean differsBetweenRuns(String settingName) {
+        long knownValues = settingValues(settingName).stream()
+                .filter(value -> !value.equals(unknownValue))
+                .distinct()
+                .count();
+        return knownValues > 1;
     }
 
-    private Set<String> names() {
+    private Set<String> settingNames() {
         return runs.stream()
                 .flatMap(run -> run.settings().stream())
-                .map(Setting::name)
+                .map(RunSetting::name)
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private List<String> valuesOf(String name) {
-        return runs.stream()
-                .map(run -> run.settings().stream()
-                        .filter(setting -> setting.name().equals(name))
-                        .map(Setting::value)
-                        .findFirst()
-                        .orElse(unknown))
-                .toList();
+    private List<String> settingValues(String settingName) {
+        return runs.stream().map(run -> settingValue(run, settingName)).toList();
     }
 
-    /** Returns the main figures side by side, of the runs that came to their end. */
-    List<String> ofResults() {
-        List<RunSummary> whole = runs.stream().filter(run -> !run.brokeOff()).toList();
+    private String settingValue(RunSummary run, String settingName) {
+        return run.settings().stream()
+                .filter(setting -> setting.name().equals(settingName))
+                .map(RunSetting::value)
+                .findFirst()
+                .orElse(unknownValue);
+    }
+
+    /** Compares the key figures of the completed runs, and names the aborted runs that were excluded. */
+    List<String> describeResults() {
+        List<RunSummary> completed =
+                runs.stream().filter(run -> !run.brokeOff()).toList();
         List<String> sentences = new ArrayList<>();
-        if (whole.size() > 1) {
-            Set<String> labels = whole.stream()
+        if (completed.size() > 1) {
+            Set<String> labels = completed.stream()
                     .flatMap(run -> run.figures().stream())
                     .map(KeyFigure::label)
                     .collect(Collectors.toCollection(LinkedHashSet::new));
-            labels.forEach(
-                    label -> sentences.add(ReportTranslator.capitalized(label) + ": " + figures(whole, label) + "."));
+            for (String label : labels) {
+                sentences.add(ReportTranslator.capitalize(label) + ": " + listFigures(completed, label) + ".");
+            }
         }
+
         sentences.addAll(brokenOff());
         return sentences;
     }
 
-    /** Returns which runs did not come to their end. */
+    /** Returns a sentence for each run that was aborted. */
     List<String> brokenOff() {
         return runs.stream()
                 .filter(RunSummary::brokeOff)
-                .map(run -> words.say("{0} broke off: its figures are no match for the others.", run.name()))
+                .map(run -> translator.say("{0} broke off: its figures are no match for the others.", run.name()))
                 .toList();
     }
 
-    private String figures(List<RunSummary> runs, String label) {
-        return runs.stream()
+    private String listFigures(List<RunSummary> completed, String label) {
+        return completed.stream()
                 .flatMap(run -> run.figures().stream()
                         .filter(figure -> figure.label().equals(label))
-                        .map(figure -> words.say("{0} in {1}", figure.value(), run.name())))
+                        .map(figure -> translator.say("{0} in {1}", figure.value(), run.name())))
                 .collect(Collectors.joining(", "));
     }
 }

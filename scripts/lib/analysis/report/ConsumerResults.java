@@ -10,134 +10,154 @@ import scripts.lib.checks.verdict.Findings;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.events.Event;
 
-/** What checks of consumer groups found, in sentences: a witness knows what was delivered, not what was processed. */
+/**
+ * Describes the verdicts on consumer groups in sentences. Verdicts from the witness proxy are worded differently from
+ * processing verdicts, because the proxy sees only that a record was delivered, not that it was processed.
+ */
 final class ConsumerResults {
-    /** What follows for a group from the loss of what it had processed. */
-    private static final List<String> AFTER_A_LOSS = List.of("backwards", "phantoms", "out of order", "lost since");
+    /** These anomalies are expected if the cluster loses records that a group has already processed. */
+    private static final List<String> SIDE_EFFECTS_OF_LOSS =
+            List.of("backwards", "phantoms", "out of order", "lost since");
 
-    /** The verdicts of each check of groups. */
     private final Verdicts verdicts;
+    private final ReportTranslator translator;
 
-    private final ReportTranslator words;
-
-    ConsumerResults(Verdicts verdicts, ReportTranslator words) {
+    ConsumerResults(Verdicts verdicts, ReportTranslator translator) {
         this.verdicts = verdicts;
-        this.words = words;
+        this.translator = translator;
     }
 
-    // ---- What failed ----
-
-    /** @param isLossFound what follows from the loss of a record is not said beside it */
-    List<String> failures(boolean isLossFound) {
+    /**
+     * Returns a sentence for each type of check that failed.
+     *
+     * @param hasDataLoss true if the report already states that records were lost, so that side effects are omitted
+     */
+    List<String> failures(boolean hasDataLoss) {
         if (verdicts.with("fail", PROCESSING, CONSUMERS).isEmpty()) {
             return List.of();
         }
+
         List<String> failures = Stream.of(PROCESSING, CONSUMERS)
-                .map(check -> findings(verdicts.with("fail", check), isLossFound))
-                .filter(findings -> !findings.isEmpty())
-                .map(findings -> words.say("The consumers {0}.", words.list(findings)))
+                .map(check -> describeAnomalies(verdicts.with("fail", check), hasDataLoss))
+                .filter(anomalies -> !anomalies.isEmpty())
+                .map(anomalies -> translator.say("The consumers {0}.", translator.list(anomalies)))
                 .distinct()
                 .toList();
-        return failures.isEmpty() && !isLossFound ? List.of(words.say("The consumers failed their check.")) : failures;
+        if (failures.isEmpty() && !hasDataLoss) {
+            return List.of(translator.say("The consumers failed their check."));
+        }
+        return failures;
     }
 
-    private List<String> findings(List<Event> failed, boolean isLossFound) {
-        Map<String, Long> counts = new LinkedHashMap<>();
-        for (Event group : failed) {
-            failing(group)
-                    .filter(kind -> group.whole(kind.field(), 0) > 0)
-                    .filter(kind -> !isLossFound || !AFTER_A_LOSS.contains(kind.words()))
-                    .forEach(kind -> counts.merge(kind.words(), group.whole(kind.field()), Long::sum));
+    private List<String> describeAnomalies(List<Event> failedVerdicts, boolean hasDataLoss) {
+        Map<String, Long> countsByLabel = new LinkedHashMap<>();
+        for (Event verdict : failedVerdicts) {
+            failingAnomalies(verdict)
+                    .filter(kind -> verdict.whole(kind.field(), 0) > 0)
+                    .filter(kind -> !hasDataLoss || !SIDE_EFFECTS_OF_LOSS.contains(kind.words()))
+                    .forEach(kind -> countsByLabel.merge(kind.words(), verdict.whole(kind.field()), Long::sum));
         }
-        return counts.entrySet().stream()
-                .map(finding -> inWords(finding.getKey(), finding.getValue()))
+
+        return countsByLabel.entrySet().stream()
+                .map(entry -> describeAnomaly(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    /** Returns what fails the check of a group: what its mode promises not to happen, or what a witness may not see. */
-    private static Stream<? extends Findings.Kind> failing(Event group) {
-        if (!group.has("processed")) {
+    /**
+     * Returns the anomalies that would fail the verdict. They are fixed for the witness proxy's check, whereas in a
+     * processing check they depend on the guarantees of the group's processing mode.
+     */
+    private static Stream<? extends Findings.Kind> failingAnomalies(Event verdict) {
+        boolean isFromWitness = !verdict.has("processed");
+        if (isFromWitness) {
             return Stream.of(ConsumerAnomaly.values()).filter(anomaly -> anomaly.fails);
         }
-        Stream<ProcessingMode> modes = Stream.of(ProcessingMode.values());
-        Optional<ProcessingMode> mode = modes.filter(known -> known.toString().equals(group.value("mode")))
+
+        Optional<ProcessingMode> mode = Stream.of(ProcessingMode.values())
+                .filter(candidate -> candidate.toString().equals(verdict.value("mode")))
                 .findFirst();
         return Stream.of(ProcessingAnomaly.values())
                 .filter(anomaly -> mode.map(anomaly::fails).orElse(true));
     }
 
-    /** @param finding as the checks name it */
-    private String inWords(String finding, long count) {
-        return switch (finding) {
-            case "skipped" -> words.say("skipped {0} {0|record|records}", count);
-            case "processed twice" -> words.say("processed {0} {0|record|records} twice", count);
-            case "out of order" -> words.say("processed {0} {0|record|records} out of order", count);
-            case "committed early" -> words.say("committed {0} {0|record|records} before processing", count);
-            case "backwards" -> words.say("committed backwards {0} {0|time|times}", count);
-            case "phantoms" -> words.say("processed {0} {0|record that is|records that are} not in the log", count);
-            case "without output" -> words.say("left {0} {0|record|records} without output", count);
-            case "output twice" -> words.say("wrote the output of {0} {0|record|records} twice", count);
-            case "aborted outputs" -> words.say("left {0} aborted {0|output|outputs}", count);
-            case "ahead of the log" -> words.say("committed {0} {0|offset|offsets} beyond the log", count);
-            default -> words.say("have {0} {1}", count, finding);
+    /** Converts an anomaly's label, as the checks print it, into a phrase that can follow "The consumers". */
+    private String describeAnomaly(String label, long count) {
+        return switch (label) {
+            case "skipped" -> translator.say("skipped {0} {0|record|records}", count);
+            case "processed twice" -> translator.say("processed {0} {0|record|records} twice", count);
+            case "out of order" -> translator.say("processed {0} {0|record|records} out of order", count);
+            case "committed early" -> translator.say("committed {0} {0|record|records} before processing", count);
+            case "backwards" -> translator.say("committed backwards {0} {0|time|times}", count);
+            case "phantoms" ->
+                translator.say("processed {0} {0|record that is|records that are} not in the log", count);
+            case "without output" -> translator.say("left {0} {0|record|records} without output", count);
+            case "output twice" -> translator.say("wrote the output of {0} {0|record|records} twice", count);
+            case "aborted outputs" -> translator.say("left {0} aborted {0|output|outputs}", count);
+            case "ahead of the log" -> translator.say("committed {0} {0|offset|offsets} beyond the log", count);
+            default -> translator.say("have {0} {1}", count, label);
         };
     }
 
-    // ---- What is not proved ----
-
-    List<String> doubts() {
-        List<Event> open = verdicts.with("incomplete", PROCESSING, CONSUMERS);
-        if (open.isEmpty()) {
+    /** Returns sentences about the inconclusive checks. */
+    List<String> caveats() {
+        List<Event> inconclusive = verdicts.with("incomplete", PROCESSING, CONSUMERS);
+        if (inconclusive.isEmpty()) {
             return List.of();
         }
-        List<String> doubts = new ArrayList<>(List.of(words.say("Not all that the consumers did could be judged.")));
-        doubts.addAll(ReportTranslator.reasons(open.stream().flatMap(group -> group.list("incomplete").stream())));
-        return doubts;
+
+        Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
+        List<String> caveats = new ArrayList<>();
+        caveats.add(translator.say("Not all that the consumers did could be judged."));
+        caveats.addAll(ReportTranslator.joinReasons(reasons));
+        return caveats;
     }
 
-    // ---- What is as it should be ----
-
-    List<String> remarks() {
-        if (verdicts.with("pass", PROCESSING, CONSUMERS).size()
-                < verdicts.of(PROCESSING, CONSUMERS).size()) {
+    /** Returns a sentence for each type of check, but only if all groups passed all checks. */
+    List<String> passedChecks() {
+        List<Event> all = verdicts.of(PROCESSING, CONSUMERS);
+        List<Event> passed = verdicts.with("pass", PROCESSING, CONSUMERS);
+        if (passed.size() < all.size()) {
             return List.of();
         }
-        List<String> remarks = new ArrayList<>();
+
+        List<String> sentences = new ArrayList<>();
         if (!verdicts.of(PROCESSING).isEmpty()) {
-            remarks.add(ofProcessed(verdicts.of(PROCESSING)));
+            sentences.add(describeProcessing(verdicts.of(PROCESSING)));
         }
         if (!verdicts.of(CONSUMERS).isEmpty()) {
-            remarks.add(ofWitnessed(verdicts.of(CONSUMERS)));
+            sentences.add(describeDelivery(verdicts.of(CONSUMERS)));
         }
-        return remarks;
+        return sentences;
     }
 
-    private String ofProcessed(List<Event> groups) {
-        List<String> modes = groups.stream()
-                .filter(group -> Verdicts.count(List.of(group), "skipped", "processedTwice") > 0)
-                .map(group -> group.text("mode", ""))
+    private String describeProcessing(List<Event> processingVerdicts) {
+        List<String> modesWithAnomalies = processingVerdicts.stream()
+                .filter(verdict -> Verdicts.count(List.of(verdict), "skipped", "processedTwice") > 0)
+                .map(verdict -> verdict.text("mode", ""))
                 .distinct()
                 .toList();
-        if (modes.isEmpty()) {
-            return words.say("The consumers skipped none, and processed none twice.");
+        if (modesWithAnomalies.isEmpty()) {
+            return translator.say("The consumers skipped none, and processed none twice.");
         }
-        return words.say(
+
+        return translator.say(
                 "The consumers skipped {0}, and processed {1} twice, as {2} {3|permits|permit}.",
-                orNone(Verdicts.count(groups, "skipped")),
-                orNone(Verdicts.count(groups, "processedTwice")),
-                words.list(modes),
-                modes.size());
+                countOrNone(Verdicts.count(processingVerdicts, "skipped")),
+                countOrNone(Verdicts.count(processingVerdicts, "processedTwice")),
+                translator.list(modesWithAnomalies),
+                modesWithAnomalies.size());
     }
 
-    private String ofWitnessed(List<Event> groups) {
-        long twice = Verdicts.count(groups, ConsumerAnomaly.TWICE.field());
-        String delivered = twice == 0
-                ? words.say("No record was delivered to the consumers twice")
-                : words.say("{0} {0|record was|records were} delivered to the consumers more than once", twice);
-        return delivered + words.say(", and they committed none that was not delivered.");
+    private String describeDelivery(List<Event> witnessVerdicts) {
+        long redelivered = Verdicts.count(witnessVerdicts, ConsumerAnomaly.TWICE.field());
+        String firstClause = redelivered == 0
+                ? translator.say("No record was delivered to the consumers twice")
+                : translator.say(
+                        "{0} {0|record was|records were} delivered to the consumers more than once", redelivered);
+        return firstClause + translator.say(", and they committed none that was not delivered.");
     }
 
-    private String orNone(long count) {
-        return count == 0 ? words.say("none") : words.number(count);
+    private String countOrNone(long count) {
+        return count == 0 ? translator.say("none") : translator.number(count);
     }
 }

@@ -5,165 +5,162 @@ import java.util.Optional;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.events.Event;
 
-/** What was broken in a run: how much of the cluster at a time, how often in all, and whether it is back. */
+/** Describes a run's faults: the cluster's state after each one, their total number, and whether nodes recovered. */
 final class FaultSummary {
-    private static final long TOGETHER_US = 1_000_000;
+    /** Faults that follow within this time count toward the state after the first fault. */
+    private static final long SIMULTANEOUS_US = 1_000_000;
+
+    private static final long END_OF_RUN = Long.MAX_VALUE;
 
     private final RunModel run;
-    private final ReportTranslator words;
+    private final ReportTranslator translator;
 
-    FaultSummary(RunModel run, ReportTranslator words) {
+    FaultSummary(RunModel run, ReportTranslator translator) {
         this.run = run;
-        this.words = words;
+        this.translator = translator;
     }
 
-    // ---- At a time ----
-
-    /** Returns how the cluster was after a fault. */
-    String stateAfter(Outage.Fault fault) {
+    /** Describes the cluster's state after a fault, for example "when 1 of 3 nodes was down". */
+    String describeStateAfter(Outage.Fault fault) {
         String mode = FaultCosts.modeOf(fault);
         if (mode.startsWith("cut")) {
-            return words.say("when links between nodes were cut");
+            return translator.say("when links between nodes were cut");
         }
         if (mode.equals("slow")) {
-            return words.say("when links between nodes were slow by {0} ms", fault.delayMs());
+            return translator.say("when links between nodes were slow by {0} ms", fault.delayMs());
         }
-        long broken = countBroken(Event.micros(fault.completed()) + TOGETHER_US);
-        if (!(run.setup.get("nodes") instanceof Number all)) {
-            return words.say("when {0} {0|node was|nodes were} broken", broken);
+
+        long faulted = countFaultedNodesAt(Event.micros(fault.completed()) + SIMULTANEOUS_US);
+        if (!(run.setup.get("nodes") instanceof Number total)) {
+            return translator.say("when {0} {0|node was|nodes were} broken", faulted);
         }
-        boolean isSilent = mode.equals("pause") || mode.equals("disconnect");
-        return isSilent
-                ? words.say("when {0} of {1} {1|node|nodes} did not answer", broken, all)
-                : words.say("when {0} of {1} {1|node|nodes} {0|was|were} down", broken, all);
+
+        boolean isUnresponsive = mode.equals("pause") || mode.equals("disconnect");
+        return isUnresponsive
+                ? translator.say("when {0} of {1} {1|node|nodes} did not answer", faulted, total)
+                : translator.say("when {0} of {1} {1|node|nodes} {0|was|were} down", faulted, total);
     }
 
-    private long countBroken(long time) {
+    /** Counts the nodes that had a fault and had not been restored by the given time. */
+    private long countFaultedNodesAt(long timeUs) {
         return run.faults.stream()
                 .map(RunModel.Mark::node)
                 .distinct()
-                .filter(node -> lastOf(run.faults, node, time) > lastOf(run.restorations, node, time))
+                .filter(node -> latestMarkUs(run.faults, node, timeUs) > latestMarkUs(run.restorations, node, timeUs))
                 .count();
     }
 
-    /** Returns when something was last done to a node, up to a time; 0 if nothing was. */
-    private static long lastOf(List<RunModel.Mark> marks, long node, long time) {
+    /** Returns the time of the node's latest mark at or before {@code untilUs}, or 0 if it has none. */
+    private static long latestMarkUs(List<RunModel.Mark> marks, long node, long untilUs) {
         return marks.stream()
-                .filter(mark -> mark.node() == node && mark.time() <= time)
+                .filter(mark -> mark.node() == node && mark.time() <= untilUs)
                 .mapToLong(RunModel.Mark::time)
                 .max()
                 .orElse(0);
     }
 
-    static String stateOfMembers(int members, String mode, ReportTranslator words) {
-        return mode.equals("kill")
-                ? words.say("when {0} {0|consumer was|consumers were} killed", members)
-                : words.say("when {0} {0|consumer was|consumers were} paused", members);
-    }
-
-    // ---- In all ----
-
-    /** Returns what was broken, if anything was, and whether it is back. */
-    Optional<StatusLine> check() {
+    /** Summarizes the node faults. A run without any gets a summary of its link faults or, lastly, consumer faults. */
+    Optional<StatusLine> statusLine() {
         List<Outage> outages = run.costs.outages();
         if (!run.faults.isEmpty()) {
-            return Optional.of(ofNodes(outages));
+            return Optional.of(summarizeNodeFaults(outages));
         }
         if (!outages.isEmpty()) {
-            return Optional.of(new StatusLine(Severity.NONE, ofLinks(outages)));
+            return Optional.of(new StatusLine(Severity.NONE, describeLinkFaults(outages)));
         }
-        return Optional.of(run.consumers.faults())
-                .filter(faults -> !faults.isEmpty())
-                .map(faults -> new StatusLine(Severity.NONE, ofMembers(faults)));
+
+        List<ConsumerGroups.Fault> consumerFaults = run.consumers.faults();
+        if (!consumerFaults.isEmpty()) {
+            return Optional.of(new StatusLine(Severity.NONE, describeConsumerFaults(consumerFaults)));
+        }
+        return Optional.empty();
     }
 
-    private String ofMembers(List<ConsumerGroups.Fault> faults) {
-        int all = faults.size();
+    private String describeConsumerFaults(List<ConsumerGroups.Fault> faults) {
+        int total = faults.size();
         long killed =
                 faults.stream().filter(fault -> fault.state().equals("killed")).count();
-        String label = words.say("{0|consumer|consumers} killed or paused", all);
-        if (killed == all) {
-            label = words.say("{0|consumer|consumers} killed", all);
-        }
+
+        String label;
         if (killed == 0) {
-            label = words.say("{0|consumer|consumers} paused", all);
+            label = translator.say("{0|consumer|consumers} paused", total);
+        } else if (killed == total) {
+            label = translator.say("{0|consumer|consumers} killed", total);
+        } else {
+            label = translator.say("{0|consumer|consumers} killed or paused", total);
         }
-        return words.number(all) + " " + label;
+        return translator.number(total) + " " + label;
     }
 
-    private String ofLinks(List<Outage> outages) {
-        int all = outages.size();
-        if (all > 1) {
-            return words.number(all) + " " + words.say("{0|fault|faults} of links between nodes", all);
+    private String describeLinkFaults(List<Outage> outages) {
+        int total = outages.size();
+        if (total > 1) {
+            return translator.number(total) + " " + translator.say("{0|fault|faults} of links between nodes", total);
         }
-        return all + " "
-                + switch (FaultCosts.modeOf(outages.get(0).fault())) {
-                    case "cut off" -> words.say("node cut off from the others");
-                    case "cut" -> words.say("cut of links between nodes");
-                    default -> words.say("slow link between nodes");
-                };
+
+        String label = switch (FaultCosts.modeOf(outages.get(0).fault())) {
+            case "cut off" -> translator.say("node cut off from the others");
+            case "cut" -> translator.say("cut of links between nodes");
+            default -> translator.say("slow link between nodes");
+        };
+        return total + " " + label;
     }
 
-    private StatusLine ofNodes(List<Outage> outages) {
-        long nodes = run.faults.stream().map(RunModel.Mark::node).distinct().count();
-        boolean isAllBack = countBack() == nodes;
-        boolean isInSync = isAllBack
+    private StatusLine summarizeNodeFaults(List<Outage> outages) {
+        long faulted = run.faults.stream().map(RunModel.Mark::node).distinct().count();
+        long restored = faulted - countFaultedNodesAt(END_OF_RUN);
+        String text = describeNodeFaults(faulted) + describeRecovery(faulted, restored);
+
+        boolean isInSync = restored == faulted
                 && !outages.isEmpty()
                 && outages.stream().allMatch(outage -> outage.moments().inSync() != null);
-        String sync = isInSync ? words.say(" in sync") : "";
-        return new StatusLine(
-                isInSync ? Severity.PASS : Severity.NONE, whatWasDone(nodes) + back(nodes, isAllBack) + sync);
+        return isInSync
+                ? new StatusLine(Severity.PASS, text + translator.say(" in sync"))
+                : new StatusLine(Severity.NONE, text);
     }
 
-    private String whatWasDone(long nodes) {
+    private String describeNodeFaults(long nodes) {
         int faults = run.faults.size();
-        boolean areControllers =
+        boolean areAllControllers =
                 run.faults.stream().allMatch(fault -> run.controllersOnly.contains((int) fault.node()));
         if (faults > nodes) {
-            return words.number(faults) + " "
-                    + (areControllers
-                            ? words.say("{0|fault|faults} of {1} {1|controller|controllers}", faults, nodes)
-                            : words.say("{0|fault|faults} of {1} {1|node|nodes}", faults, nodes));
+            String label = areAllControllers
+                    ? translator.say("{0|fault|faults} of {1} {1|controller|controllers}", faults, nodes)
+                    : translator.say("{0|fault|faults} of {1} {1|node|nodes}", faults, nodes);
+            return translator.number(faults) + " " + label;
         }
-        String noun =
-                areControllers ? words.say("{0|controller|controllers}", nodes) : words.say("{0|node|nodes}", nodes);
-        return words.number(nodes) + " " + done(nodes, noun);
+
+        String noun = areAllControllers
+                ? translator.say("{0|controller|controllers}", nodes)
+                : translator.say("{0|node|nodes}", nodes);
+        return translator.number(nodes) + " " + describeFaultMode(nodes, noun);
     }
 
-    /** Returns what has happened to nodes. The number is for languages in which it changes the word. */
-    private String done(long nodes, String noun) {
+    /** The English texts ignore the node count, but translations need it to inflect the verb. */
+    private String describeFaultMode(long nodes, String noun) {
         List<String> modes =
                 run.faults.stream().map(RunModel.Mark::mode).distinct().toList();
-        return switch (modes.size() == 1 ? modes.get(0) : "several") {
-            case "kill" -> words.say("{1} killed", nodes, noun);
-            case "stop" -> words.say("{1} stopped", nodes, noun);
-            case "pause" -> words.say("{1} paused", nodes, noun);
-            case "disconnect" -> words.say("{1} disconnected", nodes, noun);
-            case RunModel.POWER_CUT -> words.say("{1} without power", nodes, noun);
-            default -> words.say("{1} broken", nodes, noun);
+        String mode = modes.size() == 1 ? modes.get(0) : "several";
+        return switch (mode) {
+            case "kill" -> translator.say("{1} killed", nodes, noun);
+            case "stop" -> translator.say("{1} stopped", nodes, noun);
+            case "pause" -> translator.say("{1} paused", nodes, noun);
+            case "disconnect" -> translator.say("{1} disconnected", nodes, noun);
+            case RunModel.POWER_CUT -> translator.say("{1} without power", nodes, noun);
+            default -> translator.say("{1} broken", nodes, noun);
         };
     }
 
-    private long countBack() {
-        return run.faults.stream()
-                .map(RunModel.Mark::node)
-                .distinct()
-                .filter(node ->
-                        lastOf(run.restorations, node, Long.MAX_VALUE) >= lastOf(run.faults, node, Long.MAX_VALUE))
-                .count();
-    }
-
-    private String back(long nodes, boolean isAllBack) {
-        long back = countBack();
-        if (back == 0) {
-            return words.say(", not back", nodes);
+    private String describeRecovery(long faulted, long restored) {
+        if (restored == 0) {
+            return translator.say(", not back", faulted);
         }
-        if (!isAllBack) {
-            return words.say(", {0} of them back", back);
+        if (restored < faulted) {
+            return translator.say(", {0} of them back", restored);
         }
-        if (nodes == 1) {
-            return words.say(", back");
+        if (faulted == 1) {
+            return translator.say(", back");
         }
-        return nodes == 2 ? words.say(", both back") : words.say(", all back");
+        return faulted == 2 ? translator.say(", both back") : translator.say(", all back");
     }
 }

@@ -3,9 +3,13 @@ package scripts.lib.analysis.report;
 import java.util.List;
 import scripts.lib.core.events.Event;
 
-/** An answer about a mystery, as {@code verdict.json} has it; an empty one was not given. */
-record GivenAnswer(String question, String answer, boolean isRight, String solution, String reason) {
-    static GivenAnswer of(Event json) {
+/**
+ * A student's answer to a mystery question, as stored in {@code verdict.json}.
+ *
+ * @param answer empty if the student didn't answer the question
+ */
+record GivenAnswer(String question, String answer, boolean isCorrect, String solution, String reason) {
+    static GivenAnswer fromJson(Event json) {
         return new GivenAnswer(
                 json.text("question"),
                 json.text("answer", ""),
@@ -14,28 +18,33 @@ record GivenAnswer(String question, String answer, boolean isRight, String solut
                 json.text("reason", ""));
     }
 
-    /** Returns the part of the page that has a run's answers. */
-    static Html section(List<GivenAnswer> answers, ReportTranslator words) {
+    /** Renders the section of the report that lists a run's answers. */
+    static Html renderSection(List<GivenAnswer> answers, ReportTranslator translator) {
         Html list = Html.of("ul").with("class", "answers");
-        answers.forEach(answer -> list.add(answer.item(words)));
-        return Html.of("section").add(Html.of("h2", words.say("The mystery"))).add(list);
-    }
-
-    private Html item(ReportTranslator words) {
-        Html item = Html.of("li").with("class", isRight ? "right" : "wrong").add(Html.of("b", question));
-        if (!answer.isEmpty()) {
-            item.text(" " + answer + ": ");
+        for (GivenAnswer answer : answers) {
+            list.add(answer.renderItem(translator));
         }
-        item.text(answer.isEmpty() ? " " : "").add(Html.of("em", outcome(words)));
-        String solved = isRight ? "" : words.say("It is: {0}.", solution);
-        return item.add(Html.of("p", ReportTranslator.paragraph(List.of(solved, reason)))
-                .with("class", "of"));
+        return Html.of("section")
+                .add(Html.of("h2", translator.say("The mystery")))
+                .add(list);
     }
 
-    private String outcome(ReportTranslator words) {
+    private Html renderItem(ReportTranslator translator) {
+        String correction = isCorrect ? "" : translator.say("It is: {0}.", solution);
+        String explanation = ReportTranslator.paragraph(List.of(correction, reason));
+
+        return Html.of("li")
+                .with("class", isCorrect ? "right" : "wrong")
+                .add(Html.of("b", question))
+                .text(answer.isEmpty() ? " " : " " + answer + ": ")
+                .add(Html.of("em", describeOutcome(translator)))
+                .add(Html.of("p", explanation).with("class", "of"));
+    }
+
+    private String describeOutcome(ReportTranslator translator) {
         if (answer.isEmpty()) {
-            return words.say("not answered");
+            return translator.say("not answered");
         }
-        return isRight ? words.say("right") : words.say("wrong");
+        return isCorrect ? translator.say("right") : translator.say("wrong");
     }
 }

@@ -4,127 +4,142 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The main thing of a run in one sentence, and how good it is.
+ * The main result of a run in one sentence, with the details that appear below it.
  *
- * @param lead what else has to be said at once: what explains it, or what the faults cost
- * @param checks what else was found
+ * @param explanation sentences that explain the result or, if it needs no explanation, state the impact of the faults
+ * @param statusLines the remaining findings
  */
-record Headline(Severity tone, String sentence, List<String> lead, List<StatusLine> checks) {
-    /** Returns whether nothing more is to come: the run was checked, or has ended without. */
-    boolean isFinal() {
-        return tone != Severity.NONE;
-    }
-
-    /** Returns what the checks of a run say, or why there were none. */
-    static Headline of(RunModel run, Optional<VerdictFile> end, ReportTranslator words) {
+record Headline(Severity severity, String sentence, List<String> explanation, List<StatusLine> statusLines) {
+    /** Derives the headline from the run's checks, or from the reason why the run has none. */
+    static Headline of(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         if (!run.isChecked()) {
-            return end.map(ended -> ended(run, ended, words)).orElseGet(() -> unchecked(run, words));
+            return verdictFile.isPresent()
+                    ? fromVerdictFile(run, verdictFile.get(), translator)
+                    : withoutVerdict(run, translator);
         }
-        Headline checked = checked(new CheckResults(run, words), end, words);
-        return end.filter(ended -> saysMore(ended, checked))
-                .map(ended -> ended(run, ended, words).with(checked))
-                .orElse(checked);
+
+        Headline checked = fromChecks(new CheckResults(run, translator), verdictFile, translator);
+        if (verdictFile.isPresent() && takesPrecedence(verdictFile.get(), checked)) {
+            return fromVerdictFile(run, verdictFile.get(), translator).withCompletedChecks(checked);
+        }
+        return checked;
     }
 
-    /** What a check has proved wrong counts, also in a run that broke off. */
-    private static boolean saysMore(VerdictFile end, Headline checked) {
-        boolean isWorse = toneOf(end).compareTo(checked.tone) < 0;
-        return isWorse || end.brokeOff() && checked.tone != Severity.FAIL;
+    /** Returns true if the run was checked, or if it ended without checks. */
+    boolean isFinal() {
+        return severity != Severity.NONE;
     }
 
-    private static Headline checked(CheckResults results, Optional<VerdictFile> end, ReportTranslator words) {
+    /** Appends status lines, and uses the impact of the faults as the explanation if the headline has none. */
+    Headline withDetails(List<String> impact, List<StatusLine> extraLines) {
+        List<StatusLine> lines =
+                Stream.concat(statusLines.stream(), extraLines.stream()).toList();
+        return new Headline(severity, sentence, explanation.isEmpty() ? impact : explanation, lines);
+    }
+
+    /** A failed check remains the headline even if the run was aborted. */
+    private static boolean takesPrecedence(VerdictFile verdictFile, Headline checked) {
+        boolean isWorse = severityOf(verdictFile).compareTo(checked.severity) < 0;
+        return isWorse || (verdictFile.isAborted() && checked.severity != Severity.FAIL);
+    }
+
+    private static Headline fromChecks(
+            CheckResults results, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         List<String> failures = results.failures();
-        List<String> doubts = results.doubts();
+        List<String> caveats = results.caveats();
+
         if (!failures.isEmpty()) {
-            List<StatusLine> checks = new ArrayList<>(checks(Severity.FAIL, failures.subList(1, failures.size())));
-            checks.addAll(checks(Severity.INCOMPLETE, doubts));
-            checks.addAll(results.checks());
-            return new Headline(Severity.FAIL, failures.get(0), results.whyLost(end), checks);
+            List<StatusLine> lines = new ArrayList<>(toStatusLines(Severity.FAIL, allButFirst(failures)));
+            lines.addAll(toStatusLines(Severity.INCOMPLETE, caveats));
+            lines.addAll(results.statusLines());
+            return new Headline(Severity.FAIL, failures.get(0), results.explainLoss(verdictFile), lines);
         }
-        if (!doubts.isEmpty()) {
-            List<String> why = new ArrayList<>(doubts.subList(1, doubts.size()));
+
+        if (!caveats.isEmpty()) {
+            List<String> explanation = new ArrayList<>(allButFirst(caveats));
             if (results.isDeliveryChecked()) {
-                why.add(words.say("No record was found lost."));
+                explanation.add(translator.say("No record was found lost."));
             }
-            return new Headline(Severity.INCOMPLETE, doubts.get(0), why, results.checks());
+            return new Headline(Severity.INCOMPLETE, caveats.get(0), explanation, results.statusLines());
         }
-        List<StatusLine> checks = results.checks();
+
+        List<StatusLine> lines = results.statusLines();
         return results.isDeliveryChecked()
-                ? new Headline(Severity.PASS, results.nothingLost(), List.of(), checks)
-                : new Headline(Severity.PASS, checks.get(0).words(), List.of(), checks.subList(1, checks.size()));
+                ? new Headline(Severity.PASS, results.describeNoLoss(), List.of(), lines)
+                : new Headline(Severity.PASS, lines.get(0).text(), List.of(), allButFirst(lines));
     }
 
-    private static List<StatusLine> checks(Severity tone, List<String> sentences) {
+    private static Headline fromVerdictFile(RunModel run, VerdictFile verdictFile, ReportTranslator translator) {
+        Severity severity = severityOf(verdictFile);
+        String message = verdictFile.message();
+        OptionalInt unfinishedStep = firstUnfinishedStep(run);
+        if (unfinishedStep.isEmpty()) {
+            return new Headline(severity, message, List.of(), List.of());
+        }
+
+        // A message that names the step also explains why it failed, and can be too long for a heading.
+        int step = unfinishedStep.getAsInt();
+        if (message.contains(run.steps.get(step).name())) {
+            return new Headline(severity, describeAbort(run, step, translator), List.of(message), List.of());
+        }
+        return new Headline(severity, message, List.of(describeStep(run, step, translator)), List.of());
+    }
+
+    private static Headline withoutVerdict(RunModel run, ReportTranslator translator) {
+        OptionalInt unfinishedStep = firstUnfinishedStep(run);
+        if (unfinishedStep.isEmpty()) {
+            String sentence = translator.say("Nothing was checked: no verdict is in the events.");
+            return new Headline(Severity.NONE, sentence, List.of(), List.of());
+        }
+
+        int step = unfinishedStep.getAsInt();
+        List<String> explanation = List.of(describeStep(run, step, translator));
+        return new Headline(Severity.NONE, describeAbort(run, step, translator), explanation, List.of());
+    }
+
+    /** Adds the results of the checks that completed before the run was aborted. */
+    private Headline withCompletedChecks(Headline checked) {
+        List<StatusLine> lines = new ArrayList<>();
+        if (checked.severity != Severity.PASS) {
+            lines.add(new StatusLine(checked.severity, checked.sentence));
+        }
+        lines.addAll(checked.statusLines);
+        return new Headline(severity, sentence, explanation, lines);
+    }
+
+    private static OptionalInt firstUnfinishedStep(RunModel run) {
+        return IntStream.range(0, run.steps.size())
+                .filter(i -> run.steps.get(i).to() == null)
+                .findFirst();
+    }
+
+    private static String describeAbort(RunModel run, int stepIndex, ReportTranslator translator) {
+        return run.isChecked()
+                ? translator.say("The run broke off in step {0}: not everything was checked.", stepIndex + 1)
+                : translator.say("The run broke off in step {0}: nothing was checked.", stepIndex + 1);
+    }
+
+    private static String describeStep(RunModel run, int stepIndex, ReportTranslator translator) {
+        String name = run.steps.get(stepIndex).name();
+        return translator.say("Step {0}: {1}.", stepIndex + 1, name);
+    }
+
+    private static Severity severityOf(VerdictFile verdictFile) {
+        return Severity.valueOf(verdictFile.verdict().toUpperCase(Locale.ROOT));
+    }
+
+    private static List<StatusLine> toStatusLines(Severity severity, List<String> sentences) {
         return sentences.stream()
-                .map(sentence -> new StatusLine(tone, sentence))
+                .map(sentence -> new StatusLine(severity, sentence))
                 .toList();
     }
 
-    // ---- Without the checks ----
-
-    private static Severity toneOf(VerdictFile end) {
-        return Severity.valueOf(end.verdict().toUpperCase(Locale.ROOT));
-    }
-
-    /** Why a step did not end may be long, and stands below. */
-    private static Headline ended(RunModel run, VerdictFile end, ReportTranslator words) {
-        Optional<Integer> open = openSteps(run).findFirst();
-        if (open.isEmpty()) {
-            return new Headline(toneOf(end), end.sentence(), List.of(), List.of());
-        }
-        int step = open.get();
-        return end.sentence().contains(run.steps.get(step).name())
-                ? new Headline(toneOf(end), brokeOff(run, step, words), List.of(end.sentence()), List.of())
-                : new Headline(toneOf(end), end.sentence(), List.of(nameOf(run, step, words)), List.of());
-    }
-
-    private static String brokeOff(RunModel run, int step, ReportTranslator words) {
-        return run.isChecked()
-                ? words.say("The run broke off in step {0}: not everything was checked.", step + 1)
-                : words.say("The run broke off in step {0}: nothing was checked.", step + 1);
-    }
-
-    private static String nameOf(RunModel run, int step, ReportTranslator words) {
-        return words.say("Step {0}: {1}.", step + 1, run.steps.get(step).name());
-    }
-
-    /** Adds what was checked before a run broke off. */
-    private Headline with(Headline checked) {
-        List<StatusLine> checks = new ArrayList<>(checked.checks);
-        if (checked.tone != Severity.PASS) {
-            checks.add(0, new StatusLine(checked.tone, checked.sentence));
-        }
-        return new Headline(tone, sentence, lead, checks);
-    }
-
-    /** Adds what the faults cost, if there is nothing to explain, and what else is known. */
-    Headline with(List<String> costs, List<StatusLine> others) {
-        return new Headline(
-                tone,
-                sentence,
-                lead.isEmpty() ? costs : lead,
-                Stream.concat(checks.stream(), others.stream()).toList());
-    }
-
-    private static Stream<Integer> openSteps(RunModel run) {
-        return IntStream.range(0, run.steps.size())
-                .filter(i -> run.steps.get(i).to() == null)
-                .boxed();
-    }
-
-    private static Headline unchecked(RunModel run, ReportTranslator words) {
-        return openSteps(run)
-                .map(i ->
-                        new Headline(Severity.NONE, brokeOff(run, i, words), List.of(nameOf(run, i, words)), List.of()))
-                .findFirst()
-                .orElseGet(() -> new Headline(
-                        Severity.NONE,
-                        words.say("Nothing was checked: no verdict is in the events."),
-                        List.of(),
-                        List.of()));
+    private static <T> List<T> allButFirst(List<T> list) {
+        return list.subList(1, list.size());
     }
 }

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** An element of the page with its attributes and content. Text is never markup, wherever it comes from. */
+/** Builds an HTML element. All text and attribute values are escaped, so they may come from untrusted input. */
 public final class Html {
-    /** A name that sets the direction of text would turn the words after it as well. */
+    /** If a name contained one of these bidirectional control characters, it could reverse the text that follows. */
     static final String DIRECTIONS = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
 
-    /** Among them half a character, which a file cannot have. */
-    private static final Pattern HARMFUL = Pattern.compile("[\\p{Cs}" + DIRECTIONS + "]");
+    /** Matches bidirectional control characters, and unpaired surrogates, which can't be encoded as UTF-8. */
+    private static final Pattern UNSAFE_CHARACTER = Pattern.compile("[\\p{Cs}" + DIRECTIONS + "]");
 
     private final String tag;
     private final Map<String, String> attributes = new LinkedHashMap<>();
@@ -30,21 +30,24 @@ public final class Html {
         return new Html(tag).text(text);
     }
 
-    /** Returns the markup of several elements. */
+    /** Concatenates the markup of several elements. */
     public static String join(List<Html> elements) {
         return elements.stream().map(Html::toString).collect(Collectors.joining());
     }
 
+    /** Sets an attribute. */
     public Html with(String name, Object value) {
-        attributes.put(name, "" + value);
+        attributes.put(name, String.valueOf(value));
         return this;
     }
 
+    /** Appends text to the element's content. */
     public Html text(String text) {
-        content.append(escaped(text));
+        content.append(escape(text));
         return this;
     }
 
+    /** Appends the child's current markup. Later changes to the child have no effect on this element. */
     public Html add(Html child) {
         content.append(child);
         return this;
@@ -55,8 +58,9 @@ public final class Html {
         return this;
     }
 
-    private static String escaped(String text) {
-        return HARMFUL.matcher(text)
+    private static String escape(String text) {
+        return UNSAFE_CHARACTER
+                .matcher(text)
                 .replaceAll("\ufffd")
                 .replace("&", "&amp;")
                 .replace("<", "&lt;")
@@ -66,17 +70,10 @@ public final class Html {
 
     @Override
     public String toString() {
-        StringBuilder html = new StringBuilder("<").append(tag);
-        attributes.forEach((name, value) -> html.append(' ')
-                .append(name)
-                .append("=\"")
-                .append(escaped(value))
-                .append('"'));
-        return html.append('>')
-                .append(content)
-                .append("</")
-                .append(tag)
-                .append('>')
-                .toString();
+        StringBuilder startTag = new StringBuilder("<" + tag);
+        attributes.forEach((name, value) -> startTag.append(" " + name + "=\"" + escape(value) + "\""));
+        startTag.append(">");
+
+        return startTag.toString() + content + "</" + tag + ">";
     }
 }

@@ -4,69 +4,71 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Says in a sentence what a run's faults cost: how long writes, or records, had to wait. */
+/** Summarizes how long a run's faults stalled producers and consumers, in one sentence for each. */
 final class ImpactSummary {
-    private static final double NOTICEABLE_SECONDS = 1;
+    private static final double MIN_STALL_SECONDS = 1;
 
     private final List<Incident> incidents;
-    private final ReportTranslator words;
+    private final ReportTranslator translator;
 
-    ImpactSummary(List<Incident> incidents, ReportTranslator words) {
+    ImpactSummary(List<Incident> incidents, ReportTranslator translator) {
         this.incidents = incidents;
-        this.words = words;
+        this.translator = translator;
     }
 
-    /** Returns nothing if there was no fault, or nobody can tell. */
+    /** Returns an empty list if the run had no faults, or if their impact is unknown. */
     List<String> sentences() {
-        List<Incident> waits = incidents.stream()
-                .filter(incident -> incident.seconds() >= NOTICEABLE_SECONDS)
+        List<Incident> stalls = incidents.stream()
+                .filter(incident -> incident.seconds() >= MIN_STALL_SECONDS)
                 .toList();
-        if (waits.isEmpty()) {
-            return withoutAny();
+        if (stalls.isEmpty()) {
+            return explainAbsenceOfStalls();
         }
+
+        List<Incident> writeStalls =
+                stalls.stream().filter(stall -> !stall.isOfConsumers()).toList();
+        List<Incident> consumerStalls =
+                stalls.stream().filter(Incident::isOfConsumers).toList();
+
         List<String> sentences = new ArrayList<>();
-        List<Incident> ofWrites =
-                waits.stream().filter(incident -> !incident.isOfConsumers()).toList();
-        List<Incident> ofRecords =
-                waits.stream().filter(incident -> incident.isOfConsumers()).toList();
-        if (!ofWrites.isEmpty()) {
-            sentences.add(words.say("Writes waited {0}.", inWords(ofWrites)));
+        if (!writeStalls.isEmpty()) {
+            sentences.add(translator.say("Writes waited {0}.", describeStalls(writeStalls)));
         }
-        if (!ofRecords.isEmpty()) {
-            sentences.add(words.say("Records waited for a consumer {0}.", inWords(ofRecords)));
+        if (!consumerStalls.isEmpty()) {
+            sentences.add(translator.say("Records waited for a consumer {0}.", describeStalls(consumerStalls)));
         }
         return sentences;
     }
 
-    /** Returns why nobody waited, if that is the same after each fault. */
-    private List<String> withoutAny() {
-        List<String> remarks = incidents.stream()
-                .filter(incident -> incident.phases().isEmpty())
-                .map(Incident::remark)
-                .distinct()
-                .toList();
-        boolean isOneForAll = remarks.size() == 1
-                && incidents.stream().allMatch(incident -> incident.phases().isEmpty());
-        return isOneForAll ? List.of(ReportTranslator.capitalized(remarks.get(0)) + ".") : List.of();
+    /** Returns a sentence only if no fault caused any wait, and the same remark applies to all faults. */
+    private List<String> explainAbsenceOfStalls() {
+        if (incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())) {
+            return List.of();
+        }
+
+        List<String> remarks =
+                incidents.stream().map(Incident::noWaitRemark).distinct().toList();
+        return remarks.size() == 1 ? List.of(ReportTranslator.capitalize(remarks.get(0)) + ".") : List.of();
     }
 
-    private String inWords(List<Incident> waits) {
-        if (waits.size() == 1) {
-            return upTo(waits.get(0));
+    private String describeStalls(List<Incident> stalls) {
+        if (stalls.size() == 1) {
+            return describeStall(stalls.get(0));
         }
-        if (waits.size() == 2) {
-            return words.say("twice: {0}, and {1}", upTo(waits.get(0)), upTo(waits.get(1)));
+        if (stalls.size() == 2) {
+            return translator.say("twice: {0}, and {1}", describeStall(stalls.get(0)), describeStall(stalls.get(1)));
         }
-        Incident longest = waits.stream()
+
+        Incident longest = stalls.stream()
                 .max(Comparator.comparingDouble(Incident::seconds))
                 .orElseThrow();
-        return words.say("{0} {0|time|times}: {1}", waits.size(), upTo(longest));
+        return translator.say("{0} {0|time|times}: {1}", stalls.size(), describeStall(longest));
     }
 
-    private String upTo(Incident wait) {
-        String seconds = words.duration(wait.seconds());
-        return wait.isOver()
-                ? words.say("up to {0} {1}", seconds, wait.state())
-                : words.say("{0} and more {1}", seconds, wait.state());
+    private String describeStall(Incident stall) {
+        String duration = translator.duration(stall.seconds());
+        return stall.isOver()
+                ? translator.say("up to {0} {1}", duration, stall.state())
+                : translator.say("{0} and more {1}", duration, stall.state());
     }
 }

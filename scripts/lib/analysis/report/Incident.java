@@ -4,73 +4,88 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Something that was done to the cluster or to the consumers, and how long that kept clients waiting: what the page and
- * the terminal draw a bar of.
+ * A fault and the longest wait that it caused for clients. The HTML report and the terminal summary draw it as a bar.
  *
- * @param number of the fault, as outages has it; those of consumers follow. 0: a wait that no fault explains
- * @param state how the cluster, or the group, was then, such as "when 1 of 3 nodes was down"
- * @param at in seconds of the run
- * @param remark what to say if nobody had to wait
+ * @param number the fault's number in the output of {@code outages}, or {@link #NO_FAULT}; consumer faults are numbered
+ *     after all other faults
+ * @param title the name of the fault, such as "kill node 3"
+ * @param state the state of the cluster or group after the fault, such as "when 1 of 3 nodes was down"
+ * @param atSeconds the time of the fault, measured from the start of the run
+ * @param longestWait the wait of the partition that waited longest; it has no phases if no client waited
+ * @param noWaitRemark the text that replaces the bar if no client waited
  */
-public record Incident(int number, String what, String state, double at, Wait longest, String remark) {
-    /** The kinds of phases, in their order. */
-    static final List<String> KINDS = List.of("before", "quorum", "elect", "lead", "ack", "owner", "open");
+public record Incident(int number, String what, String state, double at, Wait longest, String noWaitRemark) {
+    /** The number of an incident for a stall that no fault explains. */
+    static final int NO_FAULT = 0;
 
-    private static final int MOST_SHOWN = 5;
+    /** All kinds of phases, in the order in which they occur. */
+    static final List<String> PHASE_KINDS = List.of("before", "quorum", "elect", "lead", "ack", "owner", "open");
 
-    /** A part of a wait. @param kind as the page's style has it */
-    public record Phase(String kind, double seconds, String words) {}
+    private static final int MAX_SHOWN = 5;
 
-    /** The longest wait of a partition, divided into its phases in their order. @param from in seconds of the run */
+    /**
+     * One part of a wait.
+     *
+     * @param kind one of {@link #PHASE_KINDS}, which is also the phase's CSS class
+     */
+    public record Phase(String kind, double seconds, String description) {}
+
+    /**
+     * The wait of one partition, divided into consecutive phases.
+     *
+     * @param fromSeconds the start of the wait, measured from the start of the run
+     */
     record Wait(double from, List<Phase> phases) {
         double seconds() {
             return phases.stream().mapToDouble(Phase::seconds).sum();
         }
     }
 
-    static String nameOf(String kind, ReportTranslator words) {
+    /** Returns the short name of a kind of phase, for legends and chart labels. */
+    static String nameOf(String kind, ReportTranslator translator) {
         return switch (kind) {
-            case "before" -> words.say("before the fault");
-            case "quorum" -> words.say("no quorum");
-            case "elect" -> words.say("election");
-            case "lead" -> words.say("new leaders");
-            case "ack" -> words.say("first acknowledgement");
-            case "owner" -> words.say("records wait for a consumer");
-            default -> words.say("not over");
+            case "before" -> translator.say("before the fault");
+            case "quorum" -> translator.say("no quorum");
+            case "elect" -> translator.say("election");
+            case "lead" -> translator.say("new leaders");
+            case "ack" -> translator.say("first acknowledgement");
+            case "owner" -> translator.say("records wait for a consumer");
+            default -> translator.say("not over");
         };
     }
 
-    /** Returns those that kept clients waiting for longest, in their order. */
-    public static List<Incident> worst(List<Incident> all) {
-        List<Incident> worst = all.stream()
+    /** Selects the incidents with the longest waits, and keeps them in their original order. */
+    public static List<Incident> worst(List<Incident> incidents) {
+        List<Incident> worst = incidents.stream()
                 .sorted(Comparator.comparingDouble(Incident::seconds).reversed())
-                .limit(MOST_SHOWN)
+                .limit(MAX_SHOWN)
                 .toList();
-        return all.stream().filter(worst::contains).toList();
+        return incidents.stream().filter(worst::contains).toList();
     }
 
     public boolean isFault() {
-        return number > 0;
+        return number > NO_FAULT;
     }
 
     public List<Phase> phases() {
-        return longest.phases;
+        return longest().phases();
     }
 
+    /** Returns the duration of the longest wait. */
     public double seconds() {
-        return longest.seconds();
+        return longest().seconds();
     }
 
     public boolean isOver() {
         return !has("open");
     }
 
-    /** Returns whether records waited for a consumer, and not for an acknowledgement. */
+    /** Returns true if records waited for a consumer rather than for an acknowledgement. */
     public boolean isOfConsumers() {
         return has("owner");
     }
 
     public boolean has(String kind) {
-        return longest.phases.stream().anyMatch(phase -> phase.kind.equals(kind));
+        return phases().stream().anyMatch(phase -> phase.kind().equals(kind));
     }
 }

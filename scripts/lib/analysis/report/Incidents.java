@@ -10,206 +10,152 @@ import scripts.lib.analysis.report.Incident.Phase;
 import scripts.lib.analysis.report.Incident.Wait;
 import scripts.lib.core.events.Event;
 
-/** Answers what each fault of a run cost, whether it was done to a node, a link or a consumer. */
+/** Builds a run's incidents from the outages of nodes and links, and merges them with the consumer incidents. */
 final class Incidents {
-    /** Faults of the same kind that are at most so far apart are one. */
-    private static final double TOGETHER_SECONDS = 1;
-    /** What no fault explains is worth a word from here on: a busy machine has shorter waits. */
-    private static final double UNEXPLAINED_SECONDS = 5;
+    /** An ongoing stall is attributed to a fault if the last acknowledgement was this close to the fault. */
+    private static final double MAX_ACK_DISTANCE_SECONDS = 1;
+
+    private static final double MIN_ONGOING_STALL_SECONDS = 1;
+
+    /** Shorter stalls without a fault aren't reported, because a busy machine can cause them. */
+    private static final double MIN_UNEXPLAINED_STALL_SECONDS = 5;
 
     private final RunModel run;
-    private final ReportTranslator words;
-    /** In seconds of the run. */
-    private final Optional<Double> lastAck;
+    private final ReportTranslator translator;
+    private final Optional<Double> lastAckSeconds;
+    private final List<Incident> incidents = new ArrayList<>();
 
-    private final List<Incident> all = new ArrayList<>();
-
-    private Incidents(RunModel run, ReportTranslator words) {
+    private Incidents(RunModel run, ReportTranslator translator) {
         this.run = run;
-        this.words = words;
-        lastAck = run.acks.last().map(run::seconds);
+        this.translator = translator;
+        lastAckSeconds = run.acks.last().map(run::seconds);
     }
 
-    /** Returns them in the order of time. */
-    static List<Incident> of(RunModel run, ReportTranslator words) {
-        Incidents incidents = new Incidents(run, words);
-        run.costs.outages().forEach(incidents::addOutage);
-        run.costs.unexplained().ifPresent(incidents::addUnexplained);
-        incidents.addMembers();
-        incidents.all.sort(Comparator.comparingDouble(Incident::at));
-        return incidents.all;
+    /** Returns all incidents of the run in chronological order. */
+    static List<Incident> of(RunModel run, ReportTranslator translator) {
+        return new Incidents(run, translator).build();
     }
 
-    // ---- Faults of nodes and links ----
+    private List<Incident> build() {
+        List<Outage> outages = run.costs.outages();
+        outages.forEach(this::addOutage);
+        run.costs.unexplained().ifPresent(this::addUnexplainedStall);
+        incidents.addAll(new ConsumerIncidents(run, translator).build(outages.size() + 1));
+
+        incidents.sort(Comparator.comparingDouble(Incident::at));
+        return incidents;
+    }
 
     private void addOutage(Outage outage) {
-        String mode = FaultCosts.modeOf(outage.fault());
-        double at = run.seconds(Event.micros(outage.fault().applied()));
-        Gap worst = outage.worst();
-        Wait longest = worst == null
-                ? openSince(at, outage)
-                : new Wait(run.seconds(Event.micros(worst.from())), phasesOf(outage, worst, mode));
-        String what = FaultCosts.nameOf(outage.fault(), words);
-        String state = new FaultSummary(run, words).stateAfter(outage.fault());
-        all.add(new Incident(outage.number(), what, state, at, longest, remarkOn(outage, at)));
+        double faultSeconds = run.seconds(Event.micros(outage.fault().applied()));
+        Gap longestGap = outage.worst();
+        Wait wait = longestGap == null
+                ? ongoingWait(outage, faultSeconds)
+                : new Wait(run.seconds(Event.micros(longestGap.from())), splitIntoPhases(outage, longestGap));
+
+        String name = FaultCosts.nameOf(outage.fault(), translator);
+        String state = new FaultSummary(run, translator).describeStateAfter(outage.fault());
+        incidents.add(
+                new Incident(outage.number(), name, state, faultSeconds, wait, noWaitRemark(outage, faultSeconds)));
     }
 
-    /** Returns the wait that began with a fault, of a producer that has not ended; without phases, if there is none. */
-    private Wait openSince(double fault, Outage outage) {
-        double silence = run.producers.silence(run.to) / 1e6;
-        String open = outage.hasRemark(Outage.Note.NO_QUORUM)
-                ? words.say("without a quorum, and not over")
-                : words.say("and no write is acknowledged yet");
-        return lastAck.filter(last -> silence > 1 && Math.abs(last - fault) < TOGETHER_SECONDS)
-                .map(last -> new Wait(last, List.of(new Phase("open", silence, open))))
-                .orElse(new Wait(fault, List.of()));
+    /** Returns the wait of a running producer that has been stalled since the fault, or a wait without phases. */
+    private Wait ongoingWait(Outage outage, double faultSeconds) {
+        double stallSeconds = run.producers.silence(run.to) / 1e6;
+        boolean isStalledSinceFault = lastAckSeconds.isPresent()
+                && stallSeconds > MIN_ONGOING_STALL_SECONDS
+                && Math.abs(lastAckSeconds.get() - faultSeconds) < MAX_ACK_DISTANCE_SECONDS;
+        if (!isStalledSinceFault) {
+            return new Wait(faultSeconds, List.of());
+        }
+
+        String description = outage.hasRemark(Outage.Note.NO_QUORUM)
+                ? translator.say("without a quorum, and not over")
+                : translator.say("and no write is acknowledged yet");
+        return new Wait(lastAckSeconds.get(), List.of(new Phase("open", stallSeconds, description)));
     }
 
-    private List<Phase> phasesOf(Outage outage, Gap gap, String mode) {
+    private List<Phase> splitIntoPhases(Outage outage, Gap gap) {
         List<Phase> phases = new ArrayList<>();
-        gap.phases().ms().forEach((phase, ms) -> {
-            if (ms > 0) {
-                phases.add(new Phase(phase.toString(), ms / 1000, wordsFor(phase, outage, mode)));
+        gap.phases().ms().forEach((phase, durationMs) -> {
+            if (durationMs > 0) {
+                phases.add(new Phase(phase.toString(), durationMs / 1000, describePhase(phase, outage)));
             }
         });
-        return phases.isEmpty() && gap.ms() > 0 ? List.of(new Phase("lead", gap.ms() / 1000, "")) : phases;
+
+        if (phases.isEmpty() && gap.ms() > 0) {
+            return List.of(new Phase("lead", gap.ms() / 1000, ""));
+        }
+        return phases;
     }
 
-    private String wordsFor(Gap.Phase phase, Outage outage, String mode) {
+    private String describePhase(Gap.Phase phase, Outage outage) {
+        String mode = FaultCosts.modeOf(outage.fault());
         return switch (phase) {
-            case BEFORE -> words.say("before the fault");
+            case BEFORE -> translator.say("before the fault");
             case QUORUM ->
                 mode.startsWith("cut")
-                        ? words.say("without a quorum, until the links were healed")
-                        : words.say("without a quorum, until a node was back");
-            case ELECT -> words.say("to elect a controller");
-            case LEAD -> untilLed(outage.moments(), mode);
+                        ? translator.say("without a quorum, until the links were healed")
+                        : translator.say("without a quorum, until a node was back");
+            case ELECT -> translator.say("to elect a controller");
+            case LEAD -> describeWaitForLeaders(outage.moments(), mode);
             case ACK ->
                 outage.isWorstALaterWait()
-                        ? words.say("once more, after writes had gone on again")
-                        : words.say("until the first acknowledgement");
+                        ? translator.say("once more, after writes had gone on again")
+                        : translator.say("until the first acknowledgement");
             default ->
                 outage.hasRemark(Outage.Note.NO_QUORUM)
-                        ? words.say("without a quorum, and not over")
-                        : words.say("and not over");
+                        ? translator.say("without a quorum, and not over")
+                        : translator.say("and not over");
         };
     }
 
-    /** Unless the old leader said goodbye, or is back, others lead only when the controller takes it for dead. */
-    private String untilLed(Outage.Moments moments, String mode) {
-        boolean isBack = moments.restored() != null
+    /** Unless the old leader shuts down cleanly or returns, leadership moves only after the controller fences it. */
+    private String describeWaitForLeaders(Outage.Moments moments, String mode) {
+        boolean wasRestoredFirst = moments.restored() != null
                 && moments.firstAck() != null
                 && moments.restored().isBefore(moments.firstAck());
-        if (isBack) {
+        if (wasRestoredFirst) {
             return mode.equals("cut")
-                    ? words.say("until the links were healed")
-                    : words.say("until partitions had leaders again");
+                    ? translator.say("until the links were healed")
+                    : translator.say("until partitions had leaders again");
         }
+
         return switch (mode) {
-            case "cut" -> words.say("until the replicas behind the cut had left the ISRs");
-            case "kill", RunModel.POWER_CUT -> words.say("until the dead broker was fenced");
-            case "pause", "disconnect", "cut off" -> words.say("until the silent broker was fenced");
-            default -> words.say("until partitions had other leaders");
+            case "cut" -> translator.say("until the replicas behind the cut had left the ISRs");
+            case "kill", RunModel.POWER_CUT -> translator.say("until the dead broker was fenced");
+            case "pause", "disconnect", "cut off" -> translator.say("until the silent broker was fenced");
+            default -> translator.say("until partitions had other leaders");
         };
     }
 
-    private String remarkOn(Outage outage, double at) {
-        if (lastAck.isEmpty()) {
-            return words.say("no producer was there to notice");
+    private String noWaitRemark(Outage outage, double faultSeconds) {
+        if (lastAckSeconds.isEmpty()) {
+            return translator.say("no producer was there to notice");
         }
-        if (lastAck.get() < at) {
-            return words.say("no write was acknowledged after it");
+        if (lastAckSeconds.get() < faultSeconds) {
+            return translator.say("no write was acknowledged after it");
         }
         return outage.hasRemark("note.only-back")
-                ? words.say("no write had to wait before it was back")
-                : words.say("no write had to wait");
+                ? translator.say("no write had to wait before it was back")
+                : translator.say("no write had to wait");
     }
 
-    /** Adds a wait that is longer than that of any fault: it is the one that the verdict names. */
-    private void addUnexplained(Gap wait) {
-        double seconds = wait.ms() / 1000;
-        if (seconds < UNEXPLAINED_SECONDS || all.stream().anyMatch(fault -> fault.seconds() >= seconds)) {
+    /** Adds the stall only if it is longer than every stall that a fault caused, because the verdict then cites it. */
+    private void addUnexplainedStall(Gap stall) {
+        double seconds = stall.ms() / 1000;
+        if (seconds < MIN_UNEXPLAINED_STALL_SECONDS
+                || incidents.stream().anyMatch(incident -> incident.seconds() >= seconds)) {
             return;
         }
-        double from = run.seconds(Event.micros(wait.from()));
-        Phase only = wait.ended()
-                ? new Phase("ack", seconds, words.say("until the first acknowledgement"))
-                : new Phase("open", seconds, words.say("and not over"));
-        String state = words.say("for no known reason");
-        all.add(new Incident(0, wait.name() + ", " + state, state, from, new Wait(from, List.of(only)), ""));
-    }
 
-    // ---- Members of consumer groups ----
+        double startSeconds = run.seconds(Event.micros(stall.from()));
+        Phase phase = stall.ended()
+                ? new Phase("ack", seconds, translator.say("until the first acknowledgement"))
+                : new Phase("open", seconds, translator.say("and not over"));
+        Wait wait = new Wait(startSeconds, List.of(phase));
 
-    /** Adds what was done to members, with the longest time that records then waited to be processed. */
-    private void addMembers() {
-        List<List<ConsumerGroups.Fault>> together = together(run.consumers.faults());
-        int number = run.costs.outages().size();
-        for (int i = 0; i < together.size(); i++) {
-            ConsumerGroups.Fault first = together.get(i).get(0);
-            long next = i + 1 < together.size() ? together.get(i + 1).get(0).time() : Long.MAX_VALUE;
-            String names = words.list(
-                    together.get(i).stream().map(ConsumerGroups.Fault::member).toList());
-            String mode = first.state().equals("killed") ? "kill" : "pause";
-            String what = mode.equals("kill") ? words.say("kill {0}", names) : words.say("pause {0}", names);
-            Optional<LongestGaps.Gap> stall = stall(first.time(), next);
-            Wait longest = stall.map(gap -> new Wait(run.seconds(gap.from()), phasesOf(gap, first.time(), next)))
-                    .orElse(new Wait(run.seconds(first.time()), List.of()));
-            int broken = together.get(i).size()
-                    + stall.map(gap -> countFaults(gap.from(), first)).orElse(0);
-            String state = FaultSummary.stateOfMembers(broken, mode, words);
-            String remark = first.time() > run.consumers.processedUntil()
-                    ? words.say("not every partition had records processed after it")
-                    : words.say("no record waited for a second");
-            all.add(new Incident(++number, what, state, run.seconds(first.time()), longest, remark));
-        }
-    }
-
-    /** Returns the longest stall that is nearer to a fault than to the next one. */
-    private Optional<LongestGaps.Gap> stall(long at, long next) {
-        return run.consumers
-                .stalls()
-                .filter(stall -> stall.to() > at && stall.from() - at < next - stall.from())
-                .max(Comparator.comparingLong(stall -> stall.to() - Math.max(stall.from(), at)));
-    }
-
-    /** Returns to how many members the same was done before a fault, since a stall began. */
-    private int countFaults(long from, ConsumerGroups.Fault last) {
-        return (int) run.consumers.faults().stream()
-                .filter(fault -> fault.state().equals(last.state()) && fault.time() < last.time())
-                .filter(fault -> fault.time() >= from - TOGETHER_SECONDS * 1e6)
-                .count();
-    }
-
-    /** Joins what was done at once. */
-    private static List<List<ConsumerGroups.Fault>> together(List<ConsumerGroups.Fault> faults) {
-        List<List<ConsumerGroups.Fault>> all = new ArrayList<>();
-        for (ConsumerGroups.Fault fault : faults) {
-            ConsumerGroups.Fault first =
-                    all.isEmpty() ? null : all.get(all.size() - 1).get(0);
-            boolean isTogether = first != null
-                    && fault.state().equals(first.state())
-                    && fault.time() - first.time() <= TOGETHER_SECONDS * 1e6;
-            if (!isTogether) {
-                all.add(new ArrayList<>());
-            }
-            all.get(all.size() - 1).add(fault);
-        }
-        return all;
-    }
-
-    /**
-     * Divides a stall, which may have begun before the fault: of a member that dies, one hears later. What goes on for
-     * long after the next fault is the cost of that one.
-     */
-    private List<Phase> phasesOf(LongestGaps.Gap stall, long fault, long next) {
-        double before = Math.max(0, fault - stall.from()) / 1e6;
-        boolean goesOn = (stall.to() - next) / 1e6 > TOGETHER_SECONDS;
-        Phase owner = goesOn
-                ? new Phase("owner", (next - stall.from()) / 1e6 - before, words.say("until the next fault"))
-                : new Phase("owner", stall.length() / 1e6 - before, words.say("until its records were processed"));
-        return before == 0
-                ? List.of(owner)
-                : List.of(new Phase("before", before, words.say("before the fault")), owner);
+        String state = translator.say("for no known reason");
+        incidents.add(new Incident(Incident.NO_FAULT, stall.name() + ", " + state, state, startSeconds, wait, ""));
     }
 }

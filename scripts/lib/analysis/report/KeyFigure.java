@@ -3,38 +3,46 @@ package scripts.lib.analysis.report;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A number by which runs are compared: what was lost, and how long clients waited. */
+/** A formatted number that is used to compare runs, such as the count of lost records or the longest stall. */
 record KeyFigure(String value, String label) {
-    private static final long NOTICEABLE_US = 1_000_000;
+    private static final long MIN_COMPLETED_STALL_US = 1_000_000;
 
-    static List<KeyFigure> of(RunModel run, ReportTranslator words) {
+    /** Returns the run's record count followed by its longest stall. Figures that don't apply are omitted. */
+    static List<KeyFigure> of(RunModel run, ReportTranslator translator) {
         List<KeyFigure> figures = new ArrayList<>();
-        CheckResults results = new CheckResults(run, words);
+        long acknowledged = run.acks.count();
+
+        CheckResults results = new CheckResults(run, translator);
         if (results.isDeliveryChecked()) {
-            long lost = results.lost();
-            figures.add(new KeyFigure(words.number(lost), words.say("{0|record|records} lost", lost)));
-        } else if (run.acks.count() > 0) {
-            long count = run.acks.count();
-            figures.add(new KeyFigure(words.number(count), words.say("{0|record|records} acknowledged", count)));
+            long lost = results.lostRecords();
+            figures.add(new KeyFigure(translator.number(lost), translator.say("{0|record|records} lost", lost)));
+        } else if (acknowledged > 0) {
+            String label = translator.say("{0|record|records} acknowledged", acknowledged);
+            figures.add(new KeyFigure(translator.number(acknowledged), label));
         }
+
         if (run.faults.isEmpty() && !run.consumers.faults().isEmpty()) {
-            double stall = run.consumers.longestStall();
-            String longest = stall == 0 ? words.say("not known") : words.duration(stall);
-            figures.add(new KeyFigure(longest, words.say("longest time that records waited for a consumer")));
-        } else if (run.acks.count() > 0) {
-            figures.add(new KeyFigure(longestGap(run, words), words.say("longest time without any acknowledgement")));
+            double stallSeconds = run.consumers.longestStall();
+            String value = stallSeconds == 0 ? translator.say("not known") : translator.duration(stallSeconds);
+            figures.add(new KeyFigure(value, translator.say("longest time that records waited for a consumer")));
+        } else if (acknowledged > 0) {
+            String value = formatLongestWriteStall(run, translator);
+            figures.add(new KeyFigure(value, translator.say("longest time without any acknowledgement")));
         }
         return figures;
     }
 
-    StatusLine asCheck() {
+    StatusLine toStatusLine() {
         return new StatusLine(Severity.NONE, value + " " + label);
     }
 
-    private static String longestGap(RunModel run, ReportTranslator words) {
-        long ended = run.gaps.inOrder().mapToLong(LongestGaps.Gap::length).max().orElse(0);
-        long longest = Math.max(ended, run.producers.silence(run.to));
-        boolean isReported = ended >= NOTICEABLE_US || longest >= run.leastGap() * 1e6;
-        return isReported ? words.duration(longest / 1e6) : words.say("under {0} s", run.leastGap());
+    /** Producers don't report stalls below a threshold, so only an upper bound is known if they reported none. */
+    private static String formatLongestWriteStall(RunModel run, ReportTranslator translator) {
+        long longestCompletedUs =
+                run.gaps.inOrder().mapToLong(LongestGaps.Gap::length).max().orElse(0);
+        long longestUs = Math.max(longestCompletedUs, run.producers.silence(run.to));
+
+        boolean isReported = longestCompletedUs >= MIN_COMPLETED_STALL_US || longestUs >= run.leastGap() * 1e6;
+        return isReported ? translator.duration(longestUs / 1e6) : translator.say("under {0} s", run.leastGap());
     }
 }

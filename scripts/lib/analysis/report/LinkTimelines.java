@@ -4,36 +4,38 @@ import java.util.*;
 import java.util.function.LongToDoubleFunction;
 import scripts.lib.core.events.Event;
 
-/** When each link between two nodes was cut or slow. */
+/** Records when each network link between two nodes was cut, slow or up. */
 final class LinkTimelines {
-    private static final int MANY = 100;
-    /** What is done to both directions of a link at once comes as two events. */
-    private static final double TOGETHER_SECONDS = 0.1;
+    private static final int MAX_LINKS = 100;
 
-    /** The page knows them by their places in this list. */
+    /** A change to both directions of a link arrives as two events, which are at most this far apart. */
+    private static final double SIMULTANEOUS_SECONDS = 0.1;
+
+    /** The ordinals are sent to the browser, so they must match the constants in model.js. */
     private enum LinkStatus {
         CUT,
         SLOW,
         UP
     }
 
-    private record State(LinkStatus passage, long delayMs) {}
+    private record State(LinkStatus status, long delayMs) {}
 
-    /** One direction. */
+    /** One direction of the connection between two nodes. */
     private record Link(int from, int to) {
-        Link back() {
+        Link reversed() {
             return new Link(to, from);
         }
     }
 
-    /** What the page gets of a link. */
-    private record Row(double[] x, long[] state, long[] delayMs) {
-        boolean isLike(Row other) {
-            if (other == null || !Arrays.equals(state, other.state) || !Arrays.equals(delayMs, other.delayMs)) {
+    /** A link's state changes as parallel arrays, which is the form that the browser draws. */
+    private record Row(double[] seconds, long[] statuses, long[] delaysMs) {
+        boolean matches(Row other) {
+            if (other == null || !Arrays.equals(statuses, other.statuses) || !Arrays.equals(delaysMs, other.delaysMs)) {
                 return false;
             }
-            for (int i = 0; i < x.length; i++) {
-                if (Math.abs(x[i] - other.x[i]) > TOGETHER_SECONDS) {
+
+            for (int i = 0; i < seconds.length; i++) {
+                if (Math.abs(seconds[i] - other.seconds[i]) > SIMULTANEOUS_SECONDS) {
                     return false;
                 }
             }
@@ -41,40 +43,42 @@ final class LinkTimelines {
         }
     }
 
-    private final Map<Link, StateChanges<State>> links =
+    private final Map<Link, StateChanges<State>> changesByLink =
             new TreeMap<>(Comparator.comparingInt(Link::from).thenComparingInt(Link::to));
 
     void changed(Event event) {
         Link link = new Link(event.id("from"), event.id("to"));
-        LinkStatus passage = LinkStatus.valueOf(event.text("state").toUpperCase(Locale.ROOT));
-        if (links.size() == MANY && !links.containsKey(link)) {
+        LinkStatus status = LinkStatus.valueOf(event.text("state").toUpperCase(Locale.ROOT));
+        if (changesByLink.size() == MAX_LINKS && !changesByLink.containsKey(link)) {
             return;
         }
-        links.computeIfAbsent(link, l -> new StateChanges<>(state -> state.passage.ordinal()))
-                .add(event.time(), new State(passage, event.whole("delayMs", 0)));
+
+        StateChanges<State> changes =
+                changesByLink.computeIfAbsent(link, key -> new StateChanges<>(state -> state.status.ordinal()));
+        changes.add(event.time(), new State(status, event.whole("delayMs", 0)));
     }
 
-    /** Returns a row for each link, or for each of its directions if they differ. */
-    List<Map<String, Object>> forPage(LongToDoubleFunction seconds) {
+    /** Returns one row for each pair of nodes, or one row for each direction if the directions differ. */
+    List<Map<String, Object>> forPage(LongToDoubleFunction toRunSeconds) {
         Map<Link, Row> rows = new LinkedHashMap<>();
-        links.forEach((link, changes) -> {
-            List<StateChanges.Change<State>> all = changes.inOrder();
-            rows.put(
-                    link,
-                    new Row(
-                            StateChanges.times(all, seconds),
-                            StateChanges.values(all, state -> state.passage.ordinal()),
-                            StateChanges.values(all, State::delayMs)));
-        });
-        List<Map<String, Object>> page = new ArrayList<>();
+        changesByLink.forEach((link, changes) -> rows.put(link, toRow(changes.inOrder(), toRunSeconds)));
+
+        List<Map<String, Object>> json = new ArrayList<>();
         rows.forEach((link, row) -> {
-            boolean isBoth = row.isLike(rows.get(link.back()));
-            if (isBoth && link.from > link.to) {
+            boolean isSymmetric = row.matches(rows.get(link.reversed()));
+            if (isSymmetric && link.from > link.to) {
                 return;
             }
-            String name = link.from + (isBoth ? " \u2013 " : " \u2192 ") + link.to;
-            page.add(Map.of("name", name, "x", row.x, "state", row.state, "delayMs", row.delayMs));
+            String name = link.from + (isSymmetric ? " \u2013 " : " \u2192 ") + link.to;
+            json.add(Map.of("name", name, "x", row.seconds, "state", row.statuses, "delayMs", row.delaysMs));
         });
-        return page;
+        return json;
+    }
+
+    private static Row toRow(List<StateChanges.Change<State>> changes, LongToDoubleFunction toRunSeconds) {
+        return new Row(
+                StateChanges.times(changes, toRunSeconds),
+                StateChanges.values(changes, state -> state.status.ordinal()),
+                StateChanges.values(changes, State::delayMs));
     }
 }

@@ -11,56 +11,57 @@ import scripts.FindController;
 import scripts.KillNode;
 import scripts.WatchIsr;
 
-/** Shows the cluster as it is now on a run's live page. What it is told by several threads, it puts together. */
+/** Combines updates from several threads into the cluster's current state, and publishes it to a run's dashboard. */
 public final class LiveCluster {
-    private static final Duration VOTERS_TIMEOUT = Duration.ofMillis(1_500);
-    private static final long VOTERS_INTERVAL_MS = 500;
-    private static final long SHOWN_AGAIN_NANOS = 1_000_000_000L;
+    private static final Duration QUORUM_TIMEOUT = Duration.ofMillis(1_500);
+    private static final long QUORUM_POLL_INTERVAL_MS = 500;
+    private static final long REPUBLISH_INTERVAL_NANOS = 1_000_000_000L;
 
     private final ReportRun run;
     private final ClusterView view = new ClusterView();
-    private Map<String, Object> shown = Map.of();
-    private long shownAt;
+    private Map<String, Object> publishedState = Map.of();
+    private long publishedNanos;
 
     public LiveCluster(ReportRun run) {
         this.run = run;
     }
 
-    /** Shows what watch-isr sees, if it differs from what is shown, or that is old. */
+    /** Publishes a snapshot from {@code watch-isr}. An unchanged state is republished at most once a second. */
     public synchronized void show(WatchIsr.Snapshot snapshot) {
-        Map<String, Object> cluster = view.forPage(snapshot);
-        if (cluster.equals(shown) && System.nanoTime() - shownAt < SHOWN_AGAIN_NANOS) {
+        Map<String, Object> state = view.forPage(snapshot);
+        if (state.equals(publishedState) && System.nanoTime() - publishedNanos < REPUBLISH_INTERVAL_NANOS) {
             return;
         }
-        shown = cluster;
-        shownAt = System.nanoTime();
-        Map<String, Object> timed = new LinkedHashMap<>(cluster);
-        timed.put("asOf", snapshot.ts());
-        run.cluster(timed);
+        publishedState = state;
+        publishedNanos = System.nanoTime();
+
+        Map<String, Object> timestampedState = new LinkedHashMap<>(state);
+        timestampedState.put("asOf", snapshot.ts());
+        run.cluster(timestampedState);
     }
 
-    /** Shows the cluster no more: what was seen last is not true for long. */
+    /** Removes the cluster from the dashboard, because its last known state would soon be out of date. */
     public synchronized void end() {
         run.cluster(null);
     }
 
-    /** Adds to the run who leads which partition now. */
+    /** Adds an event to the run for each partition whose leader has changed. */
     public void showLeaders(WatchIsr.Snapshot snapshot) {
         view.leaderChanges(snapshot).forEach(run);
     }
 
-    /** Takes the processes, or the containers, of the nodes. */
+    /** Updates the list of processes or containers that run the nodes. */
     public void nodes(String runtime, List<KillNode.Target> nodes) {
         view.nodes(runtime, nodes);
     }
 
-    /** Watches the voters until there is no quorum. */
+    /** Polls the state of the voters, and returns when the quorum is lost. */
     public void watchVoters(Admin admin) throws Exception {
-        Optional<QuorumInfo> quorum = FindController.followedQuorum(admin, VOTERS_TIMEOUT);
+        Optional<QuorumInfo> quorum = FindController.followedQuorum(admin, QUORUM_TIMEOUT);
         while (quorum.isPresent()) {
             view.voters(quorum.get());
-            Thread.sleep(VOTERS_INTERVAL_MS);
-            quorum = FindController.followedQuorum(admin, VOTERS_TIMEOUT);
+            Thread.sleep(QUORUM_POLL_INTERVAL_MS);
+            quorum = FindController.followedQuorum(admin, QUORUM_TIMEOUT);
         }
     }
 }

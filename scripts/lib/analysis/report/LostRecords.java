@@ -1,6 +1,5 @@
 package scripts.lib.analysis.report;
 
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,53 +7,59 @@ import java.util.function.LongToDoubleFunction;
 import scripts.lib.core.events.Event;
 
 /**
- * When records were acknowledged that are lost: from when to when, or, in verdicts of earlier releases, the times of
- * the first of them only.
+ * Collects the times at which lost records were acknowledged. Current verdicts give a time range that covers all lost
+ * records, whereas verdicts from earlier releases give only the timestamps of the first few.
  */
 final class LostRecords {
-    private static final int MOST = 500;
+    private static final int MAX_EXAMPLES = 500;
 
-    /** By topic, partition and offset: a record that two checks miss is lost once. */
-    private final Map<List<Object>, Long> times = new HashMap<>();
+    /**
+     * Holds the bounds of each time range, and the timestamps of example records. Examples are keyed by topic,
+     * partition and offset, so that a record counts once even if two checks report it.
+     */
+    private final Map<List<Object>, Long> timesUs = new HashMap<>();
 
-    /** Lost records of which it is known between which times they were acknowledged. */
-    private long withinTimes;
+    private long recordsInTimeRanges;
 
-    /** Takes the verdict of a delivery check. */
+    /** Adds the lost records from the verdict of a delivery check. */
     void add(Event verdict) {
         if (verdict.has("lostFrom") && verdict.has("lostTo")) {
-            withinTimes += verdict.whole("lost", 0);
-            for (String end : List.of("lostFrom", "lostTo")) {
-                times.put(List.of(end, withinTimes), verdict.time(end));
+            recordsInTimeRanges += verdict.whole("lost", 0);
+            for (String bound : List.of("lostFrom", "lostTo")) {
+                timesUs.put(List.of(bound, recordsInTimeRanges), verdict.time(bound));
             }
             return;
         }
+
         for (Object example : verdict.list("examples")) {
             if (example instanceof Map<?, ?> fields && "lost".equals(fields.get("anomaly"))) {
-                add(verdict.text("topic", ""), fields);
+                addExample(verdict.text("topic", ""), fields);
             }
         }
     }
 
-    private void add(String topic, Map<?, ?> example) {
-        if (example.get("timestamp") == null || times.size() == MOST) {
+    private void addExample(String topic, Map<?, ?> example) {
+        Object timestamp = example.get("timestamp");
+        if (timestamp == null || timesUs.size() == MAX_EXAMPLES) {
             return;
         }
-        List<Object> place = List.of(topic, "" + example.get("partition"), "" + example.get("offset"));
-        times.put(place, new Event(Map.of("at", example.get("timestamp"))).time("at"));
+
+        List<Object> position = List.of(topic, "" + example.get("partition"), "" + example.get("offset"));
+        timesUs.put(position, new Event(Map.of("at", timestamp)).time("at"));
     }
 
-    /** Returns how many there are, and when they were acknowledged, as far as is known; null if there are none. */
-    Map<String, Object> forPage(long count, LongToDoubleFunction seconds) {
-        Collection<Long> known = times.values();
-        if (count == 0 || known.isEmpty()) {
+    /** Returns the count and the known times for the chart, or null if no record was lost or no time is known. */
+    Map<String, Object> forPage(long lostCount, LongToDoubleFunction toRunSeconds) {
+        if (lostCount == 0 || timesUs.isEmpty()) {
             return null;
         }
-        double[] x = known.stream()
+
+        double[] seconds = timesUs.values().stream()
                 .mapToLong(Long::longValue)
                 .sorted()
-                .mapToDouble(seconds::applyAsDouble)
+                .mapToDouble(toRunSeconds)
                 .toArray();
-        return Map.of("n", count, "x", x, "areAll", Math.max(withinTimes, x.length) >= count);
+        boolean coversAllRecords = Math.max(recordsInTimeRanges, seconds.length) >= lostCount;
+        return Map.of("n", lostCount, "x", seconds, "areAll", coversAllRecords);
     }
 }

@@ -16,47 +16,28 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the page's sentences, numbers, durations and lists in its language. The English sentence stands where it is
- * used; page_ru.json has the Russian one, also for the page's scripts, whose say() does the same.
+ * Translates the report's text, and formats numbers, durations and lists for the report's language. The English text at
+ * each call site is the key of its Russian translation in page_ru.json. In the browser, translation.js does the same
+ * job with the same translations.
  */
 public final class ReportTranslator {
     static final ReportTranslator ENGLISH = new ReportTranslator("en", Locale.ROOT, Map.of());
 
-    /** Where something is filled in: {0}, or the form of a word that goes with it: {0|record|records}. */
-    private static final Pattern PLACE = Pattern.compile("\\{(\\d)(?:\\|([^}]*))?}");
+    /** Matches {0}, which inserts an argument, and {0|record|records}, which selects a plural form for it. */
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\d)(?:\\|([^}]*))?}");
+
+    // These are the smallest durations that round up to "1.00 s" and "60.0 s".
+    private static final double ROUNDS_TO_ONE_SECOND = 0.995;
+    private static final double ROUNDS_TO_ONE_MINUTE = 59.95;
 
     final String language;
     final Map<String, Object> translations;
     private final Locale locale;
 
-    private ReportTranslator(String language, Locale locale, Map<String, Object> translations) {
-        this.language = language;
-        this.locale = locale;
-        this.translations = translations;
-    }
-
-    /** Returns those of a language, which is English if there are no others for it. */
-    static ReportTranslator of(String language) throws IOException {
-        if (!language.equals("ru")) {
-            return ENGLISH;
-        }
-        try (InputStream in = ReportTranslator.class.getClassLoader().getResourceAsStream("report/page_ru.json")) {
-            if (in == null) {
-                throw new IOException("page_ru.json is not on the class path");
-            }
-            return russian(JSON.std.mapFrom(in));
-        }
-    }
-
-    /** @param translations by the English text */
-    static ReportTranslator russian(Map<String, Object> translations) {
-        return new ReportTranslator("ru", new Locale("ru"), translations);
-    }
-
-    /** A text that is written later, when the page's language is known; by itself, it is English. */
-    public record Text(String english, List<Object> parts) {
-        static Text of(String english, Object... parts) {
-            return new Text(english, List.of(parts));
+    /** A text that is translated later, once the report's language is known. {@link #toString} returns English. */
+    public record Text(String english, List<Object> arguments) {
+        static Text of(String english, Object... arguments) {
+            return new Text(english, List.of(arguments));
         }
 
         @Override
@@ -65,87 +46,120 @@ public final class ReportTranslator {
         }
     }
 
-    // ---- Sentences ----
-
-    String say(Text text) {
-        return say(text.english, text.parts.toArray());
+    private ReportTranslator(String language, Locale locale, Map<String, Object> translations) {
+        this.language = language;
+        this.locale = locale;
+        this.translations = translations;
     }
 
-    /** Returns a text in the page's language, with its parts filled in. */
-    String say(String english, Object... parts) {
-        String text = translations.getOrDefault(english, english).toString();
-        return PLACE.matcher(text).replaceAll(place -> {
-            Object part = parts[Integer.parseInt(place.group(1))];
-            String forms = place.group(2);
-            return Matcher.quoteReplacement(forms == null ? written(part) : form(((Number) part).longValue(), forms));
+    /** Returns the translator for a language code. Unsupported languages fall back to English. */
+    static ReportTranslator of(String language) throws IOException {
+        if (!language.equals("ru")) {
+            return ENGLISH;
+        }
+
+        try (InputStream in = ReportTranslator.class.getClassLoader().getResourceAsStream("report/page_ru.json")) {
+            if (in == null) {
+                throw new IOException("page_ru.json is not on the class path");
+            }
+            return russian(JSON.std.mapFrom(in));
+        }
+    }
+
+    /** Creates a translator from a map of English texts to Russian texts. */
+    static ReportTranslator russian(Map<String, Object> translations) {
+        return new ReportTranslator("ru", new Locale("ru"), translations);
+    }
+
+    String say(Text text) {
+        return say(text.english, text.arguments.toArray());
+    }
+
+    /** Translates a text and fills in its placeholders. Pass a literal, because a test finds the keys in the source. */
+    String say(String english, Object... arguments) {
+        String template = translations.getOrDefault(english, english).toString();
+        return PLACEHOLDER.matcher(template).replaceAll(placeholder -> {
+            Object argument = arguments[Integer.parseInt(placeholder.group(1))];
+            String pluralForms = placeholder.group(2);
+            String replacement = pluralForms == null
+                    ? formatArgument(argument)
+                    : selectPluralForm(((Number) argument).longValue(), pluralForms);
+            return Matcher.quoteReplacement(replacement);
         });
     }
 
-    private String written(Object part) {
-        if (part instanceof Text text) {
+    private String formatArgument(Object argument) {
+        if (argument instanceof Text text) {
             return say(text);
         }
-        return part instanceof Number ? NumberFormat.getNumberInstance(locale).format(part) : part.toString();
+        if (argument instanceof Number) {
+            return NumberFormat.getNumberInstance(locale).format(argument);
+        }
+        return argument.toString();
     }
 
-    /** Returns the form of a word that goes with a number: one and several or, in Russian, one, few and many. */
-    private String form(long n, String forms) {
-        String[] all = forms.split("\\|", -1);
-        return all[Math.min(language.equals("ru") ? russianForm(n) : englishForm(n), all.length - 1)];
+    /** English texts list the forms as singular|plural, and Russian texts list them as one|few|many. */
+    private String selectPluralForm(long count, String pluralForms) {
+        String[] forms = pluralForms.split("\\|", -1);
+        int index = language.equals("ru") ? russianPluralIndex(count) : englishPluralIndex(count);
+        return forms[Math.min(index, forms.length - 1)];
     }
 
-    private static int englishForm(long n) {
-        return n == 1 ? 0 : 1;
+    private static int englishPluralIndex(long count) {
+        return count == 1 ? 0 : 1;
     }
 
-    private static int russianForm(long n) {
-        boolean isTeen = n / 10 % 10 == 1;
-        if (n % 10 == 1 && !isTeen) {
+    private static int russianPluralIndex(long count) {
+        long lastDigit = count % 10;
+        boolean endsInTeen = count / 10 % 10 == 1;
+        if (lastDigit == 1 && !endsInTeen) {
             return 0;
         }
-        return n % 10 >= 2 && n % 10 <= 4 && !isTeen ? 1 : 2;
+        return lastDigit >= 2 && lastDigit <= 4 && !endsInTeen ? 1 : 2;
     }
 
-    // ---- Numbers, durations and lists ----
-
-    String number(long n) {
-        return String.format(locale, "%,d", n);
+    /** Formats an integer with the language's thousands separator. */
+    String number(long value) {
+        return String.format(locale, "%,d", value);
     }
 
-    /** Returns a duration in the unit that fits, such as "0.59 s", "25.7 s" or "1 min 29 s". */
+    /** Formats a duration in suitable units, such as "0.59 s", "25.7 s" or "1 min 29 s". */
     String duration(double seconds) {
-        if (seconds < 0.995) {
+        if (seconds < ROUNDS_TO_ONE_SECOND) {
             return say("{0} s", String.format(locale, "%.2f", seconds));
         }
-        if (seconds < 59.95) {
+        if (seconds < ROUNDS_TO_ONE_MINUTE) {
             return say("{0} s", String.format(locale, "%.1f", seconds));
         }
-        long whole = Math.round(seconds);
-        return whole < 3600
-                ? say("{0} min {1} s", whole / 60, whole % 60)
-                : say("{0} h {1} min", whole / 3600, whole / 60 % 60);
+
+        long roundedSeconds = Math.round(seconds);
+        long minutes = roundedSeconds / 60;
+        return minutes < 60
+                ? say("{0} min {1} s", minutes, roundedSeconds % 60)
+                : say("{0} h {1} min", minutes / 60, minutes % 60);
     }
 
-    /** Returns "a", "a and b", or "a, b and c". */
-    String list(List<String> parts) {
-        if (parts.size() < 2) {
-            return String.join("", parts);
+    /** Formats a list as "a", "a and b", or "a, b and c". */
+    String list(List<String> items) {
+        if (items.size() < 2) {
+            return String.join("", items);
         }
-        int last = parts.size() - 1;
-        return say("{0} and {1}", String.join(", ", parts.subList(0, last)), parts.get(last));
+
+        int lastIndex = items.size() - 1;
+        return say("{0} and {1}", String.join(", ", items.subList(0, lastIndex)), items.get(lastIndex));
     }
 
-    /** Returns why something is not proved, as a sentence; nothing if there is no reason. */
-    static List<String> reasons(Stream<?> reasons) {
-        String all = reasons.map(String::valueOf).distinct().collect(Collectors.joining("; "));
-        return all.isEmpty() ? List.of() : List.of(capitalized(all) + ".");
+    /** Joins the distinct reasons for an inconclusive check into one sentence. Without reasons, the list is empty. */
+    static List<String> joinReasons(Stream<?> reasons) {
+        String joined = reasons.map(String::valueOf).distinct().collect(Collectors.joining("; "));
+        return joined.isEmpty() ? List.of() : List.of(capitalize(joined) + ".");
     }
 
-    static String capitalized(String text) {
+    static String capitalize(String text) {
         return text.isEmpty() ? text : text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
     }
 
-    /** Returns sentences as a paragraph, without those that are empty. */
+    /** Joins the non-empty sentences with spaces. */
     static String paragraph(List<String> sentences) {
         return sentences.stream().filter(sentence -> !sentence.isEmpty()).collect(Collectors.joining(" "));
     }

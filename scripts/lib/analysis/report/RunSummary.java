@@ -7,72 +7,86 @@ import java.util.Optional;
 import scripts.lib.core.events.Event;
 
 /**
- * What the top of the page says of a run.
+ * The facts about one run that appear in the report's header.
  *
- * @param origin which run it is, whose, and where it was made; empty where the stream does not say it
- * @param incidents what was done to nodes, links and consumers, in the order of time
+ * @param time the formatted start time and duration; empty if the run has no events
+ * @param origin the student, run ID and machine; empty if the events don't identify the run
+ * @param incidents the faults of nodes, links and consumers, in chronological order
  */
 record RunSummary(
         String name,
         String time,
         String origin,
         boolean brokeOff,
-        List<Setting> settings,
+        List<RunSetting> settings,
         Headline headline,
         List<KeyFigure> figures,
         List<Incident> incidents,
         List<GivenAnswer> answers) {
-    static RunSummary of(String name, RunModel run, Optional<VerdictFile> end, ReportTranslator words) {
-        List<Incident> incidents = Incidents.of(run, words);
-        List<KeyFigure> figures = KeyFigure.of(run, words);
-        List<StatusLine> others = new ArrayList<>();
-        if (!run.isChecked() && run.acks.count() > 0) {
-            others.add(figures.get(0).asCheck());
-        }
-        new FaultSummary(run, words).check().ifPresent(others::add);
-        if (run.busyMs > 0) {
-            others.add(busy(run, words));
-        }
-        boolean hasOpenStep = run.steps.stream().anyMatch(step -> step.to() == null);
+    private static final int LENGTH_UP_TO_MINUTES = "yyyy-MM-ddTHH:mm".length();
+
+    static RunSummary of(String name, RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
+        List<Incident> incidents = Incidents.of(run, translator);
+        List<KeyFigure> figures = KeyFigure.of(run, translator);
+        List<String> impact = new ImpactSummary(incidents, translator).sentences();
+        List<StatusLine> extraLines = extraStatusLines(run, figures, translator);
+        boolean hasUnfinishedStep = run.steps.stream().anyMatch(step -> step.to() == null);
+
         return new RunSummary(
                 name,
-                time(run, end, words),
-                origin(new Event(run.setup), words),
-                end.map(VerdictFile::brokeOff).orElse(hasOpenStep),
-                Setting.of(run, end, words),
-                Headline.of(run, end, words).with(new ImpactSummary(incidents, words).sentences(), others),
+                describeTime(run, verdictFile, translator),
+                describeOrigin(new Event(run.setup), translator),
+                verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep),
+                RunSetting.of(run, verdictFile, translator),
+                Headline.of(run, verdictFile, translator).withDetails(impact, extraLines),
                 figures,
                 incidents,
-                end.map(VerdictFile::answers).orElse(List.of()));
+                verdictFile.map(VerdictFile::answers).orElse(List.of()));
     }
 
-    private static String origin(Event setup, ReportTranslator words) {
+    /** Returns false if no fault caused a wait and all faults share one remark, which the headline already covers. */
+    boolean hasIncidentDetails() {
+        return incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())
+                || incidents.stream().map(Incident::noWaitRemark).distinct().count() > 1;
+    }
+
+    /** Returns the status lines that don't come from a check. */
+    private static List<StatusLine> extraStatusLines(
+            RunModel run, List<KeyFigure> figures, ReportTranslator translator) {
+        List<StatusLine> lines = new ArrayList<>();
+        if (!run.isChecked() && run.acks.count() > 0) {
+            KeyFigure acknowledgedRecords = figures.get(0);
+            lines.add(acknowledgedRecords.toStatusLine());
+        }
+
+        new FaultSummary(run, translator).statusLine().ifPresent(lines::add);
+
+        if (run.busyMs > 0) {
+            String duration = translator.duration(run.busyMs / 1000);
+            String text = translator.say("no free core for {0}: what was measured then took longer", duration);
+            lines.add(new StatusLine(Severity.INCOMPLETE, text));
+        }
+        return lines;
+    }
+
+    private static String describeOrigin(Event setup, ReportTranslator translator) {
         if (!setup.has("run")) {
             return "";
         }
-        String run = words.say("run {0} on {1}", setup.text("run"), setup.text("machine", "?"));
-        return setup.has("student") ? setup.text("student") + ": " + run : run;
+
+        String runAndMachine = translator.say("run {0} on {1}", setup.text("run"), setup.text("machine", "?"));
+        return setup.has("student") ? setup.text("student") + ": " + runAndMachine : runAndMachine;
     }
 
-    private static StatusLine busy(RunModel run, ReportTranslator words) {
-        String time = words.duration(run.busyMs / 1000);
-        return new StatusLine(
-                Severity.INCOMPLETE, words.say("no free core for {0}: what was measured then took longer", time));
-    }
-
-    /** Returns whether there is more to say of the faults than that nobody had to wait. */
-    boolean hasWaits() {
-        return incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())
-                || incidents.stream().map(Incident::remark).distinct().count() > 1;
-    }
-
-    /** Returns when it began, and how long it took: as the lab says, whose events go on until its nodes are down. */
-    private static String time(RunModel run, Optional<VerdictFile> end, ReportTranslator words) {
+    /** Prefers the duration in the verdict file, because the events continue until the lab has stopped its nodes. */
+    private static String describeTime(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         if (run.events == 0) {
             return "";
         }
-        String began = Instant.ofEpochSecond(run.from / 1_000_000).toString();
-        double seconds = end.flatMap(VerdictFile::seconds).orElse((run.to - run.from) / 1e6);
-        return began.substring(0, 16).replace('T', ' ') + " UTC \u00b7 " + words.duration(seconds);
+
+        String isoStart = Instant.ofEpochSecond(run.from / 1_000_000).toString();
+        String start = isoStart.substring(0, LENGTH_UP_TO_MINUTES).replace('T', ' ');
+        double seconds = verdictFile.flatMap(VerdictFile::durationSeconds).orElse((run.to - run.from) / 1e6);
+        return start + " UTC \u00b7 " + translator.duration(seconds);
     }
 }

@@ -2,12 +2,12 @@ package scripts.lib.analysis.report;
 
 import java.util.Locale;
 
-/** How good something is, from bad to good, as the page's style has it. */
+/** The outcome of a headline or status line. The order is from worst to best, and each name is also a CSS class. */
 enum Severity {
     FAIL,
     INCOMPLETE,
     PASS,
-    /** Nothing was checked. */
+    /** The text is informational, and no check applies to it. */
     NONE;
 
     @Override

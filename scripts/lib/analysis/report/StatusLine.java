@@ -1,4 +1,4 @@
 package scripts.lib.analysis.report;
 
-/** What a check found, or what else is known of a run, in a few words of its own. */
-record StatusLine(Severity tone, String words) {}
+/** One item in the list below a headline, which gives the result of a check or another fact about the run. */
+record StatusLine(Severity severity, String text) {}

@@ -9,69 +9,91 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.events.Event;
 
 /**
- * What was done in a run, for the marks of its timeline: each fault under the name that it has everywhere, and the
- * repairs. What was done at once is one mark.
+ * Builds the timeline's markers for faults and recoveries. Faults have the same names as elsewhere in the report, and
+ * simultaneous actions share one marker.
  */
 final class TimelineMarkers {
-    private static final long TOGETHER_US = 1_000_000;
+    private static final long SIMULTANEOUS_US = 1_000_000;
 
-    private final RunModel run;
-    private final ReportTranslator words;
-    private final List<Map<String, Object>> deeds = new ArrayList<>();
-
-    private TimelineMarkers(RunModel run, ReportTranslator words) {
-        this.run = run;
-        this.words = words;
-    }
-
-    /** Returns them in the order of time. */
-    static List<Map<String, Object>> of(RunModel run, List<Incident> incidents, ReportTranslator words) {
-        TimelineMarkers all = new TimelineMarkers(run, words);
-        incidents.stream().filter(Incident::isFault).forEach(fault -> all.add(fault.at(), fault.what(), false));
-        all.addStarts(run.restorations);
-        run.costs.outages().forEach(all::addHealing);
-        all.deeds.sort(Comparator.comparing(deed -> (Double) deed.get("t")));
-        return all.deeds;
-    }
-
-    private void add(double at, String text, boolean isRepair) {
-        deeds.add(Map.of("t", at, "text", text, "isRepair", isRepair));
-    }
-
-    /** @param starts of nodes, in the order of time */
-    private void addStarts(List<RunModel.Mark> starts) {
-        for (int from = 0, to = 0; from < starts.size(); from = to) {
-            long first = starts.get(from).time();
-            while (to < starts.size() && starts.get(to).time() - first <= TOGETHER_US) {
-                to++;
-            }
-            List<RunModel.Mark> together = starts.subList(from, to);
-            String nodes = together.stream()
-                    .map(RunModel.Mark::node)
-                    .distinct()
-                    .sorted()
-                    .map(String::valueOf)
-                    .collect(Collectors.joining(", "));
-            String text = together.stream().allMatch(this::wasPaused)
-                    ? words.say("resume {0|node|nodes} {1}", to - from, nodes)
-                    : words.say("start {0|node|nodes} {1}", to - from, nodes);
-            add(run.seconds(first), text, true);
+    private record Marker(double seconds, String text, boolean isRecovery) {
+        Map<String, Object> toReportJson() {
+            return Map.of("t", seconds, "text", text, "isRepair", isRecovery);
         }
     }
 
-    private boolean wasPaused(RunModel.Mark start) {
+    private final RunModel run;
+    private final ReportTranslator translator;
+    private final List<Marker> markers = new ArrayList<>();
+
+    private TimelineMarkers(RunModel run, ReportTranslator translator) {
+        this.run = run;
+        this.translator = translator;
+    }
+
+    /** Returns the markers in chronological order, as JSON objects for markers.js. */
+    static List<Map<String, Object>> of(RunModel run, List<Incident> incidents, ReportTranslator translator) {
+        TimelineMarkers timeline = new TimelineMarkers(run, translator);
+        incidents.stream().filter(Incident::isFault).forEach(timeline::addFault);
+        timeline.addNodeRecoveries();
+        run.costs.outages().forEach(timeline::addLinkRecovery);
+
+        return timeline.markers.stream()
+                .sorted(Comparator.comparingDouble(Marker::seconds))
+                .map(Marker::toReportJson)
+                .toList();
+    }
+
+    private void addFault(Incident fault) {
+        markers.add(new Marker(fault.at(), fault.what(), false));
+    }
+
+    private void addRecovery(long timeUs, String text) {
+        markers.add(new Marker(run.seconds(timeUs), text, true));
+    }
+
+    /** Requires the run's restorations to be sorted by time. */
+    private void addNodeRecoveries() {
+        List<RunModel.Mark> restorations = run.restorations;
+        int start = 0;
+        while (start < restorations.size()) {
+            long startUs = restorations.get(start).time();
+            int end = start + 1;
+            while (end < restorations.size() && restorations.get(end).time() - startUs <= SIMULTANEOUS_US) {
+                end++;
+            }
+
+            addRecovery(startUs, describeRestorations(restorations.subList(start, end)));
+            start = end;
+        }
+    }
+
+    private String describeRestorations(List<RunModel.Mark> restorations) {
+        String nodeIds = restorations.stream()
+                .map(RunModel.Mark::node)
+                .distinct()
+                .sorted()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", "));
+        return restorations.stream().allMatch(this::followsPause)
+                ? translator.say("resume {0|node|nodes} {1}", restorations.size(), nodeIds)
+                : translator.say("start {0|node|nodes} {1}", restorations.size(), nodeIds);
+    }
+
+    /** Returns true if the node's latest fault before the restoration was a pause. */
+    private boolean followsPause(RunModel.Mark restoration) {
         return run.faults.stream()
-                .filter(fault -> fault.node() == start.node() && fault.time() <= start.time())
+                .filter(fault -> fault.node() == restoration.node() && fault.time() <= restoration.time())
                 .reduce((earlier, later) -> later)
                 .filter(fault -> fault.mode().equals("pause"))
                 .isPresent();
     }
 
-    private void addHealing(Outage outage) {
-        boolean isHealed = outage.moments().restored() != null;
-        outage.fault().links().filter(links -> isHealed).ifPresent(links -> {
-            long at = Event.micros(outage.moments().restored());
-            add(run.seconds(at), words.say("heal {0}", links), true);
-        });
+    private void addLinkRecovery(Outage outage) {
+        if (outage.moments().restored() == null) {
+            return;
+        }
+
+        long healedUs = Event.micros(outage.moments().restored());
+        outage.fault().links().ifPresent(links -> addRecovery(healedUs, translator.say("heal {0}", links)));
     }
 }

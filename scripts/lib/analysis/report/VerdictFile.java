@@ -12,25 +12,27 @@ import java.util.Set;
 import scripts.lib.core.events.Event;
 
 /**
- * How the lab says that its run ended: what {@code verdict.json} has, also of a run that came to no verdict.
+ * The contents of {@code verdict.json}, which the lab writes at the end of a run, even if the run was aborted.
  *
- * @param answers about a mystery; empty if there was none
+ * @param answers the student's answers; empty if the run had no mystery
  */
 record VerdictFile(Event json, List<GivenAnswer> answers) {
-    private static final int MOST_BYTES = 1_000_000;
+    private static final int MAX_BYTES = 1_000_000;
     private static final Set<String> OUTCOMES = Set.of("pass", "incomplete", "fail");
 
-    /** Reads the file of a run's folder, if there is one that can be read: the page has its events without it. */
-    static Optional<VerdictFile> read(Path folder) {
-        Path file = folder.resolve("verdict.json");
+    /** Reads the file in a run's directory. A missing or invalid file is ignored, because the events are sufficient. */
+    static Optional<VerdictFile> read(Path runDirectory) {
+        Path file = runDirectory.resolve("verdict.json");
         if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             return Optional.empty();
         }
+
         try (InputStream in = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-            Event json = new Event(JSON.std.mapFrom(in.readNBytes(MOST_BYTES)));
+            Event json = new Event(JSON.std.mapFrom(in.readNBytes(MAX_BYTES)));
             List<GivenAnswer> answers =
-                    json.objects("answers").stream().map(GivenAnswer::of).toList();
-            return Optional.of(new VerdictFile(json, answers)).filter(end -> OUTCOMES.contains(end.verdict()));
+                    json.objects("answers").stream().map(GivenAnswer::fromJson).toList();
+            VerdictFile verdictFile = new VerdictFile(json, answers);
+            return OUTCOMES.contains(verdictFile.verdict()) ? Optional.of(verdictFile) : Optional.empty();
         } catch (IOException | IllegalArgumentException unreadable) {
             return Optional.empty();
         }
@@ -40,8 +42,8 @@ record VerdictFile(Event json, List<GivenAnswer> answers) {
         return json.text("verdict");
     }
 
-    /** Returns what it says of the run; of earlier releases, that begins with the outcome in capitals. */
-    String sentence() {
+    /** Returns the run's summary. Earlier releases wrote only "text", which starts with the outcome in upper case. */
+    String message() {
         return json.text("sentence", json.text("text", ""));
     }
 
@@ -53,16 +55,16 @@ record VerdictFile(Event json, List<GivenAnswer> answers) {
         return json.text("acks", "");
     }
 
-    String acksOfLoad() {
+    String loadAcks() {
         return json.object("load").map(load -> load.text("acks", "")).orElse("");
     }
 
-    Optional<Double> seconds() {
+    Optional<Double> durationSeconds() {
         return json.value("tookMs") instanceof Number ms ? Optional.of(ms.doubleValue() / 1000) : Optional.empty();
     }
 
-    /** Returns whether a step did not end. */
-    boolean brokeOff() {
+    /** Returns true if any step of the run didn't complete. */
+    boolean isAborted() {
         return json.objects("steps").stream().anyMatch(step -> step.denies("complete"));
     }
 }

@@ -1,0 +1,114 @@
+package scripts.lib.analysis.report;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import scripts.lib.analysis.report.ConsumerGroups.Fault;
+import scripts.lib.analysis.report.Incident.Phase;
+import scripts.lib.analysis.report.Incident.Wait;
+
+/** Builds the incidents for killed and paused consumers, each with the longest processing stall that followed. */
+final class ConsumerIncidents {
+    /** Events that are at most this far apart are treated as simultaneous. */
+    private static final long SIMULTANEOUS_US = 1_000_000;
+
+    private static final long NO_NEXT_FAULT = Long.MAX_VALUE;
+
+    private final RunModel run;
+    private final ReportTranslator translator;
+
+    ConsumerIncidents(RunModel run, ReportTranslator translator) {
+        this.run = run;
+        this.translator = translator;
+    }
+
+    /** Returns one incident for each batch of simultaneous faults, numbered consecutively from {@code firstNumber}. */
+    List<Incident> build(int firstNumber) {
+        List<List<Fault>> batches = batchSimultaneous(run.consumers.faults());
+        List<Incident> incidents = new ArrayList<>();
+        for (int i = 0; i < batches.size(); i++) {
+            long nextFaultUs =
+                    i + 1 < batches.size() ? batches.get(i + 1).get(0).time() : NO_NEXT_FAULT;
+            incidents.add(toIncident(firstNumber + i, batches.get(i), nextFaultUs));
+        }
+        return incidents;
+    }
+
+    /** A kill and a pause never share a batch, even if they are simultaneous. */
+    private static List<List<Fault>> batchSimultaneous(List<Fault> faults) {
+        List<List<Fault>> batches = new ArrayList<>();
+        List<Fault> batch = null;
+        for (Fault fault : faults) {
+            boolean joinsBatch = batch != null
+                    && fault.state().equals(batch.get(0).state())
+                    && fault.time() - batch.get(0).time() <= SIMULTANEOUS_US;
+            if (!joinsBatch) {
+                batch = new ArrayList<>();
+                batches.add(batch);
+            }
+            batch.add(fault);
+        }
+        return batches;
+    }
+
+    private Incident toIncident(int number, List<Fault> batch, long nextFaultUs) {
+        Fault first = batch.get(0);
+        double faultSeconds = run.seconds(first.time());
+
+        Wait wait = new Wait(faultSeconds, List.of());
+        int faultedMembers = batch.size();
+        Optional<LongestGaps.Gap> longestStall = findLongestStall(first.time(), nextFaultUs);
+        if (longestStall.isPresent()) {
+            LongestGaps.Gap stall = longestStall.get();
+            wait = new Wait(run.seconds(stall.from()), splitIntoPhases(stall, first.time(), nextFaultUs));
+            faultedMembers += countEarlierFaults(stall.from(), first);
+        }
+
+        boolean isKill = first.state().equals("killed");
+        String members = translator.list(batch.stream().map(Fault::member).toList());
+        String name = isKill ? translator.say("kill {0}", members) : translator.say("pause {0}", members);
+        String state = isKill
+                ? translator.say("when {0} {0|consumer was|consumers were} killed", faultedMembers)
+                : translator.say("when {0} {0|consumer was|consumers were} paused", faultedMembers);
+        String noWaitRemark = first.time() > run.consumers.processedUntil()
+                ? translator.say("not every partition had records processed after it")
+                : translator.say("no record waited for a second");
+        return new Incident(number, name, state, faultSeconds, wait, noWaitRemark);
+    }
+
+    /** Finds the stall that lasts longest after the fault, ignoring stalls that start closer to the next fault. */
+    private Optional<LongestGaps.Gap> findLongestStall(long faultUs, long nextFaultUs) {
+        return run.consumers
+                .stalls()
+                .filter(stall -> stall.to() > faultUs && stall.from() - faultUs < nextFaultUs - stall.from())
+                .max(Comparator.comparingLong(stall -> stall.to() - Math.max(stall.from(), faultUs)));
+    }
+
+    /** Counts the faults of the same kind that occurred between the start of a stall and the given fault. */
+    private int countEarlierFaults(long stallStartUs, Fault fault) {
+        return (int) run.consumers.faults().stream()
+                .filter(other -> other.state().equals(fault.state()) && other.time() < fault.time())
+                .filter(other -> other.time() >= stallStartUs - SIMULTANEOUS_US)
+                .count();
+    }
+
+    /**
+     * A stall can start before its fault, because a member's death is detected with a delay. If the stall continues
+     * well past the next fault, the remainder is attributed to that fault.
+     */
+    private List<Phase> splitIntoPhases(LongestGaps.Gap stall, long faultUs, long nextFaultUs) {
+        double secondsBeforeFault = Math.max(0, faultUs - stall.from()) / 1e6;
+        boolean outlastsNextFault = stall.to() - nextFaultUs > SIMULTANEOUS_US;
+        long endUs = outlastsNextFault ? nextFaultUs : stall.to();
+        String description = outlastsNextFault
+                ? translator.say("until the next fault")
+                : translator.say("until its records were processed");
+        Phase afterFault = new Phase("owner", (endUs - stall.from()) / 1e6 - secondsBeforeFault, description);
+
+        if (secondsBeforeFault == 0) {
+            return List.of(afterFault);
+        }
+        return List.of(new Phase("before", secondsBeforeFault, translator.say("before the fault")), afterFault);
+    }
+}

@@ -1,0 +1,125 @@
+package scripts.lib.analysis.report;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Renders the report's "Where the time went" section, which divides the wait after each fault into phases. */
+final class IncidentBars {
+    private final ReportTranslator translator;
+    private final String headingTag;
+
+    /** The wait that a full-width bar represents. All runs share this scale, so that their bars are comparable. */
+    private final double fullWidthSeconds;
+
+    IncidentBars(List<RunSummary> allRuns, ReportTranslator translator) {
+        this.translator = translator;
+        headingTag = allRuns.size() == 1 ? "h2" : "h4";
+        fullWidthSeconds = allRuns.stream()
+                .flatMap(run -> run.incidents().stream())
+                .mapToDouble(Incident::seconds)
+                .max()
+                .orElse(0);
+    }
+
+    Html render(RunSummary run) {
+        Html heading = Html.of(headingTag, translator.say("Where the time went") + " ");
+        if (fullWidthSeconds > 0) {
+            heading.add(Html.of("small", translator.say("of the partition that waited longest")));
+        }
+
+        List<Incident> shown = Incident.worst(run.incidents());
+        Html list = Html.of("ol").with("class", "incidents");
+        for (Incident incident : shown) {
+            list.add(renderIncident(incident));
+        }
+
+        Html section = Html.of("section").add(heading).add(list).add(renderLegend(shown));
+        if (shown.size() < run.incidents().size()) {
+            section.add(Html.of("p", describeOmitted(run.incidents(), shown)).with("class", "of"));
+        }
+        return section;
+    }
+
+    private Html renderIncident(Incident incident) {
+        Html timelineLink = Html.of("a", incident.what())
+                .with("href", "#timeline")
+                .with("data-at", incident.at())
+                .with("data-seconds", incident.seconds());
+        Html caption = Html.of("p")
+                .add(Html.of("b", incident.isFault() ? String.valueOf(incident.number()) : "?"))
+                .text(" ")
+                .add(timelineLink)
+                .text(" ");
+        if (incident.phases().isEmpty()) {
+            return Html.of("li")
+                    .add(caption)
+                    .add(Html.of("p", incident.noWaitRemark()).with("class", "of"));
+        }
+
+        String duration = translator.duration(incident.seconds());
+        String total = incident.isOver() ? duration : translator.say("{0} and more", duration);
+        caption.add(Html.of("span", total).with("class", "of"));
+
+        Html bar = Html.of("ul")
+                .with("class", "bar")
+                .with("style", "--length: " + formatRatio(incident.seconds(), fullWidthSeconds));
+        for (Incident.Phase phase : incident.phases()) {
+            bar.add(renderPhase(phase, incident.seconds()));
+        }
+        return Html.of("li").add(caption).add(bar);
+    }
+
+    private Html renderPhase(Incident.Phase phase, double totalSeconds) {
+        String duration = translator.duration(phase.seconds());
+        return Html.of("li")
+                .with("class", phase.kind())
+                .with("style", "--share: " + formatRatio(phase.seconds(), totalSeconds))
+                .with("title", duration + " " + phase.description())
+                .add(Html.of("b", duration))
+                .text(" ")
+                .add(Html.of("span", phase.description()));
+    }
+
+    /** The legend identifies phases that are too narrow for a label. It stays empty if only one kind occurs. */
+    private Html renderLegend(List<Incident> shown) {
+        Set<String> shownKinds = shown.stream()
+                .flatMap(incident -> incident.phases().stream())
+                .map(Incident.Phase::kind)
+                .collect(Collectors.toSet());
+        Html legend = Html.of("p").with("class", "meanings of").with("aria-hidden", "true");
+        if (shownKinds.size() < 2) {
+            return legend;
+        }
+
+        for (String kind : Incident.PHASE_KINDS) {
+            if (shownKinds.contains(kind)) {
+                Html entry = Html.of("span", Incident.nameOf(kind, translator)).with("class", kind);
+                legend.add(entry).text(" ");
+            }
+        }
+        return legend;
+    }
+
+    private String describeOmitted(List<Incident> all, List<Incident> shown) {
+        String selection = translator.say(
+                "These are the {0} of {1} faults that kept clients waiting for longest.",
+                shown.stream().filter(Incident::isFault).count(),
+                all.stream().filter(Incident::isFault).count());
+
+        double longestOmittedSeconds = all.stream()
+                .filter(incident -> !shown.contains(incident))
+                .mapToDouble(Incident::seconds)
+                .max()
+                .orElse(0);
+        String omitted = longestOmittedSeconds == 0
+                ? translator.say("No other did.")
+                : translator.say("Each of the others took {0} at most.", translator.duration(longestOmittedSeconds));
+        return selection + " " + omitted;
+    }
+
+    private static String formatRatio(double part, double total) {
+        return String.format(Locale.ROOT, "%.4f", total == 0 ? 0 : part / total);
+    }
+}

@@ -1,0 +1,79 @@
+package scripts.lib.analysis.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.core.events.Event;
+
+/**
+ * One setting of a run, formatted for display.
+ *
+ * @param name identifies the setting when runs are compared
+ * @param value follows the name in a comparison
+ * @param description combines the name and value, such as "acks=all"; empty if only comparisons show the setting
+ */
+record RunSetting(String name, String value, String description) {
+    /**
+     * Returns the known settings of a run. Runs from earlier releases lack some of them in their {@code experiment}
+     * event, so the other events and the verdict file serve as a fallback.
+     */
+    static List<RunSetting> of(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
+        Event setup = new Event(run.setup);
+        String nodes = describeNodes(run, setup, translator);
+        String scenario =
+                setup.text("scenario", verdictFile.map(VerdictFile::scenario).orElse(""));
+        String kafkaVersion = setup.text("kafka", "");
+        String timeouts = setup.text("timeouts", "");
+        String acks = producerAcks(run, verdictFile);
+        String minIsr = setup.text("minInSync", "");
+
+        return Stream.of(
+                        new RunSetting(translator.say("scenario"), scenario, translator.say("scenario {0}", scenario)),
+                        new RunSetting(translator.say("nodes"), nodes, nodes),
+                        new RunSetting("Kafka", kafkaVersion, "Kafka " + kafkaVersion),
+                        new RunSetting(translator.say("timeouts"), timeouts, translator.say("{0} timeouts", timeouts)),
+                        new RunSetting("acks", acks, "acks=" + acks),
+                        new RunSetting("min ISR", minIsr, "min ISR " + minIsr),
+                        new RunSetting(translator.say("load"), describeLoad(run, translator), ""),
+                        new RunSetting(translator.say("rate"), describeRate(setup, translator), ""))
+                .filter(setting -> !setting.value.isEmpty())
+                .toList();
+    }
+
+    /** Returns the producers' acks setting from the events or the verdict file, or an empty string if it's unknown. */
+    static String producerAcks(RunModel run, Optional<VerdictFile> verdictFile) {
+        String acks = run.producers.acks();
+        return acks.isEmpty() ? verdictFile.map(VerdictFile::acks).orElse("") : acks;
+    }
+
+    private static String describeNodes(RunModel run, Event setup, ReportTranslator translator) {
+        long controllers = setup.has("controllers") ? setup.whole("controllers") : run.controllersOnly.size();
+        long nodes = setup.has("nodes") ? setup.whole("nodes") : run.nodes.size();
+        if (nodes == 0) {
+            return "";
+        }
+        if (controllers == 0) {
+            return translator.say("{0} {0|node|nodes}", nodes);
+        }
+
+        long brokers = nodes - controllers;
+        return translator.say("{0} {0|broker|brokers} and {1} {1|controller|controllers}", brokers, controllers);
+    }
+
+    private static String describeRate(Event setup, ReportTranslator translator) {
+        return setup.value("rate") instanceof Number rate ? translator.say("{0}/s", rate) : "";
+    }
+
+    private static String describeLoad(RunModel run, ReportTranslator translator) {
+        long sent = run.loadSummaries.stream()
+                .map(summary -> summary.get("records"))
+                .filter(Number.class::isInstance)
+                .mapToLong(records -> ((Number) records).longValue())
+                .max()
+                .orElse(0);
+
+        List<Event> verdicts = run.verdicts.of(Verdicts.Check.LOAD);
+        long records = verdicts.isEmpty() ? sent : Verdicts.count(verdicts, "acknowledged");
+        return records == 0 ? "" : translator.say("{0} {0|record|records}", records);
+    }
+}

@@ -35,10 +35,10 @@ public final class ReportPage {
      */
     private static final List<String> SCRIPTS = List.of(
             "state",
-            "words",
+            "translation",
             "text",
             "model",
-            "deeds",
+            "markers",
             "align",
             "panels",
             "pen",

@@ -1,9 +1,13 @@
-// The figures of a run that are folded, and that several runs are compared by.
+// Computes the figures that appear in the report's collapsed section and in the table that compares runs.
 
-/** Fields of a verdict, and their labels. */
-const MAIN_ANOMALIES = [['duplicates', say('Duplicated')], ['reordered', say('Reordered')]];
+/** Each entry is a field of the delivery verdict and its label. */
+const MAIN_ANOMALIES = [['duplicates', translate('Duplicated')], ['reordered', translate('Reordered')]];
 
-/** @param {Run} run */
+/**
+ * Returns all figures of a run that have a value.
+ * @param {Run} run
+ * @returns {Figure[]}
+ */
 function figures(run) {
   return [
     ...deliveryFigures(run),
@@ -13,77 +17,104 @@ function figures(run) {
   ].filter(isKnown);
 }
 
-/** @param {Figure} figure */
+/** @type {(figure: Figure) => boolean} */
 const isKnown = ({ value }) => Number.isFinite(value);
-/** @type {(label: string, value: number | null | undefined, form: Figure['form']) => Figure} */
-const figure = (label, value, form) => ({ label, value: value ?? NaN, form });
-/** @type {(label: string, value: number | null | undefined, form: Figure['form']) => Figure} */
-const cost = (label, value, form) => ({ ...figure(label, value, form), less: true });
 
-/** @param {Run} run */
-function deliveryFigures(run) {
-  const { verdict, load } = run;
+/**
+ * Creates a figure whose changes between runs aren't rated as better or worse.
+ * @type {(label: string, value: number | null | undefined, format: Figure['form']) => Figure}
+ */
+const neutralFigure = (label, value, format) => ({ label, value: value ?? NaN, form: format });
+
+/**
+ * Creates a figure for which a lower value is better.
+ * @type {(label: string, value: number | null | undefined, format: Figure['form']) => Figure}
+ */
+const costFigure = (label, value, format) => ({ ...neutralFigure(label, value, format), less: true });
+
+/**
+ * @param {Run} run
+ * @returns {Figure[]}
+ */
+function deliveryFigures({ verdict, load, acks }) {
   if (!verdict) {
-    return [figure(say('Acknowledged'), run.acks || null, num)];
+    return [neutralFigure(translate('Acknowledged'), acks || null, num)];
   }
-  const lostOfLoad = (load?.lost ?? 0) + (load?.inconsistent ?? 0);
-  return [
-    figure(say('Acknowledged'), verdict.acknowledged + (load?.acknowledged ?? 0), num),
-    cost(say('Lost'), verdict.lost + lostOfLoad, num),
-    ...MAIN_ANOMALIES.map(([field, label]) => cost(label, verdict[field], num)),
-    cost(say('Not known whether written'), verdict.indeterminate, num),
-  ];
-}
 
-/** @param {Run} run */
-function processingFigures({ processing, records }) {
-  if (!processing) {
-    return [figure(say('Processed'), records || null, num)];
-  }
-  const isSeen = processing.processed != null;
+  const lostLoadRecords = (load?.lost ?? 0) + (load?.inconsistent ?? 0);
   return [
-    figure(say('Processed'), processing.processed, num),
-    cost(say('Skipped'), processing.skipped ?? 0, num),
-    cost(say('Processed twice'), isSeen ? processing.processedTwice ?? 0 : null, num),
+    neutralFigure(translate('Acknowledged'), verdict.acknowledged + (load?.acknowledged ?? 0), num),
+    costFigure(translate('Lost'), verdict.lost + lostLoadRecords, num),
+    ...MAIN_ANOMALIES.map(([field, label]) => costFigure(label, verdict[field], num)),
+    costFigure(translate('Not known whether written'), verdict.indeterminate, num),
   ];
 }
 
 /**
- * Returns how soon half of the messages were acknowledged that were not under way in an outage, in milliseconds; null
- * if there was none, or where only sums are known.
  * @param {Run} run
+ * @returns {Figure[]}
  */
-function usualLatency({ single, gaps }) {
-  if (!single || !gaps.length) {
-    return null;
+function processingFigures({ processing, records }) {
+  if (!processing) {
+    return [neutralFigure(translate('Processed'), records || null, num)];
   }
-  /** @param {number} us @param {number} i */
-  const isDelayed = (us, i) => gaps.some(([from, to]) => single.x[i] > from && single.x[i] - us / 1e6 < to);
-  const usual = single.us.filter((us, i) => !isDelayed(us, i)).sort((one, other) => one - other);
-  return usual.length ? usual[Math.floor(usual.length / 2)] / 1000 : null;
-}
 
-/** @param {Run} run */
-function clientFigures(run) {
-  const { p50, p99 } = run.curves.acknowledgements || {};
-  const errors = run.errors.reduce((sum, error) => sum + error.n, 0);
+  const wasProcessingObserved = processing.processed != null;
+  const processedTwice = wasProcessingObserved ? processing.processedTwice ?? 0 : null;
   return [
-    cost(
-      say('Longest gap'),
-      run.acks ? longestGap(run) : null,
-      seconds => seconds ? dur(seconds) : say('under {0} s', run.leastGap),
-    ),
-    cost(say('Longest stall'), run.records ? run.longestStall : null, dur),
-    cost(say('Send errors'), run.acks ? errors : null, num),
-    figure(say('Fewest replicas in sync'), run.isr.x.length ? lowest(run) : null, num),
-    cost(say('Half acknowledged within'), p50, ms),
-    cost(say('Half, without outages, within'), usualLatency(run), ms),
-    cost(say('99 % acknowledged within'), p99, ms),
+    neutralFigure(translate('Processed'), processing.processed, num),
+    costFigure(translate('Skipped'), processing.skipped ?? 0, num),
+    costFigure(translate('Processed twice'), processedTwice, num),
   ];
 }
 
-/** @param {Run['summaries'][0]} summary */
-const loadFigures = summary => [
-  figure(say('Load, records/s'), summary.recordsPerSec, num),
-  cost(say('99 % of the load within'), summary.p99Ms, ms),
-];
+/**
+ * Returns the median latency of the records that weren't in flight during a write stall.
+ * @param {Run} run
+ * @returns {number | null} null if the run had no stall, or if it has only aggregated latencies
+ */
+function medianLatencyWithoutStallsMs({ single: acks, gaps }) {
+  if (!acks || !gaps.length) {
+    return null;
+  }
+
+  const latenciesUs = inOrder(acks.us.filter((latencyUs, i) => {
+    const ackTime = acks.x[i];
+    const sendTime = ackTime - latencyUs / 1e6;
+    return !gaps.some(([from, to]) => ackTime > from && sendTime < to);
+  }));
+  return latenciesUs.length ? latenciesUs[Math.floor(latenciesUs.length / 2)] / 1000 : null;
+}
+
+/**
+ * @param {Run} run
+ * @returns {Figure[]}
+ */
+function clientFigures(run) {
+  const { p50, p99 } = run.curves.acknowledgements || {};
+  const sendErrors = run.errors.reduce((sum, error) => sum + error.n, 0);
+
+  /** @param {number} seconds */
+  const formatGap = seconds => seconds ? dur(seconds) : translate('under {0} s', run.leastGap);
+
+  return [
+    costFigure(translate('Longest gap'), run.acks ? longestGap(run) : null, formatGap),
+    costFigure(translate('Longest stall'), run.records ? run.longestStall : null, dur),
+    costFigure(translate('Send errors'), run.acks ? sendErrors : null, num),
+    neutralFigure(translate('Fewest replicas in sync'), run.isr.x.length ? lowest(run) : null, num),
+    costFigure(translate('Half acknowledged within'), p50, ms),
+    costFigure(translate('Half, without outages, within'), medianLatencyWithoutStallsMs(run), ms),
+    costFigure(translate('99 % acknowledged within'), p99, ms),
+  ];
+}
+
+/**
+ * @param {Run['summaries'][0]} summary
+ * @returns {Figure[]}
+ */
+function loadFigures(summary) {
+  return [
+    neutralFigure(translate('Load, records/s'), summary.recordsPerSec, num),
+    costFigure(translate('99 % of the load within'), summary.p99Ms, ms),
+  ];
+}

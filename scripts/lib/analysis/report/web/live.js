@@ -16,7 +16,7 @@ class Connection {
     document.addEventListener('visibilitychange', () => this.loadIfSeen());
     setInterval(() => {
       this.show();
-      sayNow();
+      showLiveStatus();
     }, 500);
     this.listen();
     this.show();
@@ -85,10 +85,10 @@ class Connection {
   }
 
   show() {
-    const isLost = this.hasEnded || Date.now() - heardAt > CONNECTED_MS;
+    const isLost = this.hasEnded || Date.now() - heardAt > CONNECTION_TIMEOUT_MS;
     this.lamp.classList.toggle('off', isLost);
     const isOver = !byId('top').querySelector('[data-now]');
-    const state = isOver ? say('The run has ended.') : say('Live');
+    const state = isOver ? translate('The run has ended.') : translate('Live');
     this.text.textContent = isLost ? this.whyLost(isOver) : state;
   }
 
@@ -96,11 +96,11 @@ class Connection {
   whyLost(isOver) {
     const since = new Date(heardAt).toISOString().slice(11, 19);
     if (isOver) {
-      return say('The run has ended. Its page is report.html in the run\u2019s folder.');
+      return translate('The run has ended. Its page is report.html in the run\u2019s folder.');
     }
     return this.hasEnded
-      ? say('Ended at {0} UTC: what is shown is of then.', since)
-      : say('Not connected since {0} UTC: what is shown is of then. Trying again.', since);
+      ? translate('Ended at {0} UTC: what is shown is of then.', since)
+      : translate('Not connected since {0} UTC: what is shown is of then. Trying again.', since);
   }
 }
 

@@ -1,227 +1,319 @@
-// Live, as long as nothing was checked: the main thing now. What a writer feels comes first, since the metadata may
-// call everything well long after the last write came through; and the time goes on between two events.
+// Writes the dashboard's headline while a run has no result yet. Stalled writes take priority over the cluster's
+// metadata, which can look healthy long after the last successful write. Stall times keep growing between events.
 
-/** What is older than this may have changed since. */
-const QUIET_SECONDS = 10;
-/** A producer waits when its acknowledgement is late by more than this, and than so many of its usual intervals. */
-const LATE_SECONDS = 2;
-const LATE_INTERVALS = 3;
-/** Without a sign of the server for so long, the page does not know any more. */
-const CONNECTED_MS = 4000;
-/** The page asks for data every second: between two answers, the time goes on for so long. */
-const ASKING_MS = 1500;
+/** After this long without an event, the last known state may be out of date. */
+const STALE_AFTER_SECONDS = 10;
 
-/** Writes the state of each run that is not over. */
-function sayNow() {
+/** A producer is stalled if it has waited longer than both of these limits for an acknowledgement. */
+const MIN_STALL_SECONDS = 2;
+const MIN_STALL_SEND_INTERVALS = 3;
+
+/** The dashboard counts as disconnected if the server sends nothing for this long. */
+const CONNECTION_TIMEOUT_MS = 4000;
+
+/** The dashboard fetches data every second. Its clock may run this far ahead of the latest data. */
+const MAX_EXTRAPOLATION_MS = 1500;
+
+/**
+ * @typedef {object} LiveStatus
+ * @property {Outcome | 'none'} severity the headline's CSS class
+ * @property {string} headline
+ * @property {string[]} details
+ */
+
+/** Updates the headline of each run that is still in progress. */
+function showLiveStatus() {
   for (const element of byId('top').querySelectorAll('[data-now]')) {
     const run = data.runs[Number(element.getAttribute('data-now'))];
-    const [tone, headline, ...rest] = stateOf(run);
-    const others = [stepInWords(run), ...rest].filter(text => text !== headline);
-    const texts = [headline, others.join(' ').trim()];
-    element.className = 'verdict ' + tone;
-    texts.forEach((text, i) => {
+    const { severity, headline, details } = liveStatus(run);
+    const paragraph = [describeCurrentStep(run), ...details].filter(text => text !== headline).join(' ').trim();
+
+    element.className = 'verdict ' + severity;
+    [headline, paragraph].forEach((text, i) => {
       if (element.children[i].textContent !== text) {
         element.children[i].textContent = text;
       }
     });
-    sayWait(element.parentElement, run);
+    updateOngoingStall(element.parentElement, run);
   }
-}
-
-/** Says which step of the lab runs, if one does. @param {Run} run */
-function stepInWords({ phases }) {
-  const step = last(phases);
-  return step && step.to == null ? say('Step {0}: {1}.', phases.length, step.name) : '';
 }
 
 /**
- * The wait of the fault that it began with grows while it lasts.
- * @param {Element | null} head @param {Run} run
- */
-function sayWait(head, run) {
-  const waited = now(run) - longestWaitBegan(lateProducers(run));
-  const isAll = lateProducers(run).length === run.waiting.length;
-  if (!head || !isAll || Math.floor(waited) <= longestGap(run)) {
-    return;
-  }
-  const text = waited < 60 ? say('{0} s', Math.floor(waited)) : dur(waited);
-  head.querySelectorAll('.open:only-child b').forEach(figure => {
-    figure.textContent = text;
-  });
-  head.querySelectorAll('li:has(.open:only-child) p .of').forEach(sum => {
-    sum.textContent = say('{0} and more', text);
-  });
-}
-
-/** Returns the class of a run's state, its main thing, and what else is known. @type {(run: Run) => string[]} */
-function stateOf(run) {
-  const late = lateProducers(run);
-  const cluster = clusterInWords(run);
-  if (late.length) {
-    const isAll = late.length === run.waiting.length;
-    return [isAll ? 'fail' : 'incomplete', lateInWords(run, late), sinceLastAck(run, late) + ' ' + cluster];
-  }
-  if (frozenSince(run)) {
-    return ['fail', quorumLost(run.cluster), frozenInWords(run) + ' ' + writesInWords(run)];
-  }
-  const node = last(run.controller.node);
-  if (node < 0) {
-    return ['incomplete', say('No active controller.'), replicasInWords(run) + ' ' + writesInWords(run)];
-  }
-  const step = stepInWords(run);
-  if (node == null && !run.acks) {
-    const waiting = run.events ? say('Waiting for a controller.') : say('Waiting for events.');
-    return ['none', step || waiting, waiting, replicasInWords(run)];
-  }
-  if (isQuiet(run)) {
-    const since = say('Nothing is new since {0} UTC.', timeOfDay(run, run.end));
-    return ['none', since, cluster + ' ' + writesInWords(run)];
-  }
-  const isShort = run.isr.x.length && last(run.isr.inSync) < last(run.isr.replicas);
-  const tone = isShort || !isAnswering(run, node) ? 'incomplete' : 'pass';
-  if (isWriting(run)) {
-    return [tone, say('Writes are acknowledged.'), cluster];
-  }
-  return step
-    ? [tone, step, cluster]
-    : [tone, controllerInWords(run), replicasInWords(run) + ' ' + writesInWords(run)];
-}
-
-// ---- What a writer feels ----
-
-/**
- * Returns the time of a live page. It stands still while the data is late, as on a busy machine: that nothing new is
- * here does not mean that nothing has happened. A clock elsewhere may be ahead.
+ * Updates the duration in the incident bar of a stall that hasn't ended yet.
+ * @param {Element | null} runSection
  * @param {Run} run
  */
-const now = run => Math.max(run.end, (Math.min(Date.now(), knownUntil + ASKING_MS) - run.t0) / 1000);
+function updateOngoingStall(runSection, run) {
+  const stalled = stalledProducers(run);
+  const stallSeconds = currentSeconds(run) - earliestStallStart(stalled);
+  const areAllStalled = stalled.length === run.waiting.length;
+  if (!runSection || !areAllStalled || Math.floor(stallSeconds) <= longestGap(run)) {
+    return;
+  }
 
-/** @param {Run} run */
-const isQuiet = run => !run.cluster && now(run) - run.end > QUIET_SECONDS;
+  const duration = formatStall(stallSeconds);
+  runSection.querySelectorAll('.open:only-child b').forEach(barLabel => {
+    barLabel.textContent = duration;
+  });
+  runSection.querySelectorAll('li:has(.open:only-child) p .of').forEach(total => {
+    total.textContent = translate('{0} and more', duration);
+  });
+}
 
-/** @param {Run} run */
+/**
+ * Chooses the most important fact about the run's current state.
+ * @param {Run} run
+ * @returns {LiveStatus}
+ */
+function liveStatus(run) {
+  const stalled = stalledProducers(run);
+  if (stalled.length) {
+    return {
+      severity: stalled.length === run.waiting.length ? 'fail' : 'incomplete',
+      headline: describeStall(run, stalled),
+      details: [describeStallStart(run, stalled), describeCluster(run)],
+    };
+  }
+
+  if (frozenSince(run)) {
+    const details = [describeFrozenMetadata(run), describeWrites(run)];
+    return { severity: 'fail', headline: describeQuorumLoss(run.cluster), details };
+  }
+
+  const controllerId = last(run.controller.node);
+  if (controllerId < 0) {
+    const details = [describeReplicas(run), describeWrites(run)];
+    return { severity: 'incomplete', headline: translate('No active controller.'), details };
+  }
+
+  if (controllerId == null && !run.acks) {
+    const waiting = run.events ? translate('Waiting for a controller.') : translate('Waiting for events.');
+    const details = [waiting, describeReplicas(run)];
+    return { severity: 'none', headline: describeCurrentStep(run) || waiting, details };
+  }
+
+  if (isStale(run)) {
+    const headline = translate('Nothing is new since {0} UTC.', timeOfDay(run, run.end));
+    return { severity: 'none', headline, details: [describeCluster(run), describeWrites(run)] };
+  }
+  return statusOfAvailableCluster(run, controllerId);
+}
+
+/**
+ * @param {Run} run
+ * @param {number} controllerId
+ * @returns {LiveStatus}
+ */
+function statusOfAvailableCluster(run, controllerId) {
+  const isUnderReplicated = run.isr.x.length > 0 && last(run.isr.inSync) < last(run.isr.replicas);
+  const severity = isUnderReplicated || !isResponsive(run, controllerId) ? 'incomplete' : 'pass';
+  if (isWriting(run)) {
+    return { severity, headline: translate('Writes are acknowledged.'), details: [describeCluster(run)] };
+  }
+
+  const step = describeCurrentStep(run);
+  if (step) {
+    return { severity, headline: step, details: [describeCluster(run)] };
+  }
+  return { severity, headline: describeController(run), details: [describeReplicas(run), describeWrites(run)] };
+}
+
+/**
+ * @param {Run} run
+ * @returns {string} empty if no step of the lab is running
+ */
+function describeCurrentStep({ phases: steps }) {
+  const step = last(steps);
+  return step && step.to == null ? translate('Step {0}: {1}.', steps.length, step.name) : '';
+}
+
+/**
+ * Returns the current time in seconds since the start of the run. The clock stops while the data is late, as it can be
+ * on a busy machine, because missing data doesn't prove that writes have stalled. The result is never earlier than the
+ * last event, which may come from a machine whose clock is ahead.
+ * @param {Run} run
+ * @returns {number}
+ */
+function currentSeconds(run) {
+  const nowMs = Math.min(Date.now(), knownUntil + MAX_EXTRAPOLATION_MS);
+  return Math.max(run.end, (nowMs - run.t0) / 1000);
+}
+
+/** @type {(run: Run) => boolean} */
+const isStale = run => !run.cluster && currentSeconds(run) - run.end > STALE_AFTER_SECONDS;
+
+/** @type {(run: Run) => boolean} */
 const isWriting = run => isProducing(run) && run.waiting.length > 0;
 
 /**
- * Returns the producers that have waited for too long: since when, and their usual interval. While the count grows,
- * it is the events that are late, and not the writes.
+ * Returns the entries of run.waiting whose acknowledgement is overdue. If all producers seem stalled although the
+ * acknowledgement count is still growing, then only the events are late, and the result is empty.
  * @param {Run} run
+ * @returns {Run['waiting']}
  */
-function lateProducers(run) {
-  /** @param {[number, number]} waiting */
-  const isLate = ([since, usual]) => now(run) - since > Math.max(LATE_SECONDS, LATE_INTERVALS * usual);
-  const late = isProducing(run) ? run.waiting.filter(isLate) : [];
-  const isGrowing = run.hasGrown || Date.now() - (run.grewAt ?? 0) < LATE_SECONDS * 1000;
-  return isGrowing && late.length === run.waiting.length ? [] : late;
+function stalledProducers(run) {
+  /** @param {Run['waiting'][0]} producer */
+  const isStalled = ([waitingSince, sendInterval]) =>
+    currentSeconds(run) - waitingSince > Math.max(MIN_STALL_SECONDS, MIN_STALL_SEND_INTERVALS * sendInterval);
+  const stalled = isProducing(run) ? run.waiting.filter(isStalled) : [];
+
+  const isAckCountGrowing = run.hasGrown || Date.now() - (run.grewAt ?? 0) < MIN_STALL_SECONDS * 1000;
+  return isAckCountGrowing && stalled.length === run.waiting.length ? [] : stalled;
 }
 
-/** @param {Run['waiting']} late */
-const longestWaitBegan = late => min(late.map(([began]) => began));
+/** @type {(stalled: Run['waiting']) => number} */
+const earliestStallStart = stalled => min(stalled.map(([waitingSince]) => waitingSince));
 
-/** @param {Run} run @param {Run['waiting']} late */
-function lateInWords(run, late) {
-  const seconds = Math.floor(now(run) - longestWaitBegan(late));
-  const wait = seconds < 60 ? say('{0} s', seconds) : dur(seconds);
-  return late.length === run.waiting.length
-    ? say('No write acknowledged for {0}.', wait)
-    : say('{0} of {1} producers: no write acknowledged for {2}.', late.length, run.waiting.length, wait);
-}
-
-/** @param {Run} run @param {Run['waiting']} late */
-function sinceLastAck(run, late) {
-  const began = timeOfDay(run, longestWaitBegan(late));
-  return run.acks ? say('The last one was at {0} UTC.', began) : say('The producer began at {0} UTC.', began);
-}
-
-/** Says whether writes come through, or that nothing here can tell. @param {Run} run */
-function writesInWords(run) {
-  if (isWriting(run)) {
-    return say('Writes are still acknowledged.');
-  }
-  if (run.producer || run.acks) {
-    return say('No producer is writing now.');
-  }
-  return say('Whether writes are acknowledged is not known: no producer\u2019s events are here.') + beforeInWords(run);
-}
-
-/** Who came late says so. @param {Run} run */
-function beforeInWords(run) {
-  const isLate = run.cluster && !run.phases.length && !frozenSince(run);
-  return isLate
-    ? ' ' + say('What was before {0} UTC, when this dashboard started, is not known.', timeOfDay(run, 0))
-    : '';
-}
-
-// ---- The cluster ----
-
-/** @param {Run} run */
-function clusterInWords(run) {
-  return frozenSince(run)
-    ? quorumLost(run.cluster) + ' ' + frozenInWords(run)
-    : controllerInWords(run) + ' ' + replicasInWords(run);
-}
-
-/** Returns whether a node answers now, as far as is known. @param {Run} run @param {number} id */
-function isAnswering(run, id) {
-  const node = run.cluster?.nodes.find(known => known.id === id);
-  return node ? !/refuses|silent/.test(node.port) : !isBrokenAt(run, id, run.end);
-}
-
-/** @param {Run} run */
-function controllerInWords(run) {
-  const node = last(run.controller.node);
-  if (node == null) {
-    return say('Nothing in the stream says who is the active controller.');
-  }
-  if (node < 0) {
-    return say('No active controller.');
-  }
-  if (!isAnswering(run, node)) {
-    return say('Node {0} was the active controller, and does not answer.', node);
-  }
-  const epoch = String(last(run.controller.epoch));
-  return isQuiet(run)
-    ? say('Node {0} was the active controller, epoch {1}.', node, epoch)
-    : say('Node {0} is the active controller, epoch {1}.', node, epoch);
-}
-
-/** @param {Run} run */
-const replicasInWords = ({ isr }) =>
-  isr.x.length ? say('{0} of {1} replicas in sync.', last(isr.inSync), last(isr.replicas)) : '';
+/** @type {(seconds: number) => string} */
+const formatStall = seconds => seconds < 60 ? translate('{0} s', Math.floor(seconds)) : dur(seconds);
 
 /**
- * Returns since when the metadata is frozen, as the cluster's own state has it, or else the stream; null if it is not.
- * Who began to watch when it was frozen already does not know since when.
  * @param {Run} run
+ * @param {Run['waiting']} stalled
+ * @returns {string}
+ */
+function describeStall(run, stalled) {
+  const duration = formatStall(Math.floor(currentSeconds(run) - earliestStallStart(stalled)));
+  return stalled.length === run.waiting.length
+    ? translate('No write acknowledged for {0}.', duration)
+    : translate('{0} of {1} producers: no write acknowledged for {2}.', stalled.length, run.waiting.length, duration);
+}
+
+/**
+ * @param {Run} run
+ * @param {Run['waiting']} stalled
+ * @returns {string}
+ */
+function describeStallStart(run, stalled) {
+  const time = timeOfDay(run, earliestStallStart(stalled));
+  return run.acks
+    ? translate('The last one was at {0} UTC.', time)
+    : translate('The producer began at {0} UTC.', time);
+}
+
+/**
+ * @param {Run} run
+ * @returns {string}
+ */
+function describeWrites(run) {
+  if (isWriting(run)) {
+    return translate('Writes are still acknowledged.');
+  }
+  if (run.producer || run.acks) {
+    return translate('No producer is writing now.');
+  }
+
+  const unknown = translate('Whether writes are acknowledged is not known: no producer\u2019s events are here.');
+  const joinedRunningCluster = run.cluster && !run.phases.length && !frozenSince(run);
+  if (!joinedRunningCluster) {
+    return unknown;
+  }
+
+  const startTime = timeOfDay(run, 0);
+  return unknown + ' ' + translate('What was before {0} UTC, when this dashboard started, is not known.', startTime);
+}
+
+/**
+ * @param {Run} run
+ * @returns {string}
+ */
+function describeCluster(run) {
+  return frozenSince(run)
+    ? describeQuorumLoss(run.cluster) + ' ' + describeFrozenMetadata(run)
+    : describeController(run) + ' ' + describeReplicas(run);
+}
+
+/**
+ * Uses the live state of the node's port if it's available, and the run's events otherwise.
+ * @param {Run} run
+ * @param {number} nodeId
+ * @returns {boolean}
+ */
+function isResponsive(run, nodeId) {
+  const node = run.cluster?.nodes.find(({ id }) => id === nodeId);
+  return node ? !/refuses|silent/.test(node.port) : !isBrokenAt(run, nodeId, run.end);
+}
+
+/**
+ * @param {Run} run
+ * @returns {string}
+ */
+function describeController(run) {
+  const controllerId = last(run.controller.node);
+  if (controllerId == null) {
+    return translate('Nothing in the stream says who is the active controller.');
+  }
+  if (controllerId < 0) {
+    return translate('No active controller.');
+  }
+  if (!isResponsive(run, controllerId)) {
+    return translate('Node {0} was the active controller, and does not answer.', controllerId);
+  }
+
+  const epoch = String(last(run.controller.epoch));
+  return isStale(run)
+    ? translate('Node {0} was the active controller, epoch {1}.', controllerId, epoch)
+    : translate('Node {0} is the active controller, epoch {1}.', controllerId, epoch);
+}
+
+/**
+ * @param {Run} run
+ * @returns {string} empty if the run has no ISR events
+ */
+function describeReplicas({ isr }) {
+  return isr.x.length ? translate('{0} of {1} replicas in sync.', last(isr.inSync), last(isr.replicas)) : '';
+}
+
+/**
+ * Describes when the metadata stopped changing because the quorum was lost. The live cluster state takes precedence
+ * over the events. If the quorum was already lost when monitoring started, only an upper bound is known.
+ * @param {Run} run
+ * @returns {string | null | undefined} no text if the metadata isn't frozen
  */
 function frozenSince(run) {
   const { cluster, isr } = run;
   if (cluster) {
-    const time = cluster.frozenSince?.slice(11, 23);
-    return time && cluster.frozenBefore
-      ? say('before {0} UTC, when this dashboard started', time)
-      : time && say('{0} UTC', time);
+    const liveTime = cluster.frozenSince?.slice(11, 23); // This is the HH:mm:ss.SSS part of an ISO timestamp.
+    if (!liveTime) {
+      return liveTime;
+    }
+    return cluster.frozenBefore
+      ? translate('before {0} UTC, when this dashboard started', liveTime)
+      : translate('{0} UTC', liveTime);
   }
-  if (!(last(isr.frozen) >= 0)) {
+
+  const isFrozen = last(isr.frozen) >= 0;
+  if (!isFrozen) {
     return null;
   }
+
   const time = clock(run, last(isr.frozen));
   return wasFrozenFirst(run)
-    ? say('before {0} UTC, when the stream\u2019s first watcher started', time)
-    : say('{0} UTC', time);
+    ? translate('before {0} UTC, when the stream\u2019s first watcher started', time)
+    : translate('{0} UTC', time);
 }
 
-/** @param {ClusterState | null} cluster */
-const quorumLost = cluster => cluster
-  ? say('Quorum lost: {0} of {1} voters {0|answers|answer}.', cluster.answering, cluster.voters)
-  : say('Quorum lost: no active controller.');
+/**
+ * @param {ClusterState | null} cluster
+ * @returns {string}
+ */
+function describeQuorumLoss(cluster) {
+  return cluster
+    ? translate('Quorum lost: {0} of {1} voters {0|answers|answer}.', cluster.answering, cluster.voters)
+    : translate('Quorum lost: no active controller.');
+}
 
-/** @param {Run} run */
-function frozenInWords(run) {
+/**
+ * @param {Run} run
+ * @returns {string}
+ */
+function describeFrozenMetadata(run) {
   const { isr } = run;
-  const since = frozenSince(run) ?? '';
-  return isr.x.length
-    ? say('The metadata has been frozen since {0}, and still says that {1} of {2} replicas are in sync.',
-      since, last(isr.inSync), last(isr.replicas))
-    : say('The metadata has been frozen since {0}.', since);
+  const time = frozenSince(run) ?? '';
+  if (!isr.x.length) {
+    return translate('The metadata has been frozen since {0}.', time);
+  }
+
+  return translate('The metadata has been frozen since {0}, and still says that {1} of {2} replicas are in sync.',
+    time, last(isr.inSync), last(isr.replicas));
 }

@@ -31,11 +31,11 @@ function fillWords() {
   const several = hasSeveralRuns();
   /** @param {Run} run */
   const nameOf = run => several ? ': ' + run.name : '';
-  sayNow();
+  showLiveStatus();
   fill('now', data.runs.flatMap(clusterTable));
   fill('figures', several ? [differences(data.runs)] : [figureList(data.runs[0])]);
   fill('faults', data.runs.filter(hasFaults).flatMap(run =>
-    [el('h2', {}, say('What each fault cost') + nameOf(run)), faultTable(run)]));
+    [el('h2', {}, translate('What each fault cost') + nameOf(run)), faultTable(run)]));
   fill('tables', data.runs.flatMap(run => [several ? el('h2', {}, run.name) : null, latencyTable(run)]));
   fill('errors', data.runs.flatMap(errorTable));
   hideWithoutContent();
@@ -63,22 +63,24 @@ function figureList(run) {
 function sourceOf(run) {
   const unknown = Object.entries(run.undrawn).map(([type, n]) => n + ' ' + type).join(', ');
   const sentences = [
-    say('Drawn from {0} {0|event|events}.', run.events),
-    run.damaged ? say('{0} damaged {0|line is|lines are} left out; the first: {1}.', run.damaged, run.firstDamage) : '',
-    run.summed.length ? say('Summed up: {0}.', run.summed.join('; ')) : '',
-    unknown ? say('Not drawn: {0}.', unknown) : '',
+    translate('Drawn from {0} {0|event|events}.', run.events),
+    run.damaged
+      ? translate('{0} damaged {0|line is|lines are} left out; the first: {1}.', run.damaged, run.firstDamage)
+      : '',
+    run.summed.length ? translate('Summed up: {0}.', run.summed.join('; ')) : '',
+    unknown ? translate('Not drawn: {0}.', unknown) : '',
   ];
   return (hasSeveralRuns() ? run.name + ': ' : '') + sentences.filter(Boolean).join(' ');
 }
 
 function legend() {
   return [
-    say('Times are UTC, each by the clock of the machine that wrote the event.'),
+    translate('Times are UTC, each by the clock of the machine that wrote the event.'),
     data.aligned
-      ? say('The axis counts from the first fault, in minutes and seconds.')
-      : say('The axis counts from the run\u2019s first event, in minutes and seconds.'),
-    say('A gap is a time without any acknowledgement, of at least a second.'),
-    say('Drag to zoom, double-click for the whole; with the timeline in focus: arrows, + and \u2212, 0.'),
+      ? translate('The axis counts from the first fault, in minutes and seconds.')
+      : translate('The axis counts from the run\u2019s first event, in minutes and seconds.'),
+    translate('A gap is a time without any acknowledgement, of at least a second.'),
+    translate('Drag to zoom, double-click for the whole; with the timeline in focus: arrows, + and \u2212, 0.'),
   ].join(' ');
 }
 
@@ -107,19 +109,19 @@ const storyPlaces = () => [...byId('top').querySelectorAll('.story')].map(place 
 function addTools() {
   /** @type {(text: string, label: string, onclick: () => void) => HTMLElement} */
   const button = (text, label, onclick) => el('button', { 'aria-label': label, title: label, onclick }, text);
-  const follow = button(say('Last minute'), say('Follow the last minute'), () => {
+  const follow = button(translate('Last minute'), translate('Follow the last minute'), () => {
     followedSeconds = 60;
     showNewest();
   });
   byId('tools').append(
-    button(say('Whole run'), say('Show the whole run'), () => {
+    button(translate('Whole run'), translate('Show the whole run'), () => {
       followedSeconds = 0;
       zoom(...whole());
     }),
-    button(MINUS, say('Zoom out'), () => magnify(2)),
-    button('+', say('Zoom in'), () => magnify(.5)),
-    button('\u2190', say('Earlier'), () => move(-.4)),
-    button('\u2192', say('Later'), () => move(.4)),
+    button(MINUS, translate('Zoom out'), () => magnify(2)),
+    button('+', translate('Zoom in'), () => magnify(.5)),
+    button('\u2190', translate('Earlier'), () => move(-.4)),
+    button('\u2192', translate('Later'), () => move(.4)),
     ...(LIVE ? [follow] : []),
     el('output', { id: 'where' }));
   byId('timeline').addEventListener('keydown', keyPressed);

@@ -20,7 +20,7 @@ const BURST_AXIS = {
 function perSecond(binsOf) {
   const isBursting = () => data.runs.some(run => hasBurst(binsOf(run)));
   return {
-    unit: () => isBursting() ? say('per second, log scale from 10 on') : say('per second'),
+    unit: () => isBursting() ? translate('per second, log scale from 10 on') : translate('per second'),
     scale: () => isBursting() ? ASINH : LINEAR,
     axis: () => isBursting() ? BURST_AXIS : {},
     data: run => dense(binsOf(run)),
@@ -41,8 +41,8 @@ function countAt(bins, t) {
 function rateAt(bins, t) {
   const count = countAt(bins, t);
   return bins.width === 1
-    ? say('{0} in this second', count)
-    : say('{0}/s over {1} s', count / bins.width, bins.width);
+    ? translate('{0} in this second', count)
+    : translate('{0}/s over {1} s', count / bins.width, bins.width);
 }
 
 /** Microseconds as milliseconds that a logarithmic scale can show. @param {number[]} list */
@@ -50,8 +50,8 @@ const drawable = list => list.map(us => Math.max(us, 1) / 1000);
 
 /** @type {Panel} */
 const latencyPanel = {
-  title: say('Acknowledgement latency'),
-  unit: () => say('log scale'),
+  title: translate('Acknowledgement latency'),
+  unit: () => translate('log scale'),
   hasGaps: true,
   scale: () => LOGARITHMIC,
   has: run => run.acks > 0,
@@ -82,19 +82,19 @@ const latencyPanel = {
 
   rest(run) {
     const curve = run.curves.acknowledgements;
-    return [say('median {0}', ms(curve.p50)), 'p99 ' + ms(curve.p99), say('maximum {0}', ms(curve.max))];
+    return [translate('median {0}', ms(curve.p50)), 'p99 ' + ms(curve.p99), translate('maximum {0}', ms(curve.max))];
   },
 
   key: run => run.single
     ? []
-    : [[C.lines[1], say('maximum')], [C.lines[0], say('mean of each {0}', ms(run.delays.width * 1000))]],
+    : [[C.lines[1], translate('maximum')], [C.lines[0], translate('mean of each {0}', ms(run.delays.width * 1000))]],
 };
 
 /** @param {NonNullable<Run['single']>} single @param {number} t */
 function singleInWords(single, t) {
   const i = nearest(single.x, t);
   const at = rel(single.x[i], .05);
-  const message = say('message {0}, partition {1}, at {2}', String(single.seq[i]), String(single.p[i]), at);
+  const message = translate('message {0}, partition {1}, at {2}', String(single.seq[i]), String(single.p[i]), at);
   return [ms(single.us[i] / 1000), message];
 }
 
@@ -102,9 +102,9 @@ function singleInWords(single, t) {
 function summedInWords(delays, t) {
   const i = nearest(delays.x, t);
   return [
-    say('mean {0}', ms(delays.mean[i] / 1000)),
-    say('maximum {0}', ms(delays.max[i] / 1000)),
-    say('{0} within {1}', delays.n[i], ms(delays.width * 1000)),
+    translate('mean {0}', ms(delays.mean[i] / 1000)),
+    translate('maximum {0}', ms(delays.max[i] / 1000)),
+    translate('{0} within {1}', delays.n[i], ms(delays.width * 1000)),
   ];
 }
 
@@ -152,8 +152,8 @@ function windowBegin(windows, i, previous) {
 
 /** @type {Panel} */
 const loadPanel = {
-  title: say('Load test'),
-  unit: () => say('records per second'),
+  title: translate('Load test'),
+  unit: () => translate('records per second'),
   has: run => run.windows.x.length > 0,
   times: run => [run.windows.from[0], last(run.windows.x)],
   height: () => 100,
@@ -164,12 +164,12 @@ const loadPanel = {
   read(run, t) {
     const { rate, from, x } = run.windows;
     const i = windowAt(run, t);
-    return [say('{0} records/s', rate[i]), say('window {0} to {1}', rel(from[i], .5), rel(x[i], .5))];
+    return [translate('{0} records/s', rate[i]), translate('window {0} to {1}', rel(from[i], .5), rel(x[i], .5))];
   },
 
   rest(run) {
     const { x, rate } = run.windows;
-    return [say('{0} {0|window|windows}', x.length), say('at most {0} records/s', max(rate))];
+    return [translate('{0} {0|window|windows}', x.length), translate('at most {0} records/s', max(rate))];
   },
 
   key: () => [],
@@ -177,8 +177,8 @@ const loadPanel = {
 
 /** @type {Panel} */
 const loadLatencyPanel = {
-  title: say('Load test, latency'),
-  unit: () => say('log scale'),
+  title: translate('Load test, latency'),
+  unit: () => translate('log scale'),
   scale: () => LOGARITHMIC,
   has: run => run.windows.x.length > 0,
   times: run => [run.windows.from[0], last(run.windows.x)],
@@ -195,9 +195,9 @@ const loadLatencyPanel = {
   read(run, t) {
     const { p50, p99, max } = run.windows;
     const i = windowAt(run, t);
-    return ['p50 ' + ms(p50[i]), 'p99 ' + ms(p99[i]), say('maximum {0}', ms(max[i]))];
+    return ['p50 ' + ms(p50[i]), 'p99 ' + ms(p99[i]), translate('maximum {0}', ms(max[i]))];
   },
 
   rest: () => [],
-  key: () => [[asLine(C.lines[0]), 'p50'], [asLine(C.lines[1]), 'p99'], [asLine(C.lines[2]), say('maximum')]],
+  key: () => [[asLine(C.lines[0]), 'p50'], [asLine(C.lines[1]), 'p99'], [asLine(C.lines[2]), translate('maximum')]],
 };

@@ -2,7 +2,7 @@
 
 /** @type {Panel} */
 const nodesPanel = {
-  title: say('Nodes and active controller'),
+  title: translate('Nodes and active controller'),
   top: 22,
   isOfOneRun: true,
   has: run => nodesOf(run).length > 0,
@@ -15,7 +15,7 @@ const nodesPanel = {
     const ids = nodesOf(run);
     return {
       splits: () => ids.map((id, i) => i),
-      values: () => ids.slice().reverse().map(id => say('node {0}', String(id))),
+      values: () => ids.slice().reverse().map(id => translate('node {0}', String(id))),
       grid: { show: false },
     };
   },
@@ -47,14 +47,14 @@ const nodesPanel = {
     const active = run.controller.node.filter(node => node >= 0);
     const changes = active.filter((node, i) => i && node !== active[i - 1]).length;
     if (!active.length) {
-      return [say('no active controller was seen')];
+      return [translate('no active controller was seen')];
     }
     if (changes) {
-      return [say('{0} {0|change|changes} of the controller, the last one is node {1}', changes, last(active))];
+      return [translate('{0} {0|change|changes} of the controller, the last one is node {1}', changes, last(active))];
     }
     return run.controller.node.includes(NO_LEADER)
-      ? [say('node {0} was the only controller that was seen', active[0])]
-      : [say('node {0} was the controller all the time', active[0])];
+      ? [translate('node {0} was the only controller that was seen', active[0])]
+      : [translate('node {0} was the controller all the time', active[0])];
   },
 
   key(run) {
@@ -62,10 +62,10 @@ const nodesPanel = {
     /** @param {number} state */
     const wasAny = state => ids.some(id => nodeStates(run, id).some(known => known[1] === state));
     return [
-      [asLine(C.ink), say('active controller')],
-      ...(wasAny(DOWN) ? [[C.bad, say('does not answer')]] : []),
-      ...(run.faults.some(({ mode }) => mode === POWER_CUT) ? [[C.ink, say('no power')]] : []),
-      ...(wasAny(SILENT) ? [[C.warn, say('silent: paused or cut off')]] : []),
+      [asLine(C.ink), translate('active controller')],
+      ...(wasAny(DOWN) ? [[C.bad, translate('does not answer')]] : []),
+      ...(run.faults.some(({ mode }) => mode === POWER_CUT) ? [[C.ink, translate('no power')]] : []),
+      ...(wasAny(SILENT) ? [[C.warn, translate('silent: paused or cut off')]] : []),
     ];
   },
 };
@@ -89,13 +89,13 @@ function drawNode(pen, run, id, y, half) {
  * @param {Pen} pen @param {Run} run @param {number} id @param {Area} area @param {number} state
  */
 function drawBroken(pen, run, id, area, state) {
-  const fault = last(run.faults.filter(({ node, t }) => node === id && t <= area.from + TOGETHER_SECONDS));
+  const fault = last(run.faults.filter(({ node, t }) => node === id && t <= area.from + SIMULTANEOUS_SECONDS));
   if (fault?.mode !== POWER_CUT) {
     pen.hatch(area, state === SILENT ? C.warn : C.bad);
     return;
   }
   pen.rect(area, C.ink, .8);
-  pen.text(say('no power'), { ...area, y: (area.top + area.bottom) / 2 }, C.bg);
+  pen.text(translate('no power'), { ...area, y: (area.top + area.bottom) / 2 }, C.bg);
 }
 
 /** @param {Pen} pen @param {number} from @param {number} to @param {NodeRows} rows */
@@ -104,7 +104,7 @@ function drawNoController(pen, from, to, rows) {
   const top = rows.y(0) - rows.half * 1.4;
   const bottom = rows.y(lowest) + rows.half * 1.4;
   pen.rect({ from, to, top, bottom }, C.gap, .13);
-  pen.text(say('no controller'), { from, to, y: top - 6 * pen.px }, C.bad, 2);
+  pen.text(translate('no controller'), { from, to, y: top - 6 * pen.px }, C.bad, 2);
 }
 
 /** @param {Pen} pen @param {Run} run @param {number} k @param {Span} span @param {NodeRows} rows */
@@ -118,7 +118,7 @@ function drawController(pen, run, k, [from, to], rows) {
   }
   if (epoch[k] >= 0) {
     const place = { from, to, y: y - rows.half - 1 };
-    pen.firstText([say('epoch {0}', String(epoch[k])), '' + epoch[k]], place, C.ink, 3);
+    pen.firstText([translate('epoch {0}', String(epoch[k])), '' + epoch[k]], place, C.ink, 3);
   }
 }
 
@@ -129,20 +129,20 @@ function controllerAt(run, t) {
     return null;
   }
   if (node < 0) {
-    return say('no controller');
+    return translate('no controller');
   }
   return isBrokenAt(run, node, t)
-    ? say('the controller was node {0}', node)
-    : say('controller {0}, epoch {1}', node, String(holds(run.controller, 'epoch', t)));
+    ? translate('the controller was node {0}', node)
+    : translate('controller {0}, epoch {1}', node, String(holds(run.controller, 'epoch', t)));
 }
 
 /** @param {Run} run @param {number} id @param {number} t */
 function troubleAt(run, id, t) {
   const state = last(nodeStates(run, id).filter(([from]) => from <= t))?.[1];
   if (state === SILENT) {
-    return say('node {0} silent', id);
+    return translate('node {0} silent', id);
   }
-  return state === DOWN ? say('node {0} does not answer', id) : null;
+  return state === DOWN ? translate('node {0} does not answer', id) : null;
 }
 
 /** @param {Run} run */
@@ -155,14 +155,14 @@ const mostReplicas = run => Math.max(1, max(run.isr.replicas));
 function drawFrozen(pen, run) {
   for (const [from, to] of frozenTimes(run)) {
     pen.hatch(pen.column(from, to), C.soft);
-    pen.text(say('frozen: no quorum'), { from, to, y: pen.bottom - 9 * pen.px }, C.soft);
+    pen.text(translate('frozen: no quorum'), { from, to, y: pen.bottom - 9 * pen.px }, C.soft);
   }
 }
 
 /** @type {Panel} */
 const isrPanel = {
-  title: say('In-sync replicas'),
-  unit: () => say('of all'),
+  title: translate('In-sync replicas'),
+  unit: () => translate('of all'),
   has: run => run.isr.x.length > 0 && (LIVE || lowest(run) < max(run.isr.replicas)),
   height: () => 112,
   data: run => extended(run, run.isr, 'inSync', 'replicas'),
@@ -186,9 +186,9 @@ const isrPanel = {
     const { x, inSync, replicas, urp, partitions } = run.isr;
     const i = before(x, t);
     return i < 0 ? [] : [
-      say('{0} of {1}', inSync[i], replicas[i]),
-      say('{0} of {1} {1|partition|partitions} under-replicated', urp[i], partitions[i]),
-      say('{0} offline', offline(run)[i]),
+      translate('{0} of {1}', inSync[i], replicas[i]),
+      translate('{0} of {1} {1|partition|partitions} under-replicated', urp[i], partitions[i]),
+      translate('{0} offline', offline(run)[i]),
       frozenAt(run, t),
     ];
   },
@@ -196,13 +196,13 @@ const isrPanel = {
   rest(run) {
     const all = max(run.isr.replicas);
     return lowest(run) === all && last(run.isr.inSync) === all
-      ? [say('always {0} of {1}', all, all)]
-      : [say('at least {0} of {1}', lowest(run), all), say('{0} in the end', last(run.isr.inSync))];
+      ? [translate('always {0} of {1}', all, all)]
+      : [translate('at least {0} of {1}', lowest(run), all), translate('{0} in the end', last(run.isr.inSync))];
   },
 
   key: run => [
-    [asLine(C.lines[3]), say('in sync')],
-    [asDashes(C.soft), say('all replicas')],
-    ...(max(offline(run)) ? [[C.bad + '40', say('partitions are offline')]] : []),
+    [asLine(C.lines[3]), translate('in sync')],
+    [asDashes(C.soft), translate('all replicas')],
+    ...(max(offline(run)) ? [[C.bad + '40', translate('partitions are offline')]] : []),
   ],
 };

@@ -11,23 +11,23 @@ const memberColour = member => ownerColour(member + 3);
 /** Says in words how long the longest of some rebalances took. @param {Run} run */
 function rebalancesInWords({ rebalances }) {
   if (!rebalances.length) {
-    return say('no rebalance');
+    return translate('no rebalance');
   }
   const longest = dur(max(rebalances.map(([from, to]) => to - from)));
-  return say('{0} {0|rebalance|rebalances}, the longest {1}', rebalances.length, longest);
+  return translate('{0} {0|rebalance|rebalances}, the longest {1}', rebalances.length, longest);
 }
 
 /** @param {Run} run */
-const stallInWords = run => say('longest stall {0}', dur(run.longestStall));
+const stallInWords = run => translate('longest stall {0}', dur(run.longestStall));
 
-const REBALANCE_KEY = () => [C.warn + '2b', say('rebalance: not every partition has an owner')];
+const REBALANCE_KEY = () => [C.warn + '2b', translate('rebalance: not every partition has an owner')];
 
 /** @type {Panel} */
 const processedPanel = {
   ...perSecond(run => run.processed),
-  title: say('Processed records'),
+  title: translate('Processed records'),
   hasRebalances: true,
-  has: run => run.records > 0 && !isOfConsumers(run),
+  has: run => run.records > 0 && !storyShowsConsumers(run),
   height: () => 120,
   series: () => [stepLine('processed/s', () => C.lines[3], { fill: () => C.lines[3] + '26' })],
 
@@ -42,21 +42,24 @@ const processedPanel = {
     const rebalance = run.rebalances.find(([from, to]) => t >= from && t < to);
     return [
       rateAt(run.processed, t),
-      refused ? say('{0} {0|commit|commits} refused', refused) : null,
-      rebalance ? say('rebalance of {0} since {1}', dur(rebalance[1] - rebalance[0]), clock(run, rebalance[0])) : null,
+      refused ? translate('{0} {0|commit|commits} refused', refused) : null,
+      rebalance
+        ? translate('rebalance of {0} since {1}', dur(rebalance[1] - rebalance[0]), clock(run, rebalance[0]))
+        : null,
     ];
   },
 
-  rest: run => [say('{0} processed', run.records), stallInWords(run), rebalancesInWords(run)],
+  rest: run => [translate('{0} processed', run.records), stallInWords(run), rebalancesInWords(run)],
   key: run => [
     ...(run.rebalances.length ? [REBALANCE_KEY()] : []),
-    ...(run.refusedCommits.x.length ? [[asLine(C.bad), say('refused commits')]] : []),
+    ...(run.refusedCommits.x.length ? [[asLine(C.bad), translate('refused commits')]] : []),
   ],
 };
 
 /** @param {Run} run */
 function ownedRowsOf(run) {
-  run.ownedRows = run.ownedRows || withHeads(run.owned, ({ group, topic }) => say('group {0}, {1}', group, topic));
+  run.ownedRows = run.ownedRows
+    || withHeads(run.owned, ({ group, topic }) => translate('group {0}, {1}', group, topic));
   return run.ownedRows;
 }
 
@@ -66,8 +69,8 @@ const ownersOf = run => inOrder(unique(run.owned.flatMap(({ owner }) => owner)).
 /** @type {Panel} */
 const ownersPanel = {
   ...panelOfRows(ownedRowsOf, drawOwners),
-  title: say('Consumers'),
-  unit: () => say('owner of each partition, and stalls'),
+  title: translate('Consumers'),
+  unit: () => translate('owner of each partition, and stalls'),
   hasRebalances: true,
   has: run => run.owned.length > 0,
 
@@ -77,20 +80,20 @@ const ownersPanel = {
     const waiting = run.owned.filter(partition => isWaitingAt(partition.stalls, t));
     return [
       ...ownersOf(run).filter(owner => owners.includes(owner)).map(owner => ownedInWords(run, owner, t)),
-      ownerless ? say('{0} without owner', ownerless) : null,
+      ownerless ? translate('{0} without owner', ownerless) : null,
       waitsInWords(waiting),
     ];
   },
 
   rest(run) {
     const sizes = [run.owned.length, ownersOf(run).length];
-    return [say('{0} {0|partition|partitions}, {1} {1|member|members}', ...sizes), rebalancesInWords(run)];
+    return [translate('{0} {0|partition|partitions}, {1} {1|member|members}', ...sizes), rebalancesInWords(run)];
   },
 
   key: run => [
     ...ownersOf(run).slice(0, MOST_NODES).map(owner => [memberColour(owner), run.members[owner]]),
     ...(run.rebalances.length ? [REBALANCE_KEY()] : []),
-    [asLine(C.gap), say('stall: records wait')],
+    [asLine(C.gap), translate('stall: records wait')],
   ],
 };
 
@@ -116,5 +119,5 @@ function drawOwners(pen, run, partition, y, half) {
 function ownedInWords(run, owner, t) {
   const owned = run.owned.filter(partition => holds(partition, 'owner', t) === owner);
   const names = owned.slice(0, 12).map(partition => partition.p);
-  return say('{0} owns {1}', run.members[owner], names.join(' ') + (owned.length > 12 ? ' \u2026' : ''));
+  return translate('{0} owns {1}', run.members[owner], names.join(' ') + (owned.length > 12 ? ' \u2026' : ''));
 }

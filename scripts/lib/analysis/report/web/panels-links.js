@@ -1,11 +1,14 @@
-// The panel of the links between nodes: those that were cut or slow at some time.
+// This timeline panel has a row for each network link that was cut or slow at some point in the run.
+
+const LINK_PANEL_PADDING_PX = 40;
+const LINK_ROW_HEIGHT_PX = 22;
 
 /** @type {Panel} */
 const linksPanel = {
-  title: say('Links between nodes'),
+  title: translate('Links between nodes'),
   isOfOneRun: true,
   has: run => run.links.length > 0,
-  height: run => 40 + 22 * run.links.length,
+  height: run => LINK_PANEL_PADDING_PX + LINK_ROW_HEIGHT_PX * run.links.length,
   data: run => [[0, run.end], [null, null]],
   series: () => [{}],
   y: run => [-.5, run.links.length - .5],
@@ -16,34 +19,47 @@ const linksPanel = {
   },
 
   draw(pen, run) {
-    const half = Math.abs(pen.y(0) - pen.y(.33));
-    run.links.forEach((link, i) => drawLink(pen, run, link, pen.y(run.links.length - 1 - i), half));
+    const halfHeight = Math.abs(pen.y(0) - pen.y(.33));
+    run.links.forEach((link, i) => drawLink(pen, run, link, pen.y(run.links.length - 1 - i), halfHeight));
   },
 
-  read: (run, t) => run.links.map(link => linkAt(link, t)),
-  rest: run => [say('{0} {0|was|were} cut or slow', run.links.length)],
-  key: () => [[C.bad, say('cut')], [C.warn, say('slow')]],
+  read: (run, t) => run.links.map(link => describeLinkAt(link, t)),
+  rest: run => [translate('{0} {0|was|were} cut or slow', run.links.length)],
+  key: () => [[C.bad, translate('cut')], [C.warn, translate('slow')]],
 };
 
-/** @param {Pen} pen @param {Run} run @param {NodeLink} link @param {number} y @param {number} half */
-function drawLink(pen, run, link, y, half) {
-  intervals(link.x, run.end).forEach(([from, to], k) => {
-    const area = pen.row(from, to, y, half);
-    if (link.state[k] === CUT) {
+/**
+ * @param {Pen} pen
+ * @param {Run} run
+ * @param {NodeLink} link
+ * @param {number} y the center of the row, in canvas pixels
+ * @param {number} halfHeight half the height of the bar, in canvas pixels
+ */
+function drawLink(pen, run, link, y, halfHeight) {
+  intervals(link.x, run.end).forEach(([from, to], i) => {
+    const area = pen.row(from, to, y, halfHeight);
+    if (link.state[i] === CUT) {
       pen.hatch(area, C.bad);
-      pen.text(say('cut'), { from, to, y }, C.bad);
-    } else if (link.state[k] === SLOW) {
+      pen.text(translate('cut'), { from, to, y }, C.bad);
+    } else if (link.state[i] === SLOW) {
       pen.rect(area, C.warn, .25);
-      pen.text('+' + ms(link.delayMs[k]), { from, to, y }, C.warn);
+      pen.text('+' + ms(link.delayMs[i]), { from, to, y }, C.warn);
     }
   });
 }
 
-/** @param {NodeLink} link @param {number} t */
-function linkAt(link, t) {
+/**
+ * @param {NodeLink} link
+ * @param {number} t
+ * @returns {string | null} null if the link was healthy at that time
+ */
+function describeLinkAt(link, t) {
   const i = before(link.x, t);
   if (i < 0 || link.state[i] > SLOW) {
     return null;
   }
-  return link.state[i] === CUT ? say('{0} cut', link.name) : say('{0} slow by {1}', link.name, ms(link.delayMs[i]));
+
+  return link.state[i] === CUT
+    ? translate('{0} cut', link.name)
+    : translate('{0} slow by {1}', link.name, ms(link.delayMs[i]));
 }

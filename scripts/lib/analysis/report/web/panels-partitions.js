@@ -64,17 +64,18 @@ const isWaitingAt = (waits, t) => waits.some(([from, to]) => t >= from && t < to
 /** Says which partitions wait. @param {{ topic: string, p: number }[]} waiting */
 function waitsInWords(waiting) {
   if (!waiting.length) {
-    return say('none waits');
+    return translate('none waits');
   }
   const names = waiting.slice(0, 6).map(partition => partition.topic + '-' + partition.p);
-  return say('{0} {0|waits|wait} ({1})', waiting.length, names.join(', ') + (waiting.length > 6 ? ', \u2026' : ''));
+  return translate('{0} {0|waits|wait} ({1})',
+    waiting.length, names.join(', ') + (waiting.length > 6 ? ', \u2026' : ''));
 }
 
 /** @type {Panel} */
 const partitionsPanel = {
   ...panelOfRows(ledRowsOf, drawLeaders),
-  title: say('Partitions'),
-  unit: () => say('leader, and gaps in acknowledgements'),
+  title: translate('Partitions'),
+  unit: () => translate('leader, and gaps in acknowledgements'),
   has: run => run.partitions.length > 0,
 
   read(run, t) {
@@ -91,8 +92,8 @@ const partitionsPanel = {
     const topics = unique(run.partitions.map(partition => partition.topic));
     const isLed = run.partitions.some(partition => partition.leader.some(leader => leader >= 0));
     return [
-      say('{0} {0|partition|partitions} of {1}', run.partitions.length, topics.slice(0, 4).join(', ')),
-      isLed ? null : say('leaders are not in the stream'),
+      translate('{0} {0|partition|partitions} of {1}', run.partitions.length, topics.slice(0, 4).join(', ')),
+      isLed ? null : translate('leaders are not in the stream'),
     ];
   },
 
@@ -102,11 +103,13 @@ const partitionsPanel = {
     const isOld = run.partitions.some(partition => leadersOf(run, partition).some(led => oldParts(run, led).length));
     const isUnknown = run.partitions.some(partition => leadersOf(run, partition).some(led => led.leader === NOT_KNOWN));
     return [
-      ...nodesOf(run).filter(anyLedBy).map(id => [nodeColour(id), say('led by node {0}', id)]),
-      ...(isUnknown ? [[C.soft + '47', say('leader not in the stream')]] : []),
-      ...(isOld ? [['h ' + C.soft, say('led before: does not answer now, or there is no quorum')]] : []),
-      ...(anyLedBy(NO_LEADER) ? [[C.bad, say('offline')]] : []),
-      ...(run.partitions.some(({ gaps }) => gaps.length) ? [[asLine(C.gap), say('waits: no acknowledgement')]] : []),
+      ...nodesOf(run).filter(anyLedBy).map(id => [nodeColour(id), translate('led by node {0}', id)]),
+      ...(isUnknown ? [[C.soft + '47', translate('leader not in the stream')]] : []),
+      ...(isOld ? [['h ' + C.soft, translate('led before: does not answer now, or there is no quorum')]] : []),
+      ...(anyLedBy(NO_LEADER) ? [[C.bad, translate('offline')]] : []),
+      ...(run.partitions.some(({ gaps }) => gaps.length)
+        ? [[asLine(C.gap), translate('waits: no acknowledgement')]]
+        : []),
     ];
   },
 };
@@ -209,10 +212,12 @@ function ledAt(run, t, leader, count) {
     return null;
   }
   if (leader < 0) {
-    return say('{0} without leader', count);
+    return translate('{0} without leader', count);
   }
   if (isBrokenAt(run, leader, t)) {
-    return say('node {0} led {1} and does not answer', leader, count);
+    return translate('node {0} led {1} and does not answer', leader, count);
   }
-  return frozenAt(run, t) ? say('node {0} led {1}', leader, count) : say('node {0} leads {1}', leader, count);
+  return frozenAt(run, t)
+    ? translate('node {0} led {1}', leader, count)
+    : translate('node {0} leads {1}', leader, count);
 }

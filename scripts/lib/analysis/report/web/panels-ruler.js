@@ -1,4 +1,4 @@
-// The steps and the times of all panels, which stay in sight.
+// The ruler stays pinned above the timeline. It shows the run's steps, its markers, and the time axis of all panels.
 
 /** @type {Panel} */
 const rulerPanel = {

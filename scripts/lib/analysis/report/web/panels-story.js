@@ -1,185 +1,256 @@
-// The first picture of a run: what was acknowledged in each second, the faults by name and, under each time in which
-// writes waited, what they waited for. Where only consumers were broken, it shows what they processed.
+// The overview chart at the top of the report shows the acknowledged writes per second, the faults, and the phases of
+// each write stall. If the faults affected only consumers, it shows the processed records instead.
 
-/** Room above the plot for what was done, below that for what goes beyond the scale, and under it for the phases. */
-const STORY_TOP = 46;
-const PHASES_HEIGHT = 22;
-/** What comes after a wait, all at once, would flatten all else. */
-const BURST = 3;
-/** The colours of phases by their kinds; the others have one together. @type {Record<string, string>} */
+/** The space above the plot holds the markers' labels and, below them, the values of bursts that exceed the scale. */
+const STORY_TOP_PX = 46;
+const STORY_PLOT_HEIGHT_PX = 110;
+
+/** The space below the plot holds the phases of each stall. */
+const PHASES_HEIGHT_PX = 22;
+
+/** The catch-up burst after a stall would flatten the rest of the chart, so peaks this far above the median are cut. */
+const MAX_PEAK_TO_MEDIAN_RATIO = 3;
+
+/** A wait is labeled as affecting all writes if no write was acknowledged for more than this share of it. */
+const FULL_STALL_SHARE = .8;
+
+/**
+ * Maps kinds of phases to colour names. All other kinds share one colour.
+ * @type {Record<string, string>}
+ */
 const PHASE_COLOURS = { quorum: 'quorum', elect: 'elect', lead: 'lead', owner: 'lead' };
 
-/** @param {Run} run */
-function isOfConsumers({ waits, faults, memberFaults, records, acks }) {
-  return records > 0 && (!acks || memberFaults.length > 0 && !faults.length && waits.every(wait => wait.isOfConsumers));
+/**
+ * Returns true if the overview chart shows processed records rather than acknowledged writes.
+ * @param {Run} run
+ * @returns {boolean}
+ */
+function storyShowsConsumers({ waits, faults, memberFaults, records, acks }) {
+  const affectsOnlyConsumers = memberFaults.length > 0 && !faults.length && waits.every(wait => wait.isOfConsumers);
+  return records > 0 && (!acks || affectsOnlyConsumers);
 }
 
-/** @param {Run} run */
-const storyBins = run => isOfConsumers(run) ? run.processed : run.rate;
+/** @type {(run: Run) => Bins} */
+const storyBins = run => storyShowsConsumers(run) ? run.processed : run.rate;
+
+/** @type {(wait: Wait) => Span} */
+const waitSpan = ({ phases }) => [phases[0].x[0], last(phases).x[1]];
 
 /** @type {Panel} */
 const storyPanel = {
-  title: run => isOfConsumers(run) ? say('Processed records per second') : say('Acknowledged writes per second'),
-  unit: unitOfStory,
+  title: run => storyShowsConsumers(run)
+    ? translate('Processed records per second')
+    : translate('Acknowledged writes per second'),
+  unit: storySubtitle,
   where: 'story',
-  top: STORY_TOP,
-  below: PHASES_HEIGHT,
+  top: STORY_TOP_PX,
+  below: PHASES_HEIGHT_PX,
   hasTimes: true,
   has: run => run.acks > 0 || run.records > 0,
-  height: () => STORY_TOP + 110 + PHASES_HEIGHT + HEIGHT_OF_X_AXIS,
+  height: () => STORY_TOP_PX + STORY_PLOT_HEIGHT_PX + PHASES_HEIGHT_PX + HEIGHT_OF_X_AXIS,
   data: run => dense(storyBins(run)),
   series: () => [stepLine('', () => C.lines[0], { fill: () => C.lines[0] + '26' })],
-  y: run => [0, highestUsual(storyBins(run))],
+  y: run => [0, rateAxisMaximum(storyBins(run))],
 
   under(pen, run) {
-    for (const { phases } of waitsOf(run)) {
-      pen.rect(pen.column(phases[0].x[0], last(phases).x[1]), C.gap, .09);
+    for (const wait of nonOverlappingWaits(run)) {
+      pen.rect(pen.column(...waitSpan(wait)), C.gap, .09);
     }
   },
 
   draw(pen, run) {
     pen.marks(run);
-    drawLost(pen, run);
+    drawLostRecords(pen, run);
     run.errorTimes.x.forEach(t => pen.tick(t, C.bad));
-    waitsOf(run).forEach(wait => drawWait(pen, wait, whatWaited(run, wait)));
+    nonOverlappingWaits(run).forEach(wait => drawWait(pen, wait, waitCaption(run, wait)));
     drawBursts(pen, storyBins(run));
     pen.deeds(run, 2, 2);
   },
 
   read(run, t) {
     const errors = countAt(run.errorTimes, t);
-    const phase = run.waits.flatMap(({ phases }) => phases).find(({ x }) => t >= x[0] && t < x[1]);
+    const phase = run.waits.flatMap(({ phases }) => phases).find(({ x: [from, to] }) => t >= from && t < to);
     return [
       rateAt(storyBins(run), t),
-      errors ? say('{0} {0|error|errors}', errors) : null,
+      errors ? translate('{0} {0|error|errors}', errors) : null,
       phase ? phase.time + ' ' + phase.name : null,
-      isOfConsumers(run) ? null : gapAt(run, t),
+      storyShowsConsumers(run) ? null : gapAt(run, t),
     ];
   },
 
-  rest: run => run.open ? [say('nothing since {0}', timeOfDay(run, last(run.gaps)[0]))] : [],
+  rest: run => run.open ? [translate('nothing since {0}', timeOfDay(run, last(run.gaps)[0]))] : [],
 
   key: run => [
-    ...(run.lostRecords ? [lostKey(run.lostRecords)] : []),
-    ...(run.errorTimes.x.length ? [[asLine(C.bad), say('errors of sends')]] : []),
+    ...(run.lostRecords ? [lostRecordsLegend(run.lostRecords)] : []),
+    ...(run.errorTimes.x.length ? [[asLine(C.bad), translate('errors of sends')]] : []),
   ],
 };
 
-/** @param {Run} run */
-function unitOfStory({ lostRecords, waits }) {
+/**
+ * @param {Run} run
+ * @returns {string}
+ */
+function storySubtitle({ lostRecords, waits }) {
   if (lostRecords) {
-    return say('and what became of them');
+    return translate('and what became of them');
   }
-  return waits.length ? say('and what they waited for') : '';
-}
-
-/** Returns the top of a scale on which the usual rate can be seen. @param {Bins} bins */
-function highestUsual({ n, width }) {
-  const rates = inOrder(n.map(count => count / width));
-  const median = rates[rates.length >> 1] ?? 1;
-  return last(rates) > BURST * median ? 2 * median : (last(rates) ?? 1) * 1.25;
-}
-
-// ---- The waits ----
-
-/** Returns the waits that are drawn: of those that overlap, the longest. @param {Run} run */
-function waitsOf({ waits }) {
-  /** @param {Wait} wait */
-  const lengthOf = ({ phases }) => last(phases).x[1] - phases[0].x[0];
-  /** @type {Wait[]} */
-  const drawn = [];
-  for (const wait of waits.slice().sort((a, b) => lengthOf(b) - lengthOf(a))) {
-    const [from, to] = [wait.phases[0].x[0], last(wait.phases).x[1]];
-    if (drawn.every(({ phases }) => to <= phases[0].x[0] || from >= last(phases).x[1])) {
-      drawn.push(wait);
-    }
-  }
-  return drawn;
-}
-
-/** Says who waited: some, if others went on. @param {Run} run @param {Wait} wait */
-function whatWaited(run, { phases, isOfConsumers: areRecords }) {
-  if (areRecords) {
-    return say('records waited');
-  }
-  const [from, to] = [phases[0].x[0], last(phases).x[1]];
-  const silent = run.gaps.reduce((sum, gap) => sum + Math.max(0, Math.min(gap[1], to) - Math.max(gap[0], from)), 0);
-  return silent > .8 * (to - from) ? say('writes waited') : say('some writes waited');
+  return waits.length ? translate('and what they waited for') : '';
 }
 
 /**
- * Writes how long clients waited, and below the plot what for.
- * @param {Pen} pen @param {Wait} wait @param {string} who
+ * Chooses the top of the y axis so that the typical rate remains readable.
+ * @param {Bins} bins
+ * @returns {number}
  */
-function drawWait(pen, { phases, time }, who) {
-  const place = { from: phases[0].x[0], to: last(phases).x[1] };
-  const y = pen.top + .24 * (pen.bottom - pen.top);
-  const isWide = pen.centred(time, { ...place, y }, C.bad, 20) || pen.centred(time, { ...place, y }, C.bad, 13);
-  if (isWide) {
-    pen.centred(who, { ...place, y: y + 18 * pen.px }, C.bad, 12);
+function rateAxisMaximum({ n: counts, width }) {
+  const rates = inOrder(counts.map(count => count / width));
+  const median = rates[Math.floor(rates.length / 2)] ?? 1;
+  const peak = last(rates) ?? 1;
+  return peak > MAX_PEAK_TO_MEDIAN_RATIO * median ? 2 * median : 1.25 * peak;
+}
+
+/**
+ * Selects the waits to draw. If waits overlap, only the longest is kept.
+ * @param {Run} run
+ * @returns {Wait[]}
+ */
+function nonOverlappingWaits({ waits }) {
+  /** @param {Wait} wait */
+  const duration = wait => waitSpan(wait)[1] - waitSpan(wait)[0];
+  const longestFirst = waits.slice().sort((a, b) => duration(b) - duration(a));
+
+  /** @type {Wait[]} */
+  const selected = [];
+  for (const wait of longestFirst) {
+    const [from, to] = waitSpan(wait);
+    if (selected.map(waitSpan).every(([otherFrom, otherTo]) => to <= otherFrom || from >= otherTo)) {
+      selected.push(wait);
+    }
   }
-  for (const phase of phases) {
+  return selected;
+}
+
+/**
+ * States whether the wait affected consumers, all writes, or only some writes.
+ * @param {Run} run
+ * @param {Wait} wait
+ * @returns {string}
+ */
+function waitCaption(run, wait) {
+  if (wait.isOfConsumers) {
+    return translate('records waited');
+  }
+
+  const [from, to] = waitSpan(wait);
+  let secondsWithoutAcks = 0;
+  for (const [gapFrom, gapTo] of run.gaps) {
+    secondsWithoutAcks += Math.max(0, Math.min(gapTo, to) - Math.max(gapFrom, from));
+  }
+
+  const affectsAllWrites = secondsWithoutAcks > FULL_STALL_SHARE * (to - from);
+  return affectsAllWrites ? translate('writes waited') : translate('some writes waited');
+}
+
+/**
+ * Draws a wait's duration and caption inside the plot if they fit, and its phases below the plot.
+ * @param {Pen} pen
+ * @param {Wait} wait
+ * @param {string} caption
+ */
+function drawWait(pen, wait, caption) {
+  const [from, to] = waitSpan(wait);
+  const y = pen.top + .24 * (pen.bottom - pen.top);
+  const durationFits = [20, 13].some(fontSize => pen.centred(wait.time, { from, to, y }, C.bad, fontSize));
+  if (durationFits) {
+    pen.centred(caption, { from, to, y: y + 18 * pen.px }, C.bad, 12);
+  }
+
+  for (const phase of wait.phases) {
     drawPhase(pen, phase);
   }
 }
 
-/** @param {Pen} pen @param {WaitPhase} phase */
-function drawPhase(pen, { kind, name, time, x: [from, to] }) {
+/**
+ * @param {Pen} pen
+ * @param {WaitPhase} phase
+ */
+function drawPhase(pen, { kind, name, time: duration, x: [from, to] }) {
   const top = pen.bottom + 5 * pen.px;
-  const area = { from, to, top, bottom: top + (PHASES_HEIGHT - 4) * pen.px };
+  const bottom = top + (PHASES_HEIGHT_PX - 4) * pen.px;
   const colour = C[PHASE_COLOURS[kind] ?? 'other'];
-  if (kind === 'open') {
-    pen.hatch(area, C.soft);
+  const isOngoing = kind === 'open';
+  if (isOngoing) {
+    pen.hatch({ from, to, top, bottom }, C.soft);
   } else {
-    pen.rect(area, colour, 1);
+    pen.rect({ from, to, top, bottom }, colour, 1);
   }
-  const ink = kind === 'open' ? C.ink : inkOn(colour);
-  pen.firstText([time + ' ' + name, time], { from, to, y: (area.top + area.bottom) / 2 }, ink, 4);
+
+  const textColour = isOngoing ? C.ink : inkOn(colour);
+  pen.firstText([duration + ' ' + name, duration], { from, to, y: (top + bottom) / 2 }, textColour, 4);
 }
-
-/** Says how many there were where they go beyond the scale. @param {Pen} pen @param {Bins} bins */
-function drawBursts(pen, { x, n, width }) {
-  const most = pen.plot.scales.y.max ?? Infinity;
-  let written = -Infinity;
-  for (let i = 0; i < x.length; i++) {
-    let highest = 0;
-    const from = x[i];
-    for (; i < x.length && n[i] / width > most; i++) {
-      highest = Math.max(highest, n[i] / width);
-    }
-    if (highest && pen.x(from) > written) {
-      written = pen.textAt('\u2191 ' + num(Math.round(highest)), from, pen.top - 7 * pen.px, C.lines[0]);
-    }
-  }
-}
-
-// ---- The records that are lost ----
-
-/** @param {LostRecords} lost */
-const lostKey = lost => lost.areAll
-  ? [C.bad, say('among these records are the lost ones')]
-  : [asLine(C.bad), say('the first {0} of {1} lost records: when the others were acknowledged is not here',
-    lost.x.length, lost.n)];
 
 /**
- * Paints the seconds in which the lost records were acknowledged, or marks those few of which that is known.
- * @param {Pen} pen @param {Run} run
+ * Labels each series of consecutive bins that exceed the scale with its peak rate.
+ * @param {Pen} pen
+ * @param {Bins} bins
  */
-function drawLost(pen, run) {
+function drawBursts(pen, { x: times, n: counts, width }) {
+  const axisMaximum = pen.plot.scales.y.max ?? Infinity;
+  let previousLabelEnd = -Infinity;
+
+  for (let i = 0; i < times.length; i++) {
+    const burstStart = times[i];
+    let peak = 0;
+    while (i < times.length && counts[i] / width > axisMaximum) {
+      peak = Math.max(peak, counts[i] / width);
+      i++;
+    }
+
+    if (peak && pen.x(burstStart) > previousLabelEnd) {
+      previousLabelEnd = pen.textAt('\u2191 ' + num(Math.round(peak)), burstStart, pen.top - 7 * pen.px, C.lines[0]);
+    }
+  }
+}
+
+/**
+ * @param {LostRecords} lostRecords
+ * @returns {KeyEntry}
+ */
+function lostRecordsLegend({ n: count, x: times, areAll: coversAllRecords }) {
+  if (coversAllRecords) {
+    return [C.bad, translate('among these records are the lost ones')];
+  }
+  return [
+    asLine(C.bad),
+    translate('the first {0} of {1} lost records: when the others were acknowledged is not here', times.length, count),
+  ];
+}
+
+/**
+ * Highlights the period in which the lost records were acknowledged. If only some of their times are known, it draws a
+ * line at each of those times instead.
+ * @param {Pen} pen
+ * @param {Run} run
+ */
+function drawLostRecords(pen, run) {
   if (!run.lostRecords) {
     return;
   }
-  const { n, x, areAll } = run.lostRecords;
-  const [from, to] = [x[0], last(x)];
-  const place = { from, to, y: pen.bottom - 14 * pen.px };
-  if (!areAll) {
-    x.forEach(t => pen.mark(t, C.bad, []));
-    pen.textBefore(say('the first {0} of {1} lost', x.length, n), place, C.bad);
+
+  const { n: count, x: times, areAll: coversAllRecords } = run.lostRecords;
+  const place = { from: times[0], to: last(times), y: pen.bottom - 14 * pen.px };
+  if (!coversAllRecords) {
+    times.forEach(t => pen.mark(t, C.bad, []));
+    pen.textBefore(translate('the first {0} of {1} lost', times.length, count), place, C.bad);
     return;
   }
-  pen.steps(dense(run.rate), [from, to], C.bad);
-  const texts = [say('{0} acknowledged, and lost', n), say('{0} lost', n)];
-  if (!texts.some(text => pen.centred(text, place, C.bad, 15))) {
-    pen.textAt(texts[1], from, place.y, C.bad);
+
+  pen.steps(dense(run.rate), [place.from, place.to], C.bad);
+
+  const longLabel = translate('{0} acknowledged, and lost', count);
+  const shortLabel = translate('{0} lost', count);
+  const fitsInPeriod = [longLabel, shortLabel].some(label => pen.centred(label, place, C.bad, 15));
+  if (!fitsInPeriod) {
+    pen.textAt(shortLabel, place.from, place.y, C.bad);
   }
 }

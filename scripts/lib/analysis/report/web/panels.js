@@ -117,7 +117,8 @@ function powersBetween(low, high) {
 const LOG_AXIS = {
   splits: (plot, index, low, high) => powersBetween(low, high),
   filter: (plot, splits) => splits,
-  values: (plot, splits) => splits.map(v => v >= 1000 ? say('{0} s', v / 1000) : say('{0} ms', +v.toPrecision(2))),
+  values: (plot, splits) =>
+    splits.map(v => v >= 1000 ? translate('{0} s', v / 1000) : translate('{0} ms', +v.toPrecision(2))),
 };
 
 /** Returns values for ticks that divide n into equal parts. @param {number} n */

@@ -312,14 +312,14 @@ class Pen {
     for (const { t, isRepair } of run.deeds) {
       this.path([[t, top * this.px], [t, this.top]], isRepair ? C.good : C.bad, 1);
     }
-    for (const deed of namedDeeds(run)) {
+    for (const deed of labeledMarkers(run)) {
       const text = (deed.isRepair ? '\u25b8 ' : '\u2715 ') + deed.text;
       this.label(text, deed.t, top, ends, deed.isRepair ? C.good : C.bad);
     }
     if (ends[1] === NOTHING_YET) {
       ends[0] = Infinity;
-      const ofController = namedDeeds(run).filter(deed => isOfController(run, deed));
-      ofController.forEach(({ t }) => this.label(say('active controller'), t, top, ends, C.soft));
+      const ofController = labeledMarkers(run).filter(deed => targetsActiveController(run, deed));
+      ofController.forEach(({ t }) => this.label(translate('active controller'), t, top, ends, C.soft));
     }
   }
 

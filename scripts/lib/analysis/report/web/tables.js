@@ -3,15 +3,15 @@
 const MOST_ROWS = 100;
 /** @type {Record<string, { name: string, title: string, colour: number }>} */
 const CURVES = {
-  service: { name: say('service time'), title: say('Service time'), colour: 0 },
-  response: { name: say('response time'), title: say('Response time'), colour: 1 },
-  e2e: { name: say('end to end'), title: say('End to end'), colour: 2 },
+  service: { name: translate('service time'), title: translate('Service time'), colour: 0 },
+  response: { name: translate('response time'), title: translate('Response time'), colour: 1 },
+  e2e: { name: translate('end to end'), title: translate('End to end'), colour: 2 },
   acknowledgements: {
-    name: say('producer\u2019s acknowledgements'),
-    title: say('Producer\u2019s acknowledgements'),
+    name: translate('producer\u2019s acknowledgements'),
+    title: translate('Producer\u2019s acknowledgements'),
     colour: 3,
   },
-  commit: { name: say('commit'), title: say('Commit'), colour: 4 },
+  commit: { name: translate('commit'), title: translate('Commit'), colour: 4 },
 };
 
 /**
@@ -33,13 +33,15 @@ const paragraph = text => el('p', { class: 'none' }, text);
 
 /** The heads of the table of faults, and what explains them. */
 const FAULT_HEADS = [
-  [say('Fault'), ''],
-  [say('At (UTC)'), say('The time of day, and the time on the axis')],
-  [say('New controller'), say('How long it took until another node was the active controller')],
-  [say('First partition takes writes again'), say('How long it took until a write was acknowledged again')],
-  [say('All partitions do'), say('How long it took until writes to each partition were acknowledged again')],
-  [say('Repaired'), say('After how long the node was started again, or the link was healed')],
-  [say('All replicas in sync again'), say('How long it took until each replica had caught up with its leader')],
+  [translate('Fault'), ''],
+  [translate('At (UTC)'), translate('The time of day, and the time on the axis')],
+  [translate('New controller'), translate('How long it took until another node was the active controller')],
+  [translate('First partition takes writes again'), translate('How long it took until a write was acknowledged again')],
+  [translate('All partitions do'),
+    translate('How long it took until writes to each partition were acknowledged again')],
+  [translate('Repaired'), translate('After how long the node was started again, or the link was healed')],
+  [translate('All replicas in sync again'),
+    translate('How long it took until each replica had caught up with its leader')],
 ];
 
 /** @param {Run} run */
@@ -56,7 +58,7 @@ function faultTable(run) {
   return el('div', {},
     table('cards faults', FAULT_HEADS.map(([text, title]) => [text, '', title]), rows),
     phaseTable(run),
-    isCut ? paragraph(say('These are the first {0} of {1} faults.', rows.length, outages.length)) : null,
+    isCut ? paragraph(translate('These are the first {0} of {1} faults.', rows.length, outages.length)) : null,
     memberFaults(run));
 }
 
@@ -66,10 +68,10 @@ function memberFaults(run) {
     return null;
   }
   const faults = run.memberFaults.slice(0, MOST_ROWS).map(({ member, state, t }) => state === 'killed'
-    ? say('{0} killed at {1}', member, timeOfDay(run, t))
-    : say('{0} paused at {1}', member, timeOfDay(run, t)));
+    ? translate('{0} killed at {1}', member, timeOfDay(run, t))
+    : translate('{0} paused at {1}', member, timeOfDay(run, t)));
   const more = run.memberFaults.length > MOST_ROWS ? ', \u2026' : '';
-  return paragraph(say('Members of consumer groups: {0} (UTC).', faults.join(', ') + more));
+  return paragraph(translate('Members of consumer groups: {0} (UTC).', faults.join(', ') + more));
 }
 
 /** @param {Run} run @param {FaultCost} outage */
@@ -78,8 +80,8 @@ function faultRow(run, outage) {
     [clock(run, outage.at), rel(outage.at)],
     electionCell(run, outage),
     firstAckCell(run, outage),
-    run.acks ? momentCell(run, outage, 'allAck', NONE) : [NONE],
-    momentCell(run, outage, 'restored', LIVE ? say('not yet') : say('not seen')),
+    run.acks ? momentCell(run, outage, 'allAck', NO_VALUE) : [NO_VALUE],
+    momentCell(run, outage, 'restored', LIVE ? translate('not yet') : translate('not seen')),
     inSyncCell(run, outage),
   ];
   return el('tr', {},
@@ -102,16 +104,16 @@ function momentCell(run, outage, moment, none) {
 
 /** What to say where a moment was not seen, by the remark of outages on it. */
 const CONTROLLER_NOTES = {
-  'note.no-controller-watched': say('not watched'),
-  'note.controller-unknown': say('not known'),
-  'note.not-elected': say('no election seen'),
-  'note.no-quorum': say('no quorum'),
-  'note.no-election': say('the same'),
+  'note.no-controller-watched': translate('not watched'),
+  'note.controller-unknown': translate('not known'),
+  'note.not-elected': translate('no election seen'),
+  'note.no-quorum': translate('no quorum'),
+  'note.no-election': translate('the same'),
 };
 const IN_SYNC_NOTES = {
-  'note.nobody-watched': say('not watched'),
-  'note.not-restored': say('not yet'),
-  'note.not-in-sync': say('not seen'),
+  'note.nobody-watched': translate('not watched'),
+  'note.not-restored': translate('not yet'),
+  'note.not-in-sync': translate('not seen'),
 };
 
 /** @param {FaultCost} outage @param {Record<string, string>} words @param {string} otherwise */
@@ -119,12 +121,12 @@ const noted = (outage, words, otherwise) =>
   outage.notes.map(note => words[note]).find(word => word) ?? otherwise;
 
 /** @param {Run} run @param {FaultCost} outage */
-const electionCell = (run, outage) => momentCell(run, outage, 'elected', noted(outage, CONTROLLER_NOTES, NONE));
+const electionCell = (run, outage) => momentCell(run, outage, 'elected', noted(outage, CONTROLLER_NOTES, NO_VALUE));
 
 /** @param {Run} run @param {FaultCost} outage */
 const inSyncCell = (run, outage) =>
   momentCell(run, outage, 'inSync',
-    noted(outage, IN_SYNC_NOTES, outage.hasReplicas ? say('not seen') : say('has no replicas')));
+    noted(outage, IN_SYNC_NOTES, outage.hasReplicas ? translate('not seen') : translate('has no replicas')));
 
 /** @param {Run} run @param {FaultCost} outage */
 const firstAckCell = (run, outage) => momentCell(run, outage, 'firstAck', withoutAck(run, outage));
@@ -132,21 +134,21 @@ const firstAckCell = (run, outage) => momentCell(run, outage, 'firstAck', withou
 /** Says why no partition had to be waited for, or that it still is. @param {Run} run @param {FaultCost} outage */
 function withoutAck(run, outage) {
   if (!run.acks) {
-    return say('no producer');
+    return translate('no producer');
   }
   if (outage.isOpen || outage.gap && !outage.gap.ended) {
-    return say('none yet');
+    return translate('none yet');
   }
   if (outage.notes.includes('note.only-back')) {
-    return say('no gap before it was back');
+    return translate('no gap before it was back');
   }
-  return run.lastAck != null && run.lastAck < outage.at ? say('none seen') : say('no gap over 1 s');
+  return run.lastAck != null && run.lastAck < outage.at ? translate('none seen') : translate('no gap over 1 s');
 }
 
 /** @param {FaultCost} outage */
 function faultButton(outage) {
   const onclick = () => showOutage(outage);
-  return el('button', { title: say('Show it in the timeline'), onclick }, outage.name);
+  return el('button', { title: translate('Show it in the timeline'), onclick }, outage.name);
 }
 
 /** @param {FaultCost} outage */
@@ -165,15 +167,16 @@ function showFrom(from, to) {
 const PHASES = ['before', 'quorum', 'elect', 'lead', 'ack', 'open'];
 /** The heads of the table of phases, and what explains them. */
 const PHASE_HEADS = [
-  [say('Longest wait after'), say('The longest time in which a partition acknowledged nothing')],
-  [say('Partition'), ''],
-  [say('Before the fault'), say('The partition waited already')],
-  [say('No quorum'), say('Too few controllers were left to elect one')],
-  [say('Election'), say('Until another controller was active')],
-  [say('New leaders'), say('Until the partition had a live leader, and no dead replica had to confirm writes')],
-  [say('First acknowledgement'), say('Until the client had found the leader, and its answer had come')],
-  [say('Not over'), say('The partition waited still when the events ended')],
-  [say('In all'), ''],
+  [translate('Longest wait after'), translate('The longest time in which a partition acknowledged nothing')],
+  [translate('Partition'), ''],
+  [translate('Before the fault'), translate('The partition waited already')],
+  [translate('No quorum'), translate('Too few controllers were left to elect one')],
+  [translate('Election'), translate('Until another controller was active')],
+  [translate('New leaders'),
+    translate('Until the partition had a live leader, and no dead replica had to confirm writes')],
+  [translate('First acknowledgement'), translate('Until the client had found the leader, and its answer had come')],
+  [translate('Not over'), translate('The partition waited still when the events ended')],
+  [translate('In all'), ''],
 ];
 
 /** The phases of each fault's longest gap, as outages has worked them out. @param {Run} run */
@@ -199,7 +202,7 @@ function cardRow(heads, firstNumber, texts) {
 }
 
 const LATENCY_HEADS = [
-  say('Latency'), say('Records'), 'p50', 'p95', 'p99', 'p' + decimal(99.9), say('Maximum'),
+  translate('Latency'), translate('Records'), 'p50', 'p95', 'p99', 'p' + decimal(99.9), translate('Maximum'),
 ];
 
 /** @param {Run} run */
@@ -222,7 +225,10 @@ function errorTable(run) {
   }
   const rows = run.errors.map(({ error, first, n }) =>
     el('tr', {}, [error, rel(first, .5), num(n)].map(text => el('td', {}, text))));
-  return [el('h2', {}, say('Send errors')), table('errors', [say('Error'), say('First'), say('Times')], rows)];
+  return [
+    el('h2', {}, translate('Send errors')),
+    table('errors', [translate('Error'), translate('First'), translate('Times')], rows),
+  ];
 }
 
 // ---- The nodes of a live cluster ----
@@ -234,48 +240,50 @@ function clusterTable(run) {
     return [];
   }
   const heads = [
-    say('Node'), say('Port'), cluster.runtime === 'docker' ? say('Container') : say('Process'), say('As a broker'),
-    say('As a controller'), say('Behind the leader'),
+    translate('Node'), translate('Port'),
+    cluster.runtime === 'docker' ? translate('Container') : translate('Process'),
+    translate('As a broker'),
+    translate('As a controller'), translate('Behind the leader'),
   ];
   const rows = cluster.nodes.map(node => el('tr', {}, nodeCells(cluster, node).map(([text, mark], i) =>
     el('td', { 'data-label': heads[i], class: mark || '' }, text))));
   const since = frozenSince(run);
   return [
-    el('h2', {}, say('The nodes, now')),
+    el('h2', {}, translate('The nodes, now')),
     table('cards nodes', heads, rows),
-    el('p', { class: 'of' }, say('Ports and processes are of {0} UTC.', cluster.asOf.slice(11, 19))
-      + (since ? ' ' + say('The metadata has been frozen since {0}.', since) : '')),
+    el('p', { class: 'of' }, translate('Ports and processes are of {0} UTC.', cluster.asOf.slice(11, 19))
+      + (since ? ' ' + translate('The metadata has been frozen since {0}.', since) : '')),
   ];
 }
 
 /** What can be said of a node. @type {Record<string, string>} */
 const STATES = {
-  answers: say('answers'),
-  refuses: say('refuses'),
-  silent: say('silent'),
-  running: say('running'),
-  down: say('down'),
-  paused: say('paused'),
-  disconnected: say('disconnected'),
-  stopping: say('stopping'),
-  unfenced: say('unfenced'),
-  fenced: say('fenced'),
-  leader: say('leader'),
-  follower: say('follower'),
-  voter: say('voter'),
+  answers: translate('answers'),
+  refuses: translate('refuses'),
+  silent: translate('silent'),
+  running: translate('running'),
+  down: translate('down'),
+  paused: translate('paused'),
+  disconnected: translate('disconnected'),
+  stopping: translate('stopping'),
+  unfenced: translate('unfenced'),
+  fenced: translate('fenced'),
+  leader: translate('leader'),
+  follower: translate('follower'),
+  voter: translate('voter'),
 };
 
 /** @param {string | null} state */
-const stateInWords = state => state ? STATES[state] ?? state : say('not known');
+const stateInWords = state => state ? STATES[state] ?? state : translate('not known');
 
 /** @param {ClusterState} cluster @param {ClusterNode} node */
 function nodeCells(cluster, node) {
   return [
-    [node.address ? say('{0} at {1}', node.id, node.address) : String(node.id)],
+    [node.address ? translate('{0} at {1}', node.id, node.address) : String(node.id)],
     [stateInWords(node.port), toneOf(node.port)],
     [stateInWords(node.state), toneOf(node.state || '')],
     [brokerInWords(cluster, node), brokerTone(cluster, node)],
-    [node.voter === 'leader' && toneOf(node.port) !== 'good' ? say('was the leader') : stateInWords(node.voter)],
+    [node.voter === 'leader' && toneOf(node.port) !== 'good' ? translate('was the leader') : stateInWords(node.voter)],
     [lagInWords(node)],
   ];
 }
@@ -290,8 +298,8 @@ function brokerInWords(cluster, node) {
     return state;
   }
   return cluster.frozenSince
-    ? say('{0} (as of {1})', state, cluster.frozenSince.slice(11, 19))
-    : say('{0} (frozen)', state);
+    ? translate('{0} (as of {1})', state, cluster.frozenSince.slice(11, 19))
+    : translate('{0} (frozen)', state);
 }
 
 /** @param {string} state */
@@ -316,11 +324,11 @@ function brokerTone(cluster, node) {
 /** @param {ClusterNode} node */
 function lagInWords(node) {
   if (node.lag == null) {
-    return say('not known');
+    return translate('not known');
   }
   return node.silentMs
-    ? say('{0} {0|record|records}, silent for {1}', node.lag, ms(node.silentMs))
-    : say('{0} {0|record|records}', node.lag);
+    ? translate('{0} {0|record|records}, silent for {1}', node.lag, ms(node.silentMs))
+    : translate('{0} {0|record|records}', node.lag);
 }
 
 // ---- Several runs ----
@@ -334,18 +342,19 @@ function differences(runs) {
     return el('tr', {}, el('th', { scope: 'row' }, label), values.map((figure, i) =>
       el('td', { class: 'n' },
         i ? difference(figure, values[0], runs[0].brokeOff || runs[i].brokeOff) : null,
-        figure ? figure.form(figure.value) : NONE)));
+        figure ? figure.form(figure.value) : NO_VALUE)));
   });
-  const names = runs.map(run => run.brokeOff ? say('{0} (broke off)', run.name) : run.name);
+  const names = runs.map(run => run.brokeOff ? translate('{0} (broke off)', run.name) : run.name);
   return table('differences', ['', ...names.map(name => [name, 'n'])], rows);
 }
 
 /** @param {Run} run */
 function faultFigures(run) {
   const costs = run.outages.slice(0, 6).flatMap((outage, i) => [
-    cost(say('Fault {0}: new controller', i + 1), since(outage, 'elected'), dur),
-    cost(say('Fault {0}: first partition takes writes again', i + 1), since(outage, 'firstAck'), dur),
-    cost(say('Fault {0}: in sync again, after the repair', i + 1), since(outage, 'inSync', 'restored'), dur),
+    costFigure(translate('Fault {0}: new controller', i + 1), since(outage, 'elected'), dur),
+    costFigure(translate('Fault {0}: first partition takes writes again', i + 1), since(outage, 'firstAck'), dur),
+    costFigure(translate('Fault {0}: in sync again, after the repair', i + 1),
+      since(outage, 'inSync', 'restored'), dur),
   ]);
   return costs.filter(isKnown);
 }
@@ -361,7 +370,8 @@ function difference(figure, first, isUnlike) {
   const by = figure.value - first.value;
   const sign = by < 0 ? MINUS : '+';
   const share = Math.abs(Math.round(by / first.value * 100));
-  const text = sign + figure.form(Math.abs(by)) + (first.value && share ? ' (' + sign + say('{0} %', share) + ')' : '');
+  const text = sign + figure.form(Math.abs(by))
+    + (first.value && share ? ' (' + sign + translate('{0} %', share) + ')' : '');
   const tone = by < 0 ? 'good' : 'bad';
   return el('small', { class: figure.less && !isUnlike ? tone : '' }, text);
 }

@@ -8,13 +8,13 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import support.PlantedRun;
 
-/** Tests what is said of a run at its end, when everything is read once. */
+/** Tests the report of a finished run, whose outages are analyzed only once. */
 class EndedRunTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private ReportRun ended() {
-        return ReportRun.ofEnded(folder);
+    private ReportRun openEndedRun() {
+        return ReportRun.ofEnded(directory);
     }
 
     private static Map<?, ?> onlyOutage(ReportRun run) {
@@ -23,40 +23,47 @@ class EndedRunTest {
         return (Map<?, ?>) outages.get(0);
     }
 
-    /** As with --events into the run's folder, or in a folder that had others' files. */
+    /** Extra files appear if --events points into the run's directory, or if the directory already had files. */
     @Test
-    void otherFilesInTheFolderAreNotOfTheRun() throws Exception {
+    void ignoresOtherFilesInRunDirectory() throws Exception {
         new PlantedRun("en")
                 .begin("default", "all", 0)
                 .writes(10)
                 .kill(1, 5)
                 .writes(5)
-                .write(folder);
-        Files.copy(folder.resolve("events.jsonl"), folder.resolve("all.jsonl"));
-        Files.writeString(folder.resolve("other.jsonl.gz"), "no gzip");
-        ReportRun run = ended();
+                .write(directory);
+        Files.copy(directory.resolve("events.jsonl"), directory.resolve("all.jsonl"));
+        Files.writeString(directory.resolve("other.jsonl.gz"), "no gzip");
+
+        ReportRun run = openEndedRun();
         run.readNew();
-        ReportRun alone = new ReportRun("alone");
-        alone.files.add(folder.resolve("events.jsonl"));
-        alone.readAll();
-        assertEquals(alone.events(), run.events());
+
+        ReportRun eventsFileOnly = new ReportRun("alone");
+        eventsFileOnly.files.add(directory.resolve("events.jsonl"));
+        eventsFileOnly.readAll();
+
+        assertEquals(eventsFileOnly.events(), run.events());
     }
 
-    /** The notebook has been written by then, and the page comes last. */
+    /** The lab can restore a node after it has written the notebook, but before it writes the HTML report. */
     @Test
-    void aNodeThatIsStartedAtTheVeryEndIsBackOnThePage() throws Exception {
+    void reportsNodeThatIsRestoredAfterOutageAnalysis() throws Exception {
         PlantedRun planted = new PlantedRun("en")
                 .begin("default", "all", 0)
                 .writes(10)
                 .kill(1, 5)
                 .writes(5);
-        planted.write(folder);
-        ReportRun run = ended();
+        planted.write(directory);
+
+        ReportRun run = openEndedRun();
         run.readNew();
+
         assertFalse(onlyOutage(run).containsKey("restored"));
-        planted.start(1).write(folder);
+
+        planted.start(1).write(directory);
         run.readNew();
         Map<?, ?> outage = onlyOutage(run);
+
         assertTrue(outage.containsKey("restored"), outage.toString());
         assertFalse(outage.get("notes").toString().contains("not-restored"), outage.toString());
     }

@@ -21,14 +21,19 @@ import support.Pictures;
 import support.PlantedRun;
 import support.TestCluster;
 
-/** Tests in a browser that the page says the main thing of each state first, in the language of the run. */
+/** Checks in a browser that the report has the right headline and language in each state of a run. */
 @Order(56)
 class PageStatesTest {
-    /** A folder for pictures of the states, for somebody to look at. */
-    private static final Optional<Path> PICTURES =
+    private static final int DESKTOP_WIDTH_PX = 1440;
+    private static final int PHONE_WIDTH_PX = 390;
+    private static final int HEIGHT_PX = 900;
+
+    /** If this directory is set, the tests save a screenshot of each state in it for manual review. */
+    private static final Optional<Path> SCREENSHOT_DIRECTORY =
             Optional.ofNullable(System.getenv("KRAFT_LAB_PICTURES")).map(Path::of);
-    /** Notes what is written on canvases. */
-    private static final String LISTENER = """
+
+    /** Collects all text that is drawn on a canvas, because it doesn't appear in the DOM. */
+    private static final String CANVAS_TEXT_RECORDER = """
         window.drawn = new Set();
         const write = CanvasRenderingContext2D.prototype.fillText;
         CanvasRenderingContext2D.prototype.fillText = function(text, ...place) {
@@ -36,44 +41,44 @@ class PageStatesTest {
           return write.call(this, text, ...place);
         };\
         """;
-    /** Names, and what Kafka and the scripts call a thing. */
-    private static final Pattern NAMES = Pattern.compile("\\S*[-=_./]\\S*|m-\\d|kafka\\d+|controller\\d+|Kafka|ISR|UTC"
-            + "|JavaScript|Shift|fenced|default|fast|classic|slower|passed|min|acks|lab|load|all");
+
+    /** Matches identifiers and technical terms that stay in English in a Russian report. */
+    private static final Pattern UNTRANSLATED_TERMS =
+            Pattern.compile("\\S*[-=_./]\\S*|m-\\d|kafka\\d+|controller\\d+|Kafka|ISR|UTC"
+                    + "|JavaScript|Shift|fenced|default|fast|classic|slower|passed|min|acks|lab|load|all");
 
     private static Browser browser;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @BeforeAll
-    static void open() throws Exception {
+    static void openBrowser() throws Exception {
         Browser.required();
         browser = new Browser();
-        browser.viewport(1440, 900, false);
-        browser.devTools("Page.addScriptToEvaluateOnNewDocument", Map.of("source", LISTENER));
+        browser.viewport(DESKTOP_WIDTH_PX, HEIGHT_PX, false);
+        browser.devTools("Page.addScriptToEvaluateOnNewDocument", Map.of("source", CANVAS_TEXT_RECORDER));
     }
 
-    /** Leaves a live page before its server ends, which would be a complaint on the console of the next page. */
-    private static void leave() throws Exception {
+    /** Call this before stopping the server, or the connection error appears in the next page's console. */
+    private static void leaveLivePage() throws Exception {
         browser.js("location.href = 'about:blank'");
-        browser.js("return 0"); // answers when that has happened
+        browser.js("return 0"); // This call returns only after the navigation has finished.
     }
 
     @AfterAll
-    static void close() throws Exception {
+    static void closeBrowser() throws Exception {
         if (browser != null) {
             browser.close();
         }
     }
 
-    // ---- The states ----
-
-    private static PlantedRun begin(String language, int controllers) {
+    private static PlantedRun startRun(String language, int controllers) {
         return new PlantedRun(language).begin("default", "all", controllers);
     }
 
-    private static PlantedRun passed(String language) {
-        return begin(language, 0)
+    private static PlantedRun passedRun(String language) {
+        return startRun(language, 0)
                 .writes(10)
                 .kill(1, 11)
                 .writes(15)
@@ -82,13 +87,13 @@ class PageStatesTest {
                 .checked(0, 0);
     }
 
-    private static PlantedRun lost(String language) {
+    private static PlantedRun runWithDataLoss(String language) {
         PlantedRun run = new PlantedRun(language).begin("fast", "1", 0);
         return run.writes(25).kill(1, 4).writes(15).start(1).writes(6).checked(160, 20_000);
     }
 
-    private static PlantedRun powerCut(String language) {
-        return begin(language, 0)
+    private static PlantedRun runWithPowerCut(String language) {
+        return startRun(language, 0)
                 .writes(10)
                 .cutPower(14)
                 .start(1, 2, 3)
@@ -96,71 +101,78 @@ class PageStatesTest {
                 .checked(90, 0);
     }
 
-    private static PlantedRun members(String language) throws Exception {
-        PlantedRun run = begin(language, 0).writes(16).memberKilled().checked(0, 0);
+    private static PlantedRun runWithKilledConsumer(String language) throws Exception {
+        PlantedRun run = startRun(language, 0).writes(16).memberKilled().checked(0, 0);
         return run.processing("pass", "at-least-once", "processedTwice", 5);
     }
 
-    private static PlantedRun incomplete(String language) {
-        PlantedRun run = begin(language, 0).writes(10).kill(1, 11).writes(15);
+    private static PlantedRun incompleteRun(String language) {
+        PlantedRun run = startRun(language, 0).writes(10).kill(1, 11).writes(15);
         run.delivery("incomplete", 250, 0).with("unseen", 12);
         return run.load("pass", 1_000_000, 0);
     }
 
-    /** Returns the pages of runs that are over, by the name of their state. */
-    static Map<String, List<ReportRun>> pages(String language, Path folder) throws Exception {
+    /** Maps the name of each final state to the runs that its report shows. */
+    static Map<String, List<ReportRun>> finishedRuns(String language, Path directory) throws Exception {
         Map<String, List<ReportRun>> pages = new LinkedHashMap<>();
-        pages.put("passed", List.of(passed(language).in(folder.resolve("passed"))));
-        pages.put("lost", List.of(lost(language).in(folder.resolve("slower"))));
-        String why = language.equals("ru")
+        pages.put("passed", List.of(passedRun(language).in(directory.resolve("passed"))));
+        pages.put("lost", List.of(runWithDataLoss(language).in(directory.resolve("slower"))));
+
+        String abortMessage = language.equals("ru")
                 ? "\u041f\u0440\u0435\u0440\u0432\u0430\u043d\u043e \u043d\u0430 \u0448\u0430\u0433\u0435" + " 3."
                 : "Interrupted in step 3: nothing is proved.";
-        pages.put("incomplete", List.of(incomplete(language).in(folder.resolve("incomplete"))));
-        PlantedRun interrupted = begin(language, 0).writes(10).kill(1, 11).writes(2);
-        pages.put("interrupted", List.of(interrupted.brokeOff(why).in(folder.resolve("interrupted"))));
-        pages.put("power cut", List.of(powerCut(language).in(folder.resolve("power-cut"))));
-        pages.put("members killed", List.of(members(language).in(folder.resolve("members"))));
-        PlantedRun dedicated =
-                begin(language, 3).writes(10).kill(101, 0).writes(10).start(101).writes(9);
-        pages.put("dedicated controllers", List.of(dedicated.checked(0, 0).in(folder.resolve("dedicated"))));
+        pages.put("incomplete", List.of(incompleteRun(language).in(directory.resolve("incomplete"))));
+        PlantedRun interrupted = startRun(language, 0).writes(10).kill(1, 11).writes(2);
+        pages.put("interrupted", List.of(interrupted.brokeOff(abortMessage).in(directory.resolve("interrupted"))));
+
+        pages.put("power cut", List.of(runWithPowerCut(language).in(directory.resolve("power-cut"))));
+        pages.put("members killed", List.of(runWithKilledConsumer(language).in(directory.resolve("members"))));
+
+        PlantedRun dedicated = startRun(language, 3)
+                .writes(10)
+                .kill(101, 0)
+                .writes(10)
+                .start(101)
+                .writes(9);
+        pages.put("dedicated controllers", List.of(dedicated.checked(0, 0).in(directory.resolve("dedicated"))));
+
         pages.put(
                 "compared",
                 List.of(pages.get("passed").get(0), pages.get("lost").get(0)));
         return pages;
     }
 
-    /** Returns the live pages of runs that go on, by the name of their state. */
-    static Map<String, ReportRun> livePages(String language) {
-        Instant began = Instant.now().minusSeconds(33);
-        ReportRun blocked = new PlantedRun(began, language)
+    /** Maps the name of each live state to a run that is still in progress. */
+    static Map<String, ReportRun> runsInProgress(String language) {
+        Instant start = Instant.now().minusSeconds(33);
+        ReportRun blocked = new PlantedRun(start, language)
                 .begin("default", "all", 0)
                 .writes(18)
                 .kill(1, 0)
                 .live();
-        PlantedRun frozen = new PlantedRun(began, language).begin("default", "all", 0);
+
+        PlantedRun frozen = new PlantedRun(start, language).begin("default", "all", 0);
         frozen.writes(8).kill(1, 9).loseQuorum(2);
-        ReportRun lost = frozen.live();
-        lost.cluster(HeadlineTest.cluster(frozen.ts(26.5), frozen.ts(26.5)));
-        return Map.of("writes blocked", blocked, "quorum lost", lost);
+        ReportRun quorumLost = frozen.live();
+        quorumLost.cluster(HeadlineTest.cluster(frozen.ts(26.5), frozen.ts(26.5)));
+        return Map.of("writes blocked", blocked, "quorum lost", quorumLost);
     }
 
-    private static void takePictures(String state) throws Exception {
-        if (PICTURES.isPresent()) {
-            new Pictures(browser, PICTURES.get()).take(state);
+    private static void takeScreenshots(String state) throws Exception {
+        if (SCREENSHOT_DIRECTORY.isPresent()) {
+            new Pictures(browser, SCREENSHOT_DIRECTORY.get()).take(state);
         }
     }
 
-    // ---- What they say ----
-
-    private static void assertSays(Map<String, String> sentences, String state) throws Exception {
-        String said = browser.text("h1");
-        assertTrue(said.replace('\u00a0', ' ').matches(sentences.get(state)), state + ": " + said);
-        assertEquals(List.of(), browser.complaints(), "on the console of " + state);
+    private static void assertHeadline(Map<String, String> headlinePatterns, String state) throws Exception {
+        String headline = browser.text("h1");
+        assertTrue(headline.replace('\u00a0', ' ').matches(headlinePatterns.get(state)), state + ": " + headline);
+        assertEquals(List.of(), browser.complaints(), "console errors in state " + state);
     }
 
     @Test
-    void eachStateSaysItsMainThingFirst() throws Exception {
-        Map<String, String> sentences = Map.of(
+    void showsExpectedHeadlineInEachState() throws Exception {
+        Map<String, String> headlinePatterns = Map.of(
                 "passed", "Nothing was lost\\. All 1,000,3\\d\\d acknowledged records are in the log\\.",
                 "lost", "20,160 acknowledged records are lost\\.",
                 "incomplete", "12 of 1,000,250 acknowledged records could not be checked\\.",
@@ -171,69 +183,77 @@ class PageStatesTest {
                 "compared", "These runs differ in timeouts \\(default; fast\\) and acks \\(all; 1\\)\\.",
                 "writes blocked", "No write acknowledged for \\d+ s\\.",
                 "quorum lost", "Quorum lost: 1 of 3 voters answers\\.");
-        for (Map.Entry<String, List<ReportRun>> page : pages("en", folder).entrySet()) {
-            show(page.getValue());
-            assertSays(sentences, page.getKey());
-            takePictures(page.getKey());
+
+        for (Map.Entry<String, List<ReportRun>> page :
+                finishedRuns("en", directory).entrySet()) {
+            openReport(page.getValue());
+            assertHeadline(headlinePatterns, page.getKey());
+            takeScreenshots(page.getKey());
         }
-        for (Map.Entry<String, ReportRun> page : livePages("en").entrySet()) {
+
+        for (Map.Entry<String, ReportRun> page : runsInProgress("en").entrySet()) {
             try (LivePage live = new LivePage(List.of(page.getValue()), 0)) {
                 browser.open(live.address());
-                assertSays(sentences, page.getKey());
-                takePictures(page.getKey());
-                leave();
+                assertHeadline(headlinePatterns, page.getKey());
+                takeScreenshots(page.getKey());
+                leaveLivePage();
             }
         }
     }
 
-    private void show(List<ReportRun> runs) throws Exception {
-        Path page = Files.writeString(folder.resolve("page.html"), ReportPage.html(runs));
+    private void openReport(List<ReportRun> runs) throws Exception {
+        Path page = Files.writeString(directory.resolve("page.html"), ReportPage.html(runs));
         browser.open(page.toUri().toString());
     }
 
-    /** The metadata still has the dead node as a leader. */
+    /** The frozen metadata still lists the dead node as a leader. */
     @Test
-    void withoutAQuorumNobodyIsSaidToLeadNow() throws Exception {
-        try (LivePage live = new LivePage(List.of(livePages("en").get("quorum lost")), 0)) {
+    void marksLeadersAsStaleWithoutQuorum() throws Exception {
+        try (LivePage live = new LivePage(List.of(runsInProgress("en").get("quorum lost")), 0)) {
             browser.open(live.address());
             browser.js("hover(30)");
-            String said = browser.text("[data-kind=parts] output");
-            String old =
+
+            String readout = browser.text("[data-kind=parts] output");
+            String expectedPattern =
                     "node 2 led 3 and does not answer \u00b7 node 3 led 3 \u00b7 as of [\\d:]{8} \u00b7 none waits";
-            assertTrue(said.matches(old), said);
+            assertTrue(readout.matches(expectedPattern), readout);
             assertTrue(browser.text(".nodes").contains("unfenced (as of "), browser.text(".nodes"));
-            leave();
+            leaveLivePage();
         }
     }
 
     @Test
-    void thePageOfARussianRunIsRussian() throws Exception {
-        for (Map.Entry<String, List<ReportRun>> page : pages("ru", folder).entrySet()) {
-            show(page.getValue());
+    void translatesWholeReportOfRussianRun() throws Exception {
+        for (Map.Entry<String, List<ReportRun>> page :
+                finishedRuns("ru", directory).entrySet()) {
+            openReport(page.getValue());
             assertRussian(page.getKey());
-            takePictures(page.getKey() + " ru");
-            browser.viewport(390, 900, false);
+            takeScreenshots(page.getKey() + " ru");
+
+            browser.viewport(PHONE_WIDTH_PX, HEIGHT_PX, false);
             TestCluster.await(
                     page.getKey() + " fits a phone",
-                    () -> browser.number("return document.documentElement.scrollWidth") == 390);
-            browser.viewport(1440, 900, false);
+                    () -> browser.number("return document.documentElement.scrollWidth") == PHONE_WIDTH_PX);
+            browser.viewport(DESKTOP_WIDTH_PX, HEIGHT_PX, false);
         }
-        for (Map.Entry<String, ReportRun> page : livePages("ru").entrySet()) {
+
+        for (Map.Entry<String, ReportRun> page : runsInProgress("ru").entrySet()) {
             try (LivePage live = new LivePage(List.of(page.getValue()), 0)) {
                 browser.open(live.address());
                 assertRussian(page.getKey());
-                leave();
+                leaveLivePage();
             }
         }
     }
 
-    /** The page may be opened before the first step of the run says its language. */
+    /** The dashboard can be opened before the run's first step reveals the language. */
     @Test
-    void aLivePageTakesTheLanguageOfItsRun() throws Exception {
+    void switchesDashboardToLanguageOfRun() throws Exception {
         ReportRun run = new ReportRun("run");
         try (LivePage live = new LivePage(List.of(run), 0)) {
             browser.open(live.address());
             assertEquals("en", browser.js("return document.documentElement.lang"));
+
             new PlantedRun(Instant.now(), "ru")
                     .begin("default", "all", 0)
                     .events
@@ -241,22 +261,23 @@ class PageStatesTest {
             TestCluster.await(
                     "the Russian page",
                     () -> browser.js("return document.documentElement.lang").equals("ru"));
-            leave();
+            leaveLivePage();
         }
     }
 
     private static void assertRussian(String state) throws Exception {
         assertEquals("ru", browser.js("return document.documentElement.lang"));
         assertTrue(browser.text("h1").matches("(?s).*\\p{IsCyrillic}{3}.*"), browser.text("h1"));
-        String all = (String) browser.js("document.getElementById('more').open = true; hover(20);"
+
+        String allText = (String) browser.js("document.getElementById('more').open = true; hover(20);"
                 + " const said = [...document.querySelectorAll('[title], [aria-label]')].flatMap(e =>"
                 + " [e.title, e.ariaLabel ?? '']); return [document.body.innerText, ...said, ...drawn].join('\\n')");
-        List<String> english = Pattern.compile("[A-Za-z]{3,}")
-                .matcher(NAMES.matcher(all).replaceAll(" "))
+        List<String> englishWords = Pattern.compile("[A-Za-z]{3,}")
+                .matcher(UNTRANSLATED_TERMS.matcher(allText).replaceAll(" "))
                 .results()
                 .map(MatchResult::group)
                 .distinct()
                 .toList();
-        assertEquals(List.of(), english, state);
+        assertEquals(List.of(), englishWords, state);
     }
 }

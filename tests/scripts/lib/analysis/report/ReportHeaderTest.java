@@ -23,18 +23,21 @@ import org.junit.jupiter.api.io.TempDir;
 import support.PlantedRun;
 import support.Repository;
 
-/** Tests what the top of the page says of a run. It is in the markup, so that no browser is needed to read it. */
+/** Tests the report's header. The header is rendered as static HTML, so these tests need no browser. */
 @Order(14)
 class ReportHeaderTest {
-    @TempDir
-    Path folder;
+    private static final int NODE_COLOURS = 12;
+    private static final int MIN_LIGHTNESS_DIFFERENCE = 40;
 
-    private String top(PlantedRun run) throws IOException {
-        return top(run.in(folder.resolve("run")));
+    @TempDir
+    Path directory;
+
+    private String headerText(PlantedRun run) throws IOException {
+        return headerText(run.in(directory.resolve("run")));
     }
 
-    /** Returns the page's text before its first script, one line for each element. */
-    private static String top(ReportRun... runs) throws IOException {
+    /** Returns the text of the report's header, with one line for each block element. */
+    private static String headerText(ReportRun... runs) throws IOException {
         String html = ReportPage.html(List.of(runs));
         String body = html.substring(html.indexOf("<main>"), html.indexOf("<noscript>"));
         return body.replaceAll("</(b|a|span)>", "")
@@ -44,30 +47,31 @@ class ReportHeaderTest {
                 .strip();
     }
 
-    private static void assertBegins(String top, String... parts) {
+    private static void assertContainsInOrder(String header, String... parts) {
         int from = 0;
         for (String part : parts) {
-            int at = top.indexOf(part, from);
-            assertTrue(at >= 0, part + " is not there, or not in this order:\n" + top);
-            from = at + part.length();
+            int index = header.indexOf(part, from);
+            assertTrue(index >= 0, part + " is missing or out of order:\n" + header);
+            from = index + part.length();
         }
     }
 
-    // ---- The main thing ----
-
     @Test
-    void aSlowLinkIsNamedWithItsDelay() throws Exception {
+    void reportsDelayOfSlowLink() throws Exception {
         PlantedRun run = new PlantedRun().begin("fast", "all", 0).writes(3).links(12, "slow", 800, "1->2");
         run.ack(0, 12.1, 14.1).ack(0, 14.2, 14.3).links(15, "up", 0, "1->2").stall(0, 12, 14.1);
-        assertBegins(top(run.checked(0, 0)), "Writes waited up to ", "when links between nodes were slow by 800 ms");
+
+        assertContainsInOrder(
+                headerText(run.checked(0, 0)), "Writes waited up to ", "when links between nodes were slow by 800 ms");
     }
 
     @Test
-    void aRunThatPassedSaysTheSumThatMatters() throws Exception {
+    void reportsTotalAcknowledgedRecordsOfPassedRun() throws Exception {
         PlantedRun run = new PlantedRun().experiment("classic").delivery("pass", 982, 0);
         run.load("pass", 1_000_000, 0).processing("pass", "at-least-once");
-        assertBegins(
-                top(run),
+
+        assertContainsInOrder(
+                headerText(run),
                 "Nothing was lost. All 1,000,982 acknowledged records are in the log.",
                 "982 of 982 records found in critical_data",
                 "load: 1,000,000 of 1,000,000 records found in load",
@@ -75,98 +79,121 @@ class ReportHeaderTest {
                 "scenario classic \u00b7 3 nodes \u00b7 Kafka 4.4.0 \u00b7 min ISR 2 \u00b7 2026-11-23 12:00 UTC");
     }
 
-    /** What follows from the loss is not said beside it: other records at the offsets, and what a group had seen. */
+    /** Data loss also causes inconsistent offsets, phantom records and backward commits, which must be omitted. */
     @Test
-    void aLossIsOneSumAndSaidOnce() throws Exception {
+    void reportsTotalLossWithoutSideEffects() throws Exception {
         PlantedRun run = new PlantedRun().delivery("fail", 982, 160).with("inconsistent", 160);
         run.load("fail", 1_000_000, 20_000).processing("fail", "at-least-once", "phantoms", 160, "backwards", 10);
-        String top = top(run);
-        assertBegins(
-                top,
+        String header = headerText(run);
+
+        assertContainsInOrder(
+                header,
                 "20,160 acknowledged records are lost.",
                 "160 of 982 records lost in critical_data",
                 "load: 20,000 of 1,000,000 records lost in load");
-        for (String consequence : List.of("phantom", "backwards", "acknowledged offset")) {
-            assertFalse(top.contains(consequence), top);
+
+        for (String sideEffect : List.of("phantom", "backwards", "acknowledged offset")) {
+            assertFalse(header.contains(sideEffect), header);
         }
     }
 
     @Test
-    void whatElseFailsIsNamed() throws Exception {
+    void reportsFailuresOtherThanDataLoss() throws Exception {
         PlantedRun skipped = new PlantedRun().delivery("pass", 5, 0).processing("fail", "at-least-once", "skipped", 2);
-        assertBegins(top(skipped), "The consumers skipped 2 records.", "5 of 5 records found in critical_data");
-        PlantedRun twice = new PlantedRun().delivery("fail", 5, 0).with("duplicates", 1);
-        assertBegins(top(twice), "1 extra copy of a record is in the log.", "5 of 5 records found in critical_data");
+
+        assertContainsInOrder(
+                headerText(skipped), "The consumers skipped 2 records.", "5 of 5 records found in critical_data");
+
+        PlantedRun duplicated = new PlantedRun().delivery("fail", 5, 0).with("duplicates", 1);
+
+        assertContainsInOrder(
+                headerText(duplicated),
+                "1 extra copy of a record is in the log.",
+                "5 of 5 records found in critical_data");
+
         PlantedRun replicas = new PlantedRun().delivery("pass", 5, 0).replicas("fail", 48, 46);
-        assertBegins(top(replicas), "Replicas differ: only 46 of 48 are known to be the same.");
+
+        assertContainsInOrder(headerText(replicas), "Replicas differ: only 46 of 48 are known to be the same.");
     }
 
     @Test
-    void whatIsNotProvedIsNotCalledGood() throws Exception {
+    void doesNotReportInconclusiveRunAsPassed() throws Exception {
         PlantedRun unseen = new PlantedRun().delivery("incomplete", 982, 0);
         unseen.with("unseen", 12, "incomplete", List.of("a replica does not answer"));
-        assertBegins(
-                top(unseen),
+
+        assertContainsInOrder(
+                headerText(unseen),
                 "12 of 982 acknowledged records could not be checked.",
                 "A replica does not answer. No record was found lost.");
-        assertBegins(
-                top(new PlantedRun().delivery("incomplete", 0, 0)), "Nothing was acknowledged, so nothing is proved.");
-        PlantedRun open = new PlantedRun().phase(0, "Boot the cluster", "start");
-        assertBegins(top(open), "The run broke off in step 1: nothing was checked.", "Step 1: Boot the cluster.");
+        assertContainsInOrder(
+                headerText(new PlantedRun().delivery("incomplete", 0, 0)),
+                "Nothing was acknowledged, so nothing is proved.");
+
+        PlantedRun unfinished = new PlantedRun().phase(0, "Boot the cluster", "start");
+
+        assertContainsInOrder(
+                headerText(unfinished),
+                "The run broke off in step 1: nothing was checked.",
+                "Step 1: Boot the cluster.");
     }
 
     @Test
-    void aRunThatBrokeOffSaysWhy() throws Exception {
+    void explainsWhyRunWasAborted() throws Exception {
         PlantedRun interrupted = new PlantedRun().ack(0, 0.9995, 1);
         interrupted.brokeOff("Interrupted in step 7: nothing is proved.");
-        assertBegins(top(interrupted), "Interrupted in step 7: nothing is proved.", "1 record acknowledged");
+
+        assertContainsInOrder(
+                headerText(interrupted), "Interrupted in step 7: nothing is proved.", "1 record acknowledged");
+
         PlantedRun died = new PlantedRun().ack(0, 0.9995, 1);
         died.brokeOff("Step 3 (Load test) did not end: kafka02 ended by itself.");
-        assertBegins(top(died), "Step 3 (Load test) did not end: kafka02 ended by itself.");
-        assertBegins(top(died.delivery("fail", 982, 160)), "160 acknowledged records are lost.");
+
+        assertContainsInOrder(headerText(died), "Step 3 (Load test) did not end: kafka02 ended by itself.");
+        assertContainsInOrder(headerText(died.delivery("fail", 982, 160)), "160 acknowledged records are lost.");
     }
 
-    /** Plants what both checks say, and expects the worse of it first. */
+    /** The headline must show the worse of the delivery and processing results. */
     @Test
-    void aRunPassesOnlyIfItsProcessingDoes() throws Exception {
-        assertConsumersAre("The processing was not checked.", run -> {});
-        assertConsumersAre(
+    void passesOnlyIfProcessingCheckPasses() throws Exception {
+        assertHeaderAfterProcessingCheck("The processing was not checked.", run -> {});
+        assertHeaderAfterProcessingCheck(
                 "Nothing was lost. All 388 acknowledged records are in the log.\n"
                         + "The consumers skipped none, and processed 5 twice, as at-least-once permits",
                 run -> run.processing("pass", "at-least-once", "processedTwice", 5));
-        assertConsumersAre(
+        assertHeaderAfterProcessingCheck(
                 "Nothing was lost. All 388 acknowledged records are in the log.\n"
                         + "The consumers skipped 5, and processed none twice, as at-most-once permits",
                 run -> run.processing("pass", "at-most-once", "skipped", 5));
-        assertConsumersAre(
+        assertHeaderAfterProcessingCheck(
                 "The consumers skipped 2 records.",
                 run -> run.processing("fail", "at-least-once", "skipped", 2, "processedTwice", 5));
     }
 
-    private void assertConsumersAre(String said, Consumer<PlantedRun> check) throws Exception {
+    private void assertHeaderAfterProcessingCheck(String expectedLines, Consumer<PlantedRun> check) throws Exception {
         PlantedRun run = PlantedRun.controllerKilled().memberKilled();
         check.accept(run);
-        String[] sentences = said.split("\n");
-        String top = top(run);
-        assertTrue(top.startsWith(sentences[0]), top);
-        assertBegins(top, sentences);
+
+        String[] sentences = expectedLines.split("\n");
+        String header = headerText(run);
+        assertTrue(header.startsWith(sentences[0]), header);
+        assertContainsInOrder(header, sentences);
     }
 
     @Test
-    void aMachineThatWasBusyIsNamed() throws Exception {
+    void reportsCpuSaturation() throws Exception {
         PlantedRun run = new PlantedRun().delivery("pass", 5, 0).event(9, "lab", "busy", "ms", 7_300);
-        assertBegins(top(run.validate()), "no free core for 7.3 s: what was measured then took longer");
+
+        assertContainsInOrder(headerText(run.validate()), "no free core for 7.3 s: what was measured then took longer");
     }
 
-    // ---- Where the time went ----
-
     @Test
-    void eachOutageIsItsPhasesInWords() throws Exception {
+    void describesPhasesOfEachOutage() throws Exception {
         PlantedRun run = new PlantedRun().fault(10, 3, "kill").fault(40, 2, "stop");
         run.outage(10, 3, "kill", "electMs", 1_700, "leadMs", 9_100, "ackMs", 200);
         run.outage(40, 2, "stop", "quorumMs", 14_500);
-        assertBegins(
-                top(run),
+
+        assertContainsInOrder(
+                headerText(run),
                 "1 kill node 3 11.0 s",
                 "1.7 s to elect a controller",
                 "9.1 s until the dead broker was fenced",
@@ -176,45 +203,50 @@ class ReportHeaderTest {
     }
 
     @Test
-    void anOutageThatIsNotOverSaysSo() throws Exception {
+    void marksOngoingOutage() throws Exception {
         PlantedRun run =
                 new PlantedRun().producer(1, "start", "p").ack(0, 10.1, 10.1).with("producer", "p");
         run.fault(10, 3, "kill").node(14.1, 3, "refuses");
-        assertBegins(
-                top(run),
+
+        assertContainsInOrder(
+                headerText(run),
                 "Writes waited 4.0 s and more when 1 node was broken.",
                 "1 kill node 3 4.0 s and more",
                 "no write is acknowledged yet");
     }
 
     @Test
-    void ofFortyFaultsTheWorstFiveAreShown() throws Exception {
+    void showsWorstFiveOfFortyFaults() throws Exception {
         PlantedRun run = new PlantedRun();
         for (int i = 0; i < 40; i++) {
             run.fault(10 + 5 * i, 1, "kill");
             run.outage(10 + 5 * i, 1, "kill", "leadMs", i % 8 == 3 ? 3_000 + i : 1_000);
         }
-        String top = top(run);
-        assertBegins(
-                top, "40 faults of 1 node", "4 kill", "12 kill", "20 kill", "28 kill", "36 kill", "5 of 40 faults");
-        assertTrue(top.endsWith("Each of the others took 1.0 s at most."), top);
+        String header = headerText(run);
+
+        assertContainsInOrder(
+                header, "40 faults of 1 node", "4 kill", "12 kill", "20 kill", "28 kill", "36 kill", "5 of 40 faults");
+        assertTrue(header.endsWith("Each of the others took 1.0 s at most."), header);
     }
 
     @Test
-    void aNodeThatWasBackAndDiedAgainIsNotBack() throws Exception {
+    void reportsNodeAsDownAfterSecondKill() throws Exception {
         PlantedRun run = new PlantedRun().fault(10, 1, "kill").restored(12, 1).fault(20, 1, "kill");
-        assertBegins(top(run), "2 faults of 1 node, not back");
-        assertBegins(top(run.restored(22, 1)), "2 faults of 1 node, back");
+
+        assertContainsInOrder(headerText(run), "2 faults of 1 node, not back");
+        assertContainsInOrder(headerText(run.restored(22, 1)), "2 faults of 1 node, back");
     }
 
-    /** A producer does not report a gap that its schedule explains. */
+    /** A producer doesn't report a stall that its send rate could explain, so shorter stalls can't be ruled out. */
     @Test
-    void aGapThatNobodyReportsIsNotRuledOut() throws Exception {
+    void givesUpperBoundIfNoStallWasReported() throws Exception {
         PlantedRun acknowledged = new PlantedRun();
         for (double at = 1; at < 5.5; at += 0.5) {
             acknowledged.ack(0, at, at);
         }
+
         assertLongestGap("under 1.5 s", acknowledged);
+
         for (int rate : List.of(1, 10)) {
             PlantedRun run =
                     new PlantedRun().experiment("classic", "rate", rate).ack(0, 1, 1);
@@ -223,12 +255,13 @@ class ReportHeaderTest {
     }
 
     private void assertLongestGap(String expected, PlantedRun run) throws Exception {
-        ReportRun read = run.in(folder.resolve("run"));
-        assertBegins(top(read, read), "Longest time without any acknowledgement: " + expected + " in run");
+        ReportRun report = run.in(directory.resolve("run"));
+        assertContainsInOrder(
+                headerText(report, report), "Longest time without any acknowledgement: " + expected + " in run");
     }
 
     @Test
-    void aPowerCutOfSeveralNodesIsOne() throws Exception {
+    void mergesSimultaneousPowerCutsIntoOneIncident() throws Exception {
         PlantedRun run = new PlantedRun();
         for (int node = 1; node <= 3; node++) {
             run.powerCut(10 + node * 0.1, node);
@@ -236,85 +269,97 @@ class ReportHeaderTest {
         for (int node = 1; node <= 3; node++) {
             run.outage(10 + node * 0.1, node, "kill", "quorumMs", 7_000);
         }
-        assertBegins(top(run), "3 nodes without power, not back", "1 power cut of nodes 1, 2, 3 7.0 s");
+
+        assertContainsInOrder(headerText(run), "3 nodes without power, not back", "1 power cut of nodes 1, 2, 3 7.0 s");
     }
 
     @Test
-    void consumersThatWereKilledAreNamed() throws Exception {
-        assertBegins(
-                top(new PlantedRun().memberKilled()),
+    void reportsKilledConsumers() throws Exception {
+        assertContainsInOrder(
+                headerText(new PlantedRun().memberKilled()),
                 "Records waited for a consumer up to 4.0 s when 1 consumer was killed.",
                 "1 consumer killed",
                 "1 kill m-");
     }
 
-    /** Plants two members that are killed at once, which the stream says 2 s after their records began to wait. */
+    /** Two members are killed together, but the events report it 2 s after their records started to wait. */
     @Test
-    void recordsWaitAlsoIfADeathIsNoticedLate() throws Exception {
+    void includesStallBeforeConsumerDeathWasDetected() throws Exception {
         PlantedRun run = new PlantedRun().assignment(1, "m-1", "assigned", 0).assignment(1, "m-2", "assigned", 1);
         run.processed(10, 9.9, 0, 1).processed(10, 9.9, 1, 1);
         run.member(12, "m-1", "member", "state", "killed").member(12.1, "m-2", "member", "state", "killed");
-        assertBegins(top(run), "Not every partition had records processed after it.", "2 consumers killed");
+
+        assertContainsInOrder(
+                headerText(run), "Not every partition had records processed after it.", "2 consumers killed");
+
         run.processed(21.1, 10, 0, 100).processed(21.1, 10, 1, 100);
-        assertBegins(top(run), "1 kill m-1 and m-2 11.0 s", "2.0 s before the fault", "9.0 s until its records were");
+
+        assertContainsInOrder(
+                headerText(run), "1 kill m-1 and m-2 11.0 s", "2.0 s before the fault", "9.0 s until its records were");
     }
 
-    /** Records begin to wait just before the second member is killed: they are not the cost of the first. */
+    /** The stall starts just before the second kill, so it must not be attributed to the first kill. */
     @Test
-    void aWaitIsOfTheNearestFault() throws Exception {
+    void attributesStallToNearestFault() throws Exception {
         PlantedRun run = new PlantedRun().assignment(1, "m-1", "assigned", 0).assignment(1, "m-2", "assigned", 1);
         for (double at = 2; at < 20; at += 0.5) {
             run.processed(at, at - 0.1, 0, 1).processed(at, at - 0.1, 1, 1);
         }
         run.member(10, "m-1", "member", "state", "killed").member(20, "m-2", "member", "state", "killed");
         run.processed(31.1, 19.6, 0, 100).processed(31.1, 19.6, 1, 100);
-        String top = top(run);
-        assertBegins(top, "1 kill m-1", "no record waited for a second", "2 kill m-2 11.");
-        assertBegins(top, "Records waited for a consumer up to 11.");
+        String header = headerText(run);
+
+        assertContainsInOrder(header, "1 kill m-1", "no record waited for a second", "2 kill m-2 11.");
+        assertContainsInOrder(header, "Records waited for a consumer up to 11.");
     }
 
-    // ---- The timeline ----
-
     @Test
-    void lostRecordsHaveTheirPlaceInTheTimeline() throws Exception {
-        PlantedRun some = new PlantedRun().phase(0, "Boot the cluster", "start").fault(12, 1, "kill");
-        Map<String, Object> example = Map.of("anomaly", "lost", "timestamp", some.ts(11.5));
-        Map<?, ?> lost = lostRecords(some.delivery("fail", 982, 160).with("examples", List.of(example)));
+    void placesLostRecordsOnTimeline() throws Exception {
+        PlantedRun withExample =
+                new PlantedRun().phase(0, "Boot the cluster", "start").fault(12, 1, "kill");
+        Map<String, Object> example = Map.of("anomaly", "lost", "timestamp", withExample.ts(11.5));
+        Map<?, ?> lost = lostRecords(withExample.delivery("fail", 982, 160).with("examples", List.of(example)));
+
         assertEquals(160L, lost.get("n"));
-        assertArrayEquals(new double[] {11.5}, (double[]) lost.get("x"), "of one it is known when");
+        assertArrayEquals(new double[] {11.5}, (double[]) lost.get("x"), "only the example record has a known time");
         assertEquals(false, lost.get("areAll"));
 
-        PlantedRun all = new PlantedRun().phase(0, "Boot the cluster", "start").delivery("fail", 982, 160);
-        lost = lostRecords(all.with("lostFrom", all.ts(10.5), "lostTo", all.ts(11.75)));
+        PlantedRun withTimeRange =
+                new PlantedRun().phase(0, "Boot the cluster", "start").delivery("fail", 982, 160);
+        lost = lostRecords(withTimeRange.with("lostFrom", withTimeRange.ts(10.5), "lostTo", withTimeRange.ts(11.75)));
+
         assertArrayEquals(new double[] {10.5, 11.75}, (double[]) lost.get("x"));
         assertEquals(true, lost.get("areAll"));
     }
 
     private Map<?, ?> lostRecords(PlantedRun run) throws IOException {
-        ReportRun read = run.in(folder.resolve("run"));
-        return (Map<?, ?>) read.forPage(ReportTranslator.ENGLISH).data().get("lostRecords");
+        ReportRun report = run.in(directory.resolve("run"));
+        return (Map<?, ?>) report.forPage(ReportTranslator.ENGLISH).data().get("lostRecords");
     }
 
     @Test
-    void theSettingThatLostRecordsIsNamed() throws Exception {
+    void namesAcksSettingThatCausedLoss() throws Exception {
         PlantedRun run =
                 new PlantedRun().producer(1, "start", "p").with("acks", "1").delivery("fail", 982, 160);
-        assertBegins(
-                top(run),
+
+        assertContainsInOrder(
+                headerText(run),
                 "160 acknowledged records are lost.",
                 "With acks=1, only the leader had to have them. Set acks=all.");
+
         Files.writeString(
-                folder.resolve("run/verdict.json"),
+                directory.resolve("run/verdict.json"),
                 "{\"verdict\":\"fail\",\"text\":\"\",\"acks\":\"all\",\"load\":{\"acks\":\"1\"}}");
-        assertBegins(
-                top(new PlantedRun().delivery("fail", 982, 160).load("fail", 1_000, 20)),
+
+        assertContainsInOrder(
+                headerText(new PlantedRun().delivery("fail", 982, 160).load("fail", 1_000, 20)),
                 "Acknowledged with acks=1, when only the leader had to have them, and lost: 20. Set acks=all.",
                 "Acknowledged with acks=all, and lost: 160. No setting of the client explains that.");
     }
 
-    /** Plants power cuts of one node and of two, where two have to have a record with acks=all. */
+    /** With min.insync.replicas=2, acks=all protects against a power cut of one node, but not of two. */
     @Test
-    void noSettingIsAdvisedThatWouldHaveLostThemToo() throws Exception {
+    void recommendsAcksAllOnlyIfItWouldHavePreventedLoss() throws Exception {
         for (int nodes = 1; nodes <= 2; nodes++) {
             PlantedRun run = new PlantedRun()
                     .experiment("power-cut")
@@ -323,78 +368,91 @@ class ReportHeaderTest {
             for (int node = 1; node <= nodes; node++) {
                 run.powerCut(10, node);
             }
-            String top = top(run.delivery("fail", 982, 160));
-            assertEquals(nodes == 1, top.contains("Set acks=all."), top);
-            assertEquals(nodes == 2, top.contains("acks=all does not help against that; flush.messages=1 does"), top);
+            String header = headerText(run.delivery("fail", 982, 160));
+            assertEquals(nodes == 1, header.contains("Set acks=all."), header);
+            assertEquals(
+                    nodes == 2, header.contains("acks=all does not help against that; flush.messages=1 does"), header);
         }
     }
 
-    /** In grey, too, a node can be told from the next one. */
+    /** Adjacent nodes must be distinguishable in grayscale. */
     @Test
-    void nodesDifferInLightness() throws Exception {
+    void adjacentNodeColoursDifferInLightness() throws Exception {
         String colours = Files.readString(Repository.ROOT.resolve("scripts/lib/analysis/report/web/colours.css"));
         List<Integer> lightness = Pattern.compile("--o\\d+: #(..)(..)(..);")
                 .matcher(colours)
                 .results()
-                .map(rgb -> (30 * hex(rgb, 1) + 59 * hex(rgb, 2) + 11 * hex(rgb, 3)) / 100)
+                .map(rgb -> (30 * channel(rgb, 1) + 59 * channel(rgb, 2) + 11 * channel(rgb, 3)) / 100)
                 .toList();
-        assertEquals(3 * 12, lightness.size(), "twelve nodes: light, dark and on paper");
+
+        assertEquals(
+                3 * NODE_COLOURS,
+                lightness.size(),
+                "twelve node colours in each of the light, dark and print palettes");
+
         for (int i = 1; i < lightness.size(); i++) {
             int difference = Math.abs(lightness.get(i) - lightness.get(i - 1));
-            assertTrue(i % 12 == 0 || difference >= 40, "node " + (i % 12 + 1) + " is like the one before");
+            assertTrue(
+                    i % NODE_COLOURS == 0 || difference >= MIN_LIGHTNESS_DIFFERENCE,
+                    "node " + (i % NODE_COLOURS + 1) + " is too similar to the previous node");
         }
     }
 
-    private static int hex(MatchResult colour, int part) {
-        return Integer.parseInt(colour.group(part), 16);
+    private static int channel(MatchResult colour, int group) {
+        return Integer.parseInt(colour.group(group), 16);
     }
 
-    // ---- Several runs ----
-
     @Test
-    void runsAreComparedByWhatTheyWereDoneWithFirst() throws Exception {
+    void comparesSettingsBeforeResults() throws Exception {
         PlantedRun slow = new PlantedRun().experiment("classic", "timeouts", "default");
-        ReportRun first = slow.delivery("pass", 10, 0).load("pass", 1_000, 0).in(folder.resolve("default"));
+        ReportRun first = slow.delivery("pass", 10, 0).load("pass", 1_000, 0).in(directory.resolve("default"));
         PlantedRun fast = new PlantedRun().experiment("classic", "timeouts", "fast");
         fast.delivery("pass", 10, 0).load("pass", 500, 0);
-        assertBegins(
-                top(first, fast.in(folder.resolve("fast"))),
+
+        assertContainsInOrder(
+                headerText(first, fast.in(directory.resolve("fast"))),
                 "These runs differ in timeouts (default; fast) and load (1,000 records; 500 records).",
                 "Records lost: 0 in default, 0 in fast.");
+
         fast.brokeOff("Interrupted in step 7: nothing is proved.");
-        String top = top(first, fast.in(folder.resolve("fast")));
-        assertBegins(top, "fast broke off: its figures are no match for the others.");
-        assertFalse(top.contains("0 in fast"), top);
+        String header = headerText(first, fast.in(directory.resolve("fast")));
+
+        assertContainsInOrder(header, "fast broke off: its figures are no match for the others.");
+        assertFalse(header.contains("0 in fast"), header);
     }
 
-    // ---- Live ----
-
-    /** Who reads a live page gets its last state, which could not be fetched any more. */
+    /** The end event must carry the final state, because the browser can't fetch it after the server stops. */
     @Test
-    void aPageThatIsClosedSaysSoWithItsLastState() throws Exception {
-        ReportRun run = new PlantedRun().delivery("pass", 982, 0).in(folder);
+    void sendsFinalStateWhenDashboardCloses() throws Exception {
+        ReportRun run = new PlantedRun().delivery("pass", 982, 0).in(directory);
         LivePage page = new LivePage(List.of(run), 0);
         HttpRequest changes =
                 HttpRequest.newBuilder(URI.create(page.address() + "changes")).build();
         CompletableFuture<HttpResponse<Stream<String>>> reader =
                 HttpClient.newHttpClient().sendAsync(changes, HttpResponse.BodyHandlers.ofLines());
         Stream<String> events = reader.get(20, TimeUnit.SECONDS).body();
+
         page.close();
-        List<String> last = events.dropWhile(line -> !line.equals("event: end")).toList();
-        assertTrue(last.size() > 1 && last.get(1).contains("All 982 acknowledged records are in the log."), "" + last);
+        List<String> finalLines =
+                events.dropWhile(line -> !line.equals("event: end")).toList();
+
+        assertTrue(
+                finalLines.size() > 1 && finalLines.get(1).contains("All 982 acknowledged records are in the log."),
+                finalLines.toString());
     }
 
     @Test
-    void aMysteryHasItsAnswersAndWhatWasRight() throws Exception {
-        ReportRun run = new PlantedRun().delivery("pass", 982, 0).in(folder.resolve("run"));
-        Files.writeString(folder.resolve("run/verdict.json"), """
+    void showsMysteryAnswersWithSolutions() throws Exception {
+        ReportRun run = new PlantedRun().delivery("pass", 982, 0).in(directory.resolve("run"));
+        Files.writeString(directory.resolve("run/verdict.json"), """
             {"verdict": "fail", "sentence": "1 of 3 answers is right.", "answers": [
               {"question": "What happened?", "answer": "A node died", "right": true, "reason": "It is gone."},
               {"question": "Which node?", "answer": "1", "right": false, "solution": "2"},
               {"question": "When?", "answer": "", "right": false, "solution": "12:00:05"}]}\
             """);
-        assertBegins(
-                top(run),
+
+        assertContainsInOrder(
+                headerText(run),
                 "1 of 3 answers is right.",
                 "What happened? A node died:\nright\nIt is gone.",
                 "Which node? 1:\nwrong\nIt is: 2.",

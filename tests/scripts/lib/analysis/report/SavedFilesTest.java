@@ -15,15 +15,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.MergeLatency;
 import scripts.Outages;
+import scripts.lib.core.cli.Cli;
 import support.Repository;
 import support.TestCluster;
 
-/** Saves a run's files as people and programs do: outages, merge-latency and report read the same in them. */
+/**
+ * Checks that {@code outages}, {@code merge-latency} and {@code report} give the same results after editors or other
+ * tools have converted a run's files, and that they reject files of the wrong type.
+ */
 class SavedFilesTest {
-    private static final Path RUN = Repository.ROOT.resolve("tests/released/dab7af2/run");
+    private static final Path RELEASED_RUN = Repository.ROOT.resolve("tests/released/dab7af2/run");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     @ParameterizedTest
     @CsvSource({
@@ -34,101 +38,120 @@ class SavedFilesTest {
         "UTF-8,    gz, events.jsonl.gz, perf.hlog.gz",
         "UTF-16,   gz, events.jsonl.gz, perf.hlog.gz"
     })
-    void areReadAsTheyWere(Charset charset, String packed, String events, String latencies) throws Exception {
-        Path savedEvents = save("events.jsonl", charset, packed, events);
-        Path savedLatencies = save("perf.hlog", charset, packed, latencies);
-        assertSame(
-                TestCluster.run(Outages::run, RUN + "/events.jsonl"), TestCluster.run(Outages::run, "" + savedEvents));
-        assertSame(
-                TestCluster.run(MergeLatency::run, RUN + "/perf.hlog"),
+    void readsReencodedAndCompressedFiles(Charset charset, String compression, String eventsName, String latenciesName)
+            throws Exception {
+        Path savedEvents = saveCopy("events.jsonl", charset, compression, eventsName);
+        Path savedLatencies = saveCopy("perf.hlog", charset, compression, latenciesName);
+
+        assertSameOutput(
+                TestCluster.run(Outages::run, RELEASED_RUN + "/events.jsonl"),
+                TestCluster.run(Outages::run, "" + savedEvents));
+        assertSameOutput(
+                TestCluster.run(MergeLatency::run, RELEASED_RUN + "/perf.hlog"),
                 TestCluster.run(MergeLatency::run, "" + savedLatencies));
-        ReportRun original = read(RUN.resolve("events.jsonl"), RUN.resolve("perf.hlog"));
-        ReportRun saved = read(savedEvents, savedLatencies);
+
+        ReportRun original = readOnce(RELEASED_RUN.resolve("events.jsonl"), RELEASED_RUN.resolve("perf.hlog"));
+        ReportRun saved = readOnce(savedEvents, savedLatencies);
+
         assertEquals(
                 List.of(original.events(), 0L, original.latency),
                 List.of(saved.events(), saved.damage().lines(), saved.latency));
-        ReportRun followed = followed(savedEvents);
+
+        ReportRun followed = follow(savedEvents);
+
         assertEquals(
                 List.of(original.events(), 0L),
                 List.of(followed.events(), followed.damage().lines()));
     }
 
-    private static ReportRun followed(Path file) throws Exception {
+    private static ReportRun follow(Path file) throws Exception {
         ReportRun run =
                 RunInputs.open(List.of("" + file), RunInputs.Reading.FOLLOWED).get(0);
         run.readNew();
         return run;
     }
 
-    /** As report --serve does. */
+    /** The test follows the file in the same way as {@code report --serve}. */
     @ParameterizedTest
     @CsvSource({"UTF-8, ''", "UTF-8, gz", "UTF-16LE, ''"})
-    void whatIsAddedToAFileIsReadOnce(Charset charset, String packed) throws Exception {
-        Path file = save("events.jsonl", charset, packed, "events");
-        byte[] day = Files.readAllBytes(file);
-        ReportRun run = followed(file);
-        long events = run.events();
-        for (int days = 2; days < 4; days++) {
-            Files.write(file, day, StandardOpenOption.APPEND);
+    void readsAppendedEventsOnce(Charset charset, String compression) throws Exception {
+        Path file = saveCopy("events.jsonl", charset, compression, "events");
+        byte[] originalBytes = Files.readAllBytes(file);
+        ReportRun run = follow(file);
+        long eventsPerCopy = run.events();
+
+        for (int copies = 2; copies < 4; copies++) {
+            Files.write(file, originalBytes, StandardOpenOption.APPEND);
             run.readNew();
             run.readNew();
             assertEquals(
-                    List.of(days * events, 0L),
+                    List.of(copies * eventsPerCopy, 0L),
                     List.of(run.events(), run.damage().lines()));
         }
-        Files.write(file, day);
+
+        Files.write(file, originalBytes);
         run.readNew();
-        assertEquals(4 * events, run.events(), "it was written anew");
+
+        assertEquals(4 * eventsPerCopy, run.events(), "a rewritten file is read again from the start");
     }
 
-    /** With Windows' line ends, and empty lines between. */
-    private Path save(String name, Charset charset, String packed, String as) throws IOException {
-        String text = Files.readString(RUN.resolve(name)).replace("\n", "\r\n\r\n");
-        Path file = folder.resolve(as);
+    /** Copies a file of the released run, with Windows line endings and a blank line after each line. */
+    private Path saveCopy(String sourceName, Charset charset, String compression, String targetName)
+            throws IOException {
+        String text = Files.readString(RELEASED_RUN.resolve(sourceName)).replace("\n", "\r\n\r\n");
+        Path file = directory.resolve(targetName);
+
         OutputStream out = Files.newOutputStream(file);
-        try (OutputStream packing = packed.isEmpty() ? out : new GZIPOutputStream(out)) {
-            packing.write(text.getBytes(charset));
+        try (OutputStream encoder = compression.isEmpty() ? out : new GZIPOutputStream(out)) {
+            encoder.write(text.getBytes(charset));
         }
         return file;
     }
 
-    private static void assertSame(TestCluster.Run original, TestCluster.Run saved) {
-        assertEquals(0, saved.code(), saved.toString());
+    private static void assertSameOutput(TestCluster.Run original, TestCluster.Run saved) {
+        assertEquals(Cli.OK, saved.code(), saved.toString());
         assertEquals(original.out(), saved.out());
     }
 
-    private static ReportRun read(Path... files) throws Exception {
+    private static ReportRun readOnce(Path... files) throws Exception {
         List<String> names = List.of(files).stream().map(Path::toString).toList();
         ReportRun run = RunInputs.open(names, RunInputs.Reading.ONCE).get(0);
         run.readAll();
         return run;
     }
 
-    /** A column of whole numbers that not all events have, and times. */
+    /** Data frames write integer columns with missing values as floats, and use their own timestamp format. */
     @Test
-    void numbersAndTimesMayBeAsDataFramesWriteThem() throws Exception {
-        String text = Files.readString(RUN.resolve("events.jsonl"))
+    void acceptsNumbersAndTimestampsInDataFrameFormat() throws Exception {
+        String text = Files.readString(RELEASED_RUN.resolve("events.jsonl"))
                 .replaceAll("([:\\[,])(\\d+)(?=[,\\]}])", "$1$2.0")
                 .replaceAll("(-\\d\\d)T([\\d:.]+)Z", "$1 $2+00:00");
-        Path file = Files.writeString(folder.resolve("events.jsonl"), text);
-        assertSame(TestCluster.run(Outages::run, RUN + "/events.jsonl"), TestCluster.run(Outages::run, "" + file));
+        Path file = Files.writeString(directory.resolve("events.jsonl"), text);
+
+        assertSameOutput(
+                TestCluster.run(Outages::run, RELEASED_RUN + "/events.jsonl"),
+                TestCluster.run(Outages::run, "" + file));
     }
 
     @Test
-    void anotherEncodingIsNamed() throws Exception {
-        Path file = folder.resolve("events.jsonl");
+    void reportsLineWithUnsupportedEncoding() throws Exception {
+        Path file = directory.resolve("events.jsonl");
         Files.write(file, "{\"ts\":\"2026-11-23T12:40:32.938153Z\",\"type\":\"f\u00fcr\"}\n{}\n".getBytes(ISO_8859_1));
-        TestCluster.Run run = TestCluster.run(Outages::run, file.toString()).exits(14);
+        TestCluster.Run run = TestCluster.run(Outages::run, file.toString()).exits(Cli.INCOMPLETE);
+
         assertTrue(run.err().contains("line 1 of " + file + ", not in UTF-8"), run.err());
     }
 
-    /** It may go on for ever. */
+    /** The input is an endless pipe, so the command must not try to read all of it. */
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void whatIsNoHistogramLogIsRefusedAtItsFirstLines() throws Exception {
-        Path pipe = folder.resolve("pipe");
+    void rejectsInvalidHistogramLogAfterFirstLines() throws Exception {
+        Path pipe = directory.resolve("pipe");
+
         assertEquals(0, new ProcessBuilder("mkfifo", "" + pipe).start().waitFor());
+
         Process writer = new ProcessBuilder("sh", "-c", "exec yes > '" + pipe + "'").start();
+
         try {
             TestCluster.Run run = TestCluster.run(MergeLatency::run, "" + pipe);
             assertEquals(pipe + " is not a histogram log; perf --hdr-log writes one.\n", run.err());
@@ -137,19 +160,20 @@ class SavedFilesTest {
         }
     }
 
-    /** 200 MB that take no place on the disk. */
+    /** The 200 MB file is sparse, so it takes no disk space. */
     @Test
-    void whatHasNoLinesIsRefusedAtALimit() throws Exception {
-        File file = folder.resolve("events.jsonl").toFile();
+    void rejectsFileWithOversizedLine() throws Exception {
+        File file = directory.resolve("events.jsonl").toFile();
         try (RandomAccessFile zeros = new RandomAccessFile(file, "rw")) {
             zeros.setLength(200 << 20);
         }
-        String refusal = file + " has a line of more than 16 MB: it is a file of another kind.\n";
+
+        String expectedError = file + " has a line of more than 16 MB: it is a file of another kind.\n";
         for (TestCluster.Run run : List.of(
                 TestCluster.run(Outages::run, file.toString()),
                 TestCluster.run(MergeLatency::run, file.toString()),
                 ReportTest.report(file))) {
-            assertEquals(List.of(2, refusal, ""), List.of(run.code(), run.err(), run.out()));
+            assertEquals(List.of(Cli.USAGE, expectedError, ""), List.of(run.code(), run.err(), run.out()));
         }
     }
 }

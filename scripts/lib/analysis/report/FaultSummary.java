@@ -50,7 +50,7 @@ final class FaultSummary {
                 .count();
     }
 
-    /** Returns the time of the node's latest mark at or before {@code untilUs}, or 0 if it has none. */
+    /** Returns the time of the node's latest mark at or before {@code untilUs}. The default is 0. */
     private static long latestMarkUs(List<RunModel.Mark> marks, long node, long untilUs) {
         return marks.stream()
                 .filter(mark -> mark.node() == node && mark.time() <= untilUs)

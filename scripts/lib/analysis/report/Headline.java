@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param statusLines the remaining findings
  */
 record Headline(Severity severity, String sentence, List<String> explanation, List<StatusLine> statusLines) {
-    /** Derives the headline from the run's checks, or from the reason why the run has none. */
+    /** Derives the headline from the run's checks, or from the reason why they didn't run. */
     static Headline of(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         if (!run.isChecked()) {
             return verdictFile.isPresent()
@@ -35,7 +35,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         return severity != Severity.NONE;
     }
 
-    /** Appends status lines, and uses the impact of the faults as the explanation if the headline has none. */
+    /** Appends status lines. If the explanation is empty, the impact of the faults replaces it. */
     Headline withDetails(List<String> impact, List<StatusLine> extraLines) {
         List<StatusLine> lines =
                 Stream.concat(statusLines.stream(), extraLines.stream()).toList();

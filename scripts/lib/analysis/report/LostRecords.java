@@ -7,7 +7,7 @@ import java.util.function.LongToDoubleFunction;
 import scripts.lib.core.events.Event;
 
 /**
- * Collects the times at which lost records were acknowledged. Current verdicts give a time range that covers all lost
+ * Collects the acknowledgement times of lost records. Current verdicts give a time range that covers all lost
  * records, whereas verdicts from earlier releases give only the timestamps of the first few.
  */
 final class LostRecords {

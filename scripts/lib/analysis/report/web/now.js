@@ -8,7 +8,7 @@ const STALE_AFTER_SECONDS = 10;
 const MIN_STALL_SECONDS = 2;
 const MIN_STALL_SEND_INTERVALS = 3;
 
-/** The dashboard counts as disconnected if the server sends nothing for this long. */
+/** The dashboard counts as disconnected after this long without a message from the server. */
 const CONNECTION_TIMEOUT_MS = 4000;
 
 /** The dashboard fetches data every second. Its clock may run this far ahead of the latest data. */

@@ -160,7 +160,7 @@ class SavedFilesTest {
         }
     }
 
-    /** The 200 MB file is sparse, so it takes no disk space. */
+    /** The 200 MB file is sparse, so it doesn't use disk space. */
     @Test
     void rejectsFileWithOversizedLine() throws Exception {
         File file = directory.resolve("events.jsonl").toFile();

@@ -28,9 +28,9 @@ import scripts.lib.teaching.grade.Guesses;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /**
- * Notes guesses in a run's events before the steps that answer them, and judges them afterwards by the same events. An
- * estimate is right if it is off by less than a third. Of a question that was guessed twice, the last guess counts that
- * was noted in time.
+ * Records a student's guesses in the event file of a run, and later grades them against the other events in that file.
+ * An estimate is correct if it is off by less than a third. If a question has several guesses, the last one that was
+ * recorded before the corresponding step counts.
  *
  * <pre>guess controller=3 wait=4s --events events.jsonl
  * guess events.jsonl</pre>
@@ -44,7 +44,7 @@ public class Guess implements Callable<Integer> {
             arity = "1..*",
             description = "Guesses to note in --events: rate, controller, wait, phase or lost, such as wait=4s; or the"
                     + " run's events, or its folder, to judge what was noted.")
-    List<String> words;
+    List<String> arguments;
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -53,7 +53,7 @@ public class Guess implements Callable<Integer> {
         System.exit(run(Terminal.OUT, Terminal.ERR, args));
     }
 
-    /** Runs the script without a process. @return the exit code */
+    /** Runs the script in the current JVM and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Guess script = new Guess();
         return script.common.run(script, out, err, args);
@@ -61,51 +61,61 @@ public class Guess implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        boolean areGuesses = words.stream().allMatch(word -> word.contains("="));
+        boolean areGuesses = arguments.stream().allMatch(argument -> argument.contains("="));
         if (areGuesses) {
-            note();
-        } else if (words.size() == 1) {
-            judge(new File(words.get(0)));
+            recordGuesses();
+        } else if (arguments.size() == 1) {
+            gradeGuesses(new File(arguments.get(0)));
         } else {
             throw new Cli.Exit(Cli.USAGE, "Give either guesses, such as wait=4s, or one file with a run's events.");
         }
-        return 0;
+        return Cli.OK;
     }
 
-    private void note() {
+    private void recordGuesses() {
         if (common.events == null && !common.json) {
             throw new Cli.Exit(Cli.USAGE, "Name the run's events with --events FILE: guesses are noted there.");
         }
+
+        // Parse all guesses first, so that none is recorded if one is invalid.
         List<Map.Entry<Guesses.Question, String>> guesses =
-                words.stream().map(Guesses::parse).toList();
-        guesses.forEach(
-                guess -> common.emit("guess", "question", guess.getKey().toString(), "guess", guess.getValue()));
+                arguments.stream().map(Guesses::parse).toList();
+        for (Map.Entry<Guesses.Question, String> guess : guesses) {
+            common.emit("guess", "question", guess.getKey().toString(), "guess", guess.getValue());
+        }
     }
 
-    private void judge(File run) {
-        File events = run.isDirectory() ? new File(run, "events.jsonl") : run;
-        List<MysteryAnswers.GradedAnswer> judged;
+    private void gradeGuesses(File fileOrDirectory) {
+        File eventFile = fileOrDirectory.isDirectory() ? new File(fileOrDirectory, "events.jsonl") : fileOrDirectory;
+        List<MysteryAnswers.GradedAnswer> guesses;
         try {
-            judged = Guesses.judge(events);
+            guesses = Guesses.judge(eventFile);
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(events) + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(eventFile) + ": " + TextFile.reason(e) + ".");
         }
-        if (judged.isEmpty()) {
+
+        if (guesses.isEmpty()) {
             common.say("No guess is noted in it: 'guess wait=4s --events FILE' notes one.");
         }
-        Messages words = Messages.of("en", "mystery-messages");
-        for (MysteryAnswers.GradedAnswer guess : judged) {
-            boolean isKnown = !guess.solution().isEmpty();
-            String line = isKnown ? guess.line(words) : "Not known yet: " + guess.question() + " " + guess.answer();
-            if (!common.json) {
-                common.out.println(Cli.printable(line));
-            }
-            EventFields fields =
-                    new EventFields().with("question", guess.question()).with("guess", guess.answer());
-            if (isKnown) {
-                fields.with("right", guess.isRight()).with("solution", guess.solution());
-            }
-            common.emit("guess", fields.toArray());
+
+        Messages messages = Messages.of("en", "mystery-messages");
+        for (MysteryAnswers.GradedAnswer guess : guesses) {
+            report(guess, messages);
         }
+    }
+
+    private void report(MysteryAnswers.GradedAnswer guess, Messages messages) {
+        boolean hasSolution = !guess.solution().isEmpty();
+        String line = hasSolution ? guess.line(messages) : "Not known yet: " + guess.question() + " " + guess.answer();
+        if (!common.json) {
+            common.out.println(Cli.printable(line));
+        }
+
+        EventFields fields =
+                new EventFields().with("question", guess.question()).with("guess", guess.answer());
+        if (hasSolution) {
+            fields.with("right", guess.isRight()).with("solution", guess.solution());
+        }
+        common.emit("guess", fields.toArray());
     }
 }

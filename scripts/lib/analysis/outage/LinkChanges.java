@@ -4,122 +4,154 @@ import java.util.*;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.events.Event;
 
-/** What was seen of the links between nodes, in any order and any number of copies. Times are microseconds. */
+/**
+ * Derives link faults from the {@code link} events of a run. The events may arrive in any order and may contain
+ * duplicates.
+ */
 final class LinkChanges {
-    /** What is done to several links at once comes as an event each, one right after the other. */
-    private static final long TOGETHER = 100_000;
+    /** An action on several links emits one event per link. Events within this window belong to the same action. */
+    private static final long ACTION_WINDOW_MICROS = 100_000;
+
+    /** With only two nodes, a cut would isolate both, so it is clearer to report the link. */
+    private static final int MIN_NODES_FOR_ISOLATION = 3;
 
     private record State(String name, long delayMs) {
         static final State UP = new State("up", 0);
+
+        boolean isCut() {
+            return name.equals("cut");
+        }
     }
 
-    private record Change(long at, Link link, State state) {}
+    private record Change(long atMicros, Link link, State state) {}
 
-    private final Set<Change> seen = new HashSet<>();
-    private long latest;
-    private int moments;
+    /** Includes events that only repeat the current state of a link. */
+    private final Set<Change> reported = new HashSet<>();
+
+    private long lastEventMicros;
+    private int actionCount;
 
     void add(Event event) {
         State state = new State(event.text("state"), event.whole("delayMs", 0));
-        seen.add(new Change(event.at(), new Link(event.id("from"), event.id("to")), state));
-        if (Math.abs(event.at() - latest) > TOGETHER) {
-            moments++;
+        Link link = new Link(event.id("from"), event.id("to"));
+        reported.add(new Change(event.at(), link, state));
+
+        if (Math.abs(event.at() - lastEventMicros) > ACTION_WINDOW_MICROS) {
+            actionCount++;
         }
-        latest = event.at();
+        lastEventMicros = event.at();
     }
 
+    /** Estimates the number of actions from the gaps between events, without deriving the faults. */
     int countMoments() {
-        return moments;
+        return actionCount;
     }
 
-    /** Returns the nodes that the links connect. */
-    private Set<Integer> ends() {
-        Set<Integer> ends = new TreeSet<>();
-        seen.forEach(change -> ends.addAll(List.of(change.link.from(), change.link.to())));
-        return ends;
-    }
-
-    /** Returns the faults, in the order of time. @param others the nodes that are known besides */
-    List<LinkFault> faults(Set<Integer> others) {
+    /**
+     * Returns the faults in chronological order.
+     *
+     * @param otherNodes the nodes that are known from other events
+     */
+    List<LinkFault> faults(Set<Integer> otherNodes) {
         List<LinkFault> faults = new ArrayList<>();
-        if (seen.isEmpty()) {
+        if (reported.isEmpty()) {
             return faults;
         }
-        Set<Integer> nodes = ends();
-        nodes.addAll(others);
-        List<Change> changes = changes();
-        Set<Link> cuts = new HashSet<>();
-        for (List<Change> moment : moments(changes)) {
-            Change first = moment.get(0);
+
+        Set<Integer> nodes = linkedNodes();
+        nodes.addAll(otherNodes);
+        List<Change> changes = actualChanges();
+        Set<Link> cutLinks = new HashSet<>();
+
+        for (List<Change> action : groupByAction(changes)) {
+            Change first = action.get(0);
             SortedSet<Link> links =
-                    new TreeSet<>(moment.stream().map(Change::link).toList());
-            Set<Integer> before = isolated(cuts, nodes);
-            cuts.removeAll(links);
-            if (first.state.name.equals("cut")) {
-                cuts.addAll(links);
+                    new TreeSet<>(action.stream().map(Change::link).toList());
+
+            Set<Integer> alreadyIsolated = isolatedNodes(cutLinks, nodes);
+            cutLinks.removeAll(links);
+            if (first.state.isCut()) {
+                cutLinks.addAll(links);
             }
-            SortedSet<Integer> isolated = isolated(cuts, nodes);
-            isolated.removeAll(before);
-            if (first.state.equals(State.UP)) {
-                continue;
+            SortedSet<Integer> newlyIsolated = isolatedNodes(cutLinks, nodes);
+            newlyIsolated.removeAll(alreadyIsolated);
+
+            if (!first.state.equals(State.UP)) {
+                long endMicros = findEndMicros(first, links, changes);
+                faults.add(new LinkFault(links, newlyIsolated, first.state.delayMs, first.atMicros, endMicros));
             }
-            long until = until(first, links, changes);
-            faults.add(new LinkFault(links, isolated, first.state.delayMs, first.at, until));
         }
         return faults;
     }
 
-    /** Returns what has changed, in the order of time: some events only say how a link still is. */
-    private List<Change> changes() {
-        Map<Link, State> states = new HashMap<>();
-        return seen.stream()
-                .sorted(Comparator.comparingLong(Change::at).thenComparing(Change::link))
-                .filter(change -> {
-                    State before = states.put(change.link, change.state);
-                    return !change.state.equals(before == null ? State.UP : before);
-                })
-                .toList();
+    private Set<Integer> linkedNodes() {
+        Set<Integer> nodes = new TreeSet<>();
+        for (Change change : reported) {
+            nodes.add(change.link.from());
+            nodes.add(change.link.to());
+        }
+        return nodes;
     }
 
-    /** Returns together what was done at once. */
-    private static List<List<Change>> moments(List<Change> changes) {
-        List<List<Change>> moments = new ArrayList<>();
+    /** Returns the changes in chronological order, without the events that only repeat the state of a link. */
+    private List<Change> actualChanges() {
+        List<Change> sorted = new ArrayList<>(reported);
+        sorted.sort(Comparator.comparingLong(Change::atMicros).thenComparing(Change::link));
+
+        Map<Link, State> states = new HashMap<>();
+        List<Change> changes = new ArrayList<>();
+        for (Change change : sorted) {
+            if (!change.state.equals(states.getOrDefault(change.link, State.UP))) {
+                changes.add(change);
+            }
+            states.put(change.link, change.state);
+        }
+        return changes;
+    }
+
+    private static List<List<Change>> groupByAction(List<Change> changes) {
+        List<List<Change>> actions = new ArrayList<>();
         Change first = null;
         for (Change change : changes) {
-            boolean isWithFirst = first != null && change.at - first.at <= TOGETHER && change.state.equals(first.state);
-            if (!isWithFirst) {
+            if (first == null || !isSameAction(first, change)) {
                 first = change;
-                moments.add(new ArrayList<>());
+                actions.add(new ArrayList<>());
             }
-            moments.get(moments.size() - 1).add(change);
+            actions.get(actions.size() - 1).add(change);
         }
-        return moments;
+        return actions;
     }
 
-    /** Returns the nodes that reach no other, and that none reaches. Of two nodes, the link's name says more. */
-    private static SortedSet<Integer> isolated(Set<Link> cuts, Set<Integer> nodes) {
+    private static boolean isSameAction(Change first, Change later) {
+        return later.atMicros - first.atMicros <= ACTION_WINDOW_MICROS && later.state.equals(first.state);
+    }
+
+    /** Returns the nodes whose links to all other nodes are cut in both directions. */
+    private static SortedSet<Integer> isolatedNodes(Set<Link> cutLinks, Set<Integer> nodes) {
         SortedSet<Integer> isolated = new TreeSet<>();
-        if (nodes.size() < 3) {
+        if (nodes.size() < MIN_NODES_FOR_ISOLATION) {
             return isolated;
         }
+
         for (int node : nodes) {
-            boolean isCutOff = nodes.stream()
+            boolean isIsolated = nodes.stream()
                     .filter(other -> other != node)
-                    .allMatch(other -> cuts.contains(new Link(node, other)) && cuts.contains(new Link(other, node)));
-            if (isCutOff) {
+                    .allMatch(other -> cutLinks.containsAll(List.of(new Link(node, other), new Link(other, node))));
+            if (isIsolated) {
                 isolated.add(node);
             }
         }
         return isolated;
     }
 
-    /** Returns when the last of the links changed again. */
-    private static long until(Change first, Set<Link> links, List<Change> changes) {
-        Map<Link, Long> next = new HashMap<>();
+    /** Returns the time when every link had left the state of {@code first}, or {@link SendTimes#NEVER}. */
+    private static long findEndMicros(Change first, Set<Link> links, List<Change> changes) {
+        Map<Link, Long> nextChangeMicros = new HashMap<>();
         changes.stream()
-                .filter(change -> change.at > first.at && !change.state.equals(first.state))
+                .filter(change -> change.atMicros > first.atMicros && !change.state.equals(first.state))
                 .filter(change -> links.contains(change.link))
-                .forEach(change -> next.putIfAbsent(change.link, change.at));
-        return next.size() < links.size() ? SendTimes.NEVER : Collections.max(next.values());
+                .forEach(change -> nextChangeMicros.putIfAbsent(change.link, change.atMicros));
+
+        return nextChangeMicros.size() < links.size() ? SendTimes.NEVER : Collections.max(nextChangeMicros.values());
     }
 }

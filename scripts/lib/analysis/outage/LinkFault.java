@@ -4,26 +4,31 @@ import java.util.*;
 import scripts.lib.cluster.network.Link;
 
 /**
- * Links between nodes that were cut or slowed at one moment.
+ * A set of links between nodes that one action cut or slowed down.
  *
- * @param isolated the nodes that no other reached from then on
- * @param delayMs by how much the links are slow
- * @param until when the last of them was changed again; NEVER if that was not seen
+ * @param isolated the nodes that this fault isolated from all other nodes
+ * @param delayMs the added latency, or 0 if the links were cut
+ * @param startMicros the time of the action
+ * @param endMicros the time when all of the links had changed their state again, or {@link SendTimes#NEVER}
  */
 record LinkFault(SortedSet<Link> links, SortedSet<Integer> isolated, long delayMs, long at, long until) {
-    /** Returns the nodes whose replicas fall behind: they fetch over these links. */
+    /** Returns the nodes whose replicas fall behind, because they fetch over these links. */
     Set<Integer> followers() {
+        if (!isolated.isEmpty()) {
+            return isolated;
+        }
+
         Set<Integer> followers = new TreeSet<>();
         links.forEach(link -> followers.add(link.from()));
-        return isolated.isEmpty() ? followers : isolated;
+        return followers;
     }
 
-    /** Returns whether it is a single link, in one direction or both. */
+    /** Returns true if the fault affects only one pair of nodes, in one or both directions. */
     boolean isOne() {
         return !toString().contains(",");
     }
 
-    /** Returns the links as scenarios name them. */
+    /** Formats the links in scenario syntax, such as {@code 1-3, 2->1}. */
     @Override
     public String toString() {
         return Link.names(links);

@@ -3,13 +3,13 @@ package scripts.lib.experiments.matrix;
 import java.io.IOException;
 import java.util.List;
 
-/** A folder with the runs of a matrix; its name is the folder's. */
+/** The results in the output directory of a failover matrix. {@code toString()} must return the directory's path. */
 public interface MatrixResults {
     List<?> runs();
 
-    /** Returns how many of them were not checked to the end. */
+    /** Returns the number of runs whose checks were incomplete. */
     int unfinished();
 
-    /** Writes the table as Markdown. Returns it as text of at most so many columns. */
+    /** Writes the result table to a Markdown file, and returns it as plain text of at most {@code width} columns. */
     String writeTable(int width) throws IOException;
 }

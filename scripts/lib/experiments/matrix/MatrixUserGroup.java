@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.verdict.Verdict;
@@ -11,89 +12,105 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
 
-/** The user's own consumers in one run. What they process, nobody sees: what they commit counts. */
+/**
+ * Runs the user's consumer program for one cell of the matrix. The lab can't observe which records the program
+ * processes, so it checks the committed offsets instead.
+ */
 final class MatrixUserGroup implements AutoCloseable {
     private final MatrixCluster cluster;
     private final MatrixLoad load;
     private final MatrixRun.Plan plan;
-    private final ProgramCommand program;
-    private final String name;
+    private final ProgramCommand command;
+    private final String groupId;
     private final UserGroup group;
 
-    MatrixUserGroup(MatrixCluster cluster, MatrixFolder folder, MatrixLoad load, MatrixRun.Plan plan, Path ledger)
+    MatrixUserGroup(MatrixCluster cluster, MatrixFolder directory, MatrixLoad load, MatrixRun.Plan plan, Path ledger)
             throws Exception {
         this.cluster = cluster;
         this.load = load;
         this.plan = plan;
-        program = cluster.program.orElseThrow();
-        name = MatrixGroup.chooseName(load);
-        group = new UserGroup(cluster.cluster, program, load.topic, name, ledger, folder.output());
+        command = cluster.program.orElseThrow();
+        groupId = MatrixGroup.chooseName(load);
+        group = new UserGroup(cluster.cluster, command, load.topic, groupId, ledger, directory.output());
     }
 
-    /** Has the group and a producer work while the combination's fault is applied and undone. */
+    /** Starts the group and a producer, injects and reverts the cell's fault, and checks the group's commits. */
     MatrixRun run(ExecutorService background) throws Exception {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         group.start(background);
         load.producer.start(background);
         group.awaitCaughtUp();
-        applyFault();
+
+        injectFault();
         load.awaitWrites();
         group.awaitCaughtUp();
-        // No condition to await: the fault has to last for this long.
-        Thread.sleep(plan.holdMs());
+        Thread.sleep(plan.holdMs()); // The fault must last for the requested duration.
         load.restore();
         load.stop();
+
         boolean isCaughtUp = group.awaitCaughtUp();
-        ProgramReport report = new ProgramReport(program.line(), List.of(), group.ended());
-        long behind = isCaughtUp ? 0 : group.lag();
-        Duration stall = group.stop();
+        ProgramReport report = new ProgramReport(command.line(), List.of(), group.ended());
+        long lag = isCaughtUp ? 0 : group.lag();
+        Duration longestStall = group.stop();
+
         List<Verdict<?>> verdicts = group.check(cluster.connection("check-delivery", event -> {}), false);
-        for (Verdict<?> each : verdicts) {
-            each.requireNotInterrupted();
+        for (Verdict<?> verdict : verdicts) {
+            verdict.requireNotInterrupted();
         }
+
         Map<Measure, Long> measures = measures((ConsumerVerdict) verdicts.get(0));
-        measures.put(Measure.LONGEST_STALL, stall.toMillis());
-        measures.put(Measure.BEHIND, behind);
-        List<String> reasons = new ArrayList<>();
-        verdicts.forEach(verdict -> reasons.addAll(verdict.incomplete()));
-        if (!isCaughtUp) {
-            reasons.add("the group did not commit everything");
-        }
-        Verdict.Result worst = Verdict.worst(verdicts); // what it wrote itself may be lost
-        boolean isIncomplete = !isCaughtUp && worst == Verdict.Result.PASS;
-        String word = (isIncomplete ? Verdict.Result.INCOMPLETE : worst).word();
-        long tookMs = (System.nanoTime() - began) / 1_000_000;
-        return new MatrixRun(plan, measures, new MatrixRun.Result(word, tookMs, reasons), report);
+        measures.put(Measure.LONGEST_STALL, longestStall.toMillis());
+        measures.put(Measure.BEHIND, lag);
+        return new MatrixRun(plan, measures, summarize(verdicts, isCaughtUp, startNanos), report);
     }
 
-    private static Map<Measure, Long> measures(ConsumerVerdict consumers) {
-        Map<Measure, Long> measures = new EnumMap<>(Measure.class);
-        measures.put(Measure.PROCESSED, consumers.committed());
-        measures.put(Measure.SKIPPED, consumers.count(ConsumerAnomaly.SKIPPED));
-        measures.put(Measure.TWICE, consumers.count(ConsumerAnomaly.TWICE));
-        measures.put(Measure.OUTPUT_TWICE, 0L);
-        measures.put(Measure.OTHER, consumers.count(ConsumerAnomaly.AHEAD));
-        return measures;
-    }
-
-    private void applyFault() throws Exception {
+    private void injectFault() throws Exception {
         if (plan.cell().fault() == MatrixCell.Fault.KILL_COORDINATOR) {
-            load.fail("coordinator:" + name);
+            load.fail("coordinator:" + groupId);
         } else {
-            int coordinator = MatrixGroup.coordinator(load, name);
+            int coordinator = MatrixGroup.coordinator(load, groupId);
             load.fail(load.leaderOtherThan(Set.of(load.controller(), coordinator)));
         }
     }
 
-    /** Ends the program where the run did not, and deletes the group where the cluster stays. */
+    private static Map<Measure, Long> measures(ConsumerVerdict verdict) {
+        Map<Measure, Long> measures = new EnumMap<>(Measure.class);
+        measures.put(Measure.PROCESSED, verdict.committed());
+        measures.put(Measure.SKIPPED, verdict.count(ConsumerAnomaly.SKIPPED));
+        measures.put(Measure.TWICE, verdict.count(ConsumerAnomaly.TWICE));
+        measures.put(Measure.OUTPUT_TWICE, 0L);
+        measures.put(Measure.OTHER, verdict.count(ConsumerAnomaly.AHEAD));
+        return measures;
+    }
+
+    private static MatrixRun.Result summarize(List<Verdict<?>> verdicts, boolean isCaughtUp, long startNanos) {
+        List<String> incompleteReasons = new ArrayList<>();
+        verdicts.forEach(verdict -> incompleteReasons.addAll(verdict.incomplete()));
+        if (!isCaughtUp) {
+            incompleteReasons.add("the group did not commit everything");
+        }
+
+        // All verdicts count, because records that the program produced may have been lost too.
+        Verdict.Result result = Verdict.worst(verdicts);
+        if (!isCaughtUp && result == Verdict.Result.PASS) {
+            result = Verdict.Result.INCOMPLETE;
+        }
+
+        long elapsedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return new MatrixRun.Result(result.word(), elapsedMs, incompleteReasons);
+    }
+
+    /** Stops the program if it is still running, and deletes the group if the cluster outlives the matrix. */
     @Override
     public void close() throws Exception {
-        boolean interrupted = Thread.interrupted();
+        boolean wasInterrupted = Thread.interrupted();
+
         group.abort();
         if (!cluster.isOwn()) {
-            MatrixGroup.delete(cluster, load, name, () -> null);
+            MatrixGroup.delete(cluster, load, groupId, () -> null);
         }
-        if (interrupted) {
+
+        if (wasInterrupted) {
             Thread.currentThread().interrupt();
         }
     }

@@ -7,93 +7,113 @@ import java.util.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 
-/** The files of runs with a list of programs: a line each in programs.jsonl, their table, and what they printed. */
+/**
+ * The output directory of {@code failover-matrix --programs}. It contains one line per run in {@code programs.jsonl},
+ * the result tables in {@code programs.md}, and a log file for each run.
+ */
 public final class ProgramFolder implements MatrixResults {
-    private final Path path;
-    private final List<ListedProgram> programs;
-    private final Path lines;
-    private final Map<List<Object>, ProgramResult> runs = new LinkedHashMap<>();
+    private static final int MAX_PROGRAM_NAME_LENGTH = 80;
 
-    /** Creates the folder, or reads what is there. @param programs whose runs count */
-    ProgramFolder(Path path, List<ListedProgram> programs) throws IOException {
-        this.path = path;
+    /** Identifies a run. The key includes the command, so a program runs again if its command changes. */
+    private record RunKey(ListedProgram program, MatrixCell.Fault fault, int runNumber) {
+        static RunKey of(ProgramResult.Plan plan) {
+            return new RunKey(plan.program(), plan.fault(), plan.runNumber());
+        }
+    }
+
+    private final Path directory;
+    private final List<ListedProgram> programs;
+    private final Path resultFile;
+    private final Map<RunKey, ProgramResult> results = new LinkedHashMap<>();
+
+    /**
+     * Creates the directory, or loads the results that it already contains.
+     *
+     * @param programs the programs whose results are reported
+     */
+    ProgramFolder(Path directory, List<ListedProgram> programs) throws IOException {
+        this.directory = directory;
         this.programs = programs;
-        lines = path.resolve("programs.jsonl");
-        MatrixFolder.claim(path);
-        if (!Files.exists(lines)) {
-            return;
+        resultFile = directory.resolve("programs.jsonl");
+
+        MatrixFolder.claim(directory);
+        if (Files.exists(resultFile)) {
+            loadResults();
         }
-        String text = Files.readString(lines);
+    }
+
+    private void loadResults() throws IOException {
+        String text = Files.readString(resultFile);
         if (!text.isEmpty() && !text.endsWith("\n")) {
-            Files.writeString(lines, "\n", StandardOpenOption.APPEND); // a kill cut the last line off
+            // A killed process left a partial line. The next result must start on a new line.
+            Files.writeString(resultFile, "\n", StandardOpenOption.APPEND);
         }
-        for (String line : text.lines().filter(l -> !l.isBlank()).toList()) {
+
+        for (String line : text.lines().filter(line -> !line.isBlank()).toList()) {
             try {
                 put(ProgramResult.parse(JSON.std.mapFrom(line)));
-            } catch (IOException | RuntimeException cutOff) {
-                // it is done again
+            } catch (IOException | RuntimeException truncated) {
+                // The run counts as missing, so the matrix repeats it.
             }
         }
     }
 
-    private void put(ProgramResult run) {
-        runs.put(key(run.plan()), run);
+    private void put(ProgramResult result) {
+        results.put(RunKey.of(result.plan()), result);
     }
 
-    /** A program that is started in another way is another one. */
-    private static List<Object> key(ProgramResult.Plan plan) {
-        return List.of(plan.program(), plan.fault(), plan.number());
-    }
-
-    /** Refuses to put runs side by side that had the same fault for another time. */
-    void requireDuration(Set<MatrixCell.Fault> faults, long holdMs) {
-        for (ProgramResult run : runs.values()) {
-            ProgramResult.Plan plan = run.plan();
+    /** Rejects a fault duration that differs from earlier runs, because the results wouldn't be comparable. */
+    void requireSameDuration(Set<MatrixCell.Fault> faults, long faultDurationMs) {
+        for (ProgramResult result : results.values()) {
+            ProgramResult.Plan plan = result.plan();
             MatrixChoice.require(
-                    !faults.contains(plan.fault()) || plan.holdMs() == holdMs,
-                    "The runs in " + path + " had " + plan.fault() + " with --fault-duration " + plan.holdMs()
-                            + "ms: give the same, or another --out.");
+                    !faults.contains(plan.fault()) || plan.faultDurationMs() == faultDurationMs,
+                    "The runs in " + directory + " had " + plan.fault() + " with --fault-duration "
+                            + plan.faultDurationMs() + "ms: give the same, or another --out.");
         }
     }
 
-    /** Returns whether a run is done, and was checked to the end. */
-    boolean has(ProgramResult.Plan plan) {
-        ProgramResult run = runs.get(key(plan));
-        return run != null && run.isComplete();
+    boolean hasCompleteResult(ProgramResult.Plan plan) {
+        ProgramResult result = results.get(RunKey.of(plan));
+        return result != null && result.isComplete();
     }
 
-    /** Returns the runs of the programs, in the order of the list. */
+    /** Returns the results of the listed programs, in the order of the program list. */
     @Override
     public List<ProgramResult> runs() {
         return programs.stream()
-                .flatMap(program -> runs.values().stream()
-                        .filter(run -> run.plan().program().equals(program)))
+                .flatMap(program -> results.values().stream()
+                        .filter(result -> result.plan().program().equals(program)))
                 .toList();
     }
 
-    /** Returns the file for what a program prints in a run, which is empty. */
-    Path log(ProgramResult.Plan plan) throws IOException {
-        String name = plan.program().name().replaceAll("[^\\w.]+", "-").replaceAll("^-|-$", "");
-        String start = name.substring(0, Math.min(80, name.length()));
-        int hash = plan.program().hashCode() & 0xffff; // of two names that differ in other characters
-        Path log = path.resolve(
-                String.format(Locale.ROOT, "program-%s-%d-%s-%04x.log", plan.fault(), plan.number(), start, hash));
+    /** Creates or truncates the file that receives the program's output during a run. */
+    Path createLog(ProgramResult.Plan plan) throws IOException {
+        String safeName = plan.program().name().replaceAll("[^\\w.]+", "-").replaceAll("^-|-$", "");
+        String shortName = safeName.substring(0, Math.min(MAX_PROGRAM_NAME_LENGTH, safeName.length()));
+
+        // The hash distinguishes programs whose names differ only in the characters that were removed.
+        int hash = plan.program().hashCode() & 0xffff;
+        String fileName = String.format(
+                Locale.ROOT, "program-%s-%d-%s-%04x.log", plan.fault(), plan.runNumber(), shortName, hash);
+
+        Path log = directory.resolve(fileName);
         Files.writeString(log, "");
         return log;
     }
 
-    /** Returns the file for what a witness saw of the program that has this log, which is not there yet. */
-    static Path ledgerBeside(Path log) throws IOException {
+    /** Returns the path of the witness ledger for a log file, and deletes any earlier ledger at that path. */
+    static Path prepareLedger(Path log) throws IOException {
         Path ledger = log.resolveSibling(log.getFileName().toString().replaceFirst("\\.log$", "-ledger.jsonl"));
         Files.deleteIfExists(ledger);
         return ledger;
     }
 
-    void add(List<ProgramResult> done) throws IOException {
-        for (ProgramResult run : done) {
-            put(run);
-            String line = Cli.printable(JSON.std.asString(run.fields().asMap())) + "\n";
-            Files.writeString(lines, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    void add(List<ProgramResult> newResults) throws IOException {
+        for (ProgramResult result : newResults) {
+            put(result);
+            String line = Cli.printable(JSON.std.asString(result.fields().asMap())) + "\n";
+            Files.writeString(resultFile, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         }
     }
 
@@ -101,18 +121,18 @@ public final class ProgramFolder implements MatrixResults {
     public String writeTable(int width) throws IOException {
         ProgramTable table = new ProgramTable(runs());
         if (!runs().isEmpty()) {
-            OwnFiles.replace(path.resolve("programs.md"), table.markdown());
+            OwnFiles.replace(directory.resolve("programs.md"), table.markdown());
         }
         return table.text(width);
     }
 
     @Override
     public int unfinished() {
-        return (int) runs().stream().filter(run -> !run.isComplete()).count();
+        return (int) runs().stream().filter(result -> !result.isComplete()).count();
     }
 
     @Override
     public String toString() {
-        return path.toString();
+        return directory.toString();
     }
 }

@@ -4,84 +4,101 @@ import java.util.*;
 import java.util.regex.*;
 
 /**
- * Works out how long a program waited, and whether its records are in order: from the times at which it said that they
- * are stored, and from the partitions in which they are.
+ * Measures a program's longest write stall and counts its out-of-order records. It combines the contents of the topic
+ * with the times at which the program reported records as stored.
  */
 final class ProgramHistory {
     /**
-     * When things happened to the cluster, in milliseconds since 1970.
+     * The timeline of a trial, in epoch milliseconds.
      *
-     * @param partition whose leader was broken
-     * @param whole when it was undone, and every replica was in sync
-     * @param end when the programs were asked to end
+     * @param faultedPartition the partition whose leader the fault affected
+     * @param faultMs the time when the fault was injected
+     * @param recoveredMs the time when the fault had been reverted and all replicas were in sync
+     * @param stopMs the time when the programs were asked to stop
      */
-    record Moments(int partition, long fault, long whole, long end) {}
+    record Timeline(int faultedPartition, long faultMs, long recoveredMs, long stopMs) {}
 
     /**
-     * What came of it.
+     * The measurements for one program.
      *
-     * @param reordered how many records are behind one with a higher number; null: they have no numbers
-     * @param silenceMs the longest time in which nothing was stored in one of the partitions
-     * @param isBack whether records were stored again in each partition when the cluster was whole
+     * @param reordered the number of records that follow a record with a higher sequence number, or null if the record
+     *     IDs don't form a sequence
+     * @param longestStallMs the longest time without a reported record for any single partition
+     * @param hasResumed true if the program wrote to each of its partitions again after the cluster recovered
      */
-    record Result(Long reordered, long silenceMs, boolean isBack) {}
+    record Result(Long reordered, long longestStallMs, boolean hasResumed) {}
 
-    /** Ids that differ in a number alone are taken to be numbered in the order of sending. */
-    private static final Pattern NUMBERED = Pattern.compile("(.*?)(\\d{1,18})");
+    /** If all IDs have the same prefix, their numeric suffix is assumed to be a sequence number. */
+    private static final Pattern NUMBERED_ID = Pattern.compile("(.*?)(\\d{1,18})");
 
-    private final Map<String, Integer> partitions = new HashMap<>();
-    private final Map<Integer, Long> highest = new HashMap<>();
-    private final Set<String> prefixes = new HashSet<>();
-    private long behind;
+    private final Map<String, Integer> partitionById = new HashMap<>();
+    private final Map<Integer, Long> maxSequenceByPartition = new HashMap<>();
+    private final Set<String> idPrefixes = new HashSet<>();
+    private long outOfOrderCount;
 
-    /** Takes the records of a partition in their order. A copy has no place of its own. */
-    void record(int partition, String id) {
-        if (partitions.putIfAbsent(id, partition) != null) {
+    /** Adds a record from the topic. Call this in offset order for each partition. Duplicates are ignored. */
+    void addRecord(int partition, String id) {
+        if (partitionById.putIfAbsent(id, partition) != null) {
             return;
         }
-        Matcher numbered = NUMBERED.matcher(id);
-        prefixes.add(numbered.matches() ? numbered.group(1) : id);
+
+        Matcher numbered = NUMBERED_ID.matcher(id);
         if (!numbered.matches()) {
+            idPrefixes.add(id);
             return;
         }
-        long number = Long.parseLong(numbered.group(2));
-        if (number < highest.merge(partition, number, Math::max)) {
-            behind++;
+
+        idPrefixes.add(numbered.group(1));
+        long sequence = Long.parseLong(numbered.group(2));
+        long maxSequence = maxSequenceByPartition.merge(partition, sequence, Math::max);
+        if (sequence < maxSequence) {
+            outOfOrderCount++;
         }
     }
 
-    /** @param said when each record was said to be stored */
-    Result result(Map<String, Long> said, Moments moments) {
-        Map<Integer, List<Long>> times = new TreeMap<>();
-        // A record that is nowhere was most likely taken by the leader that was broken.
-        said.forEach((id, at) -> times.computeIfAbsent(
-                        partitions.getOrDefault(id, moments.partition), p -> new ArrayList<>())
-                .add(at));
-        long silence = times.isEmpty() ? moments.end - moments.fault : 0;
-        boolean isBack = !times.isEmpty();
-        for (List<Long> ofPartition : times.values()) {
-            silence = Math.max(silence, longestGap(ofPartition, moments));
-            isBack &= ofPartition.stream().anyMatch(at -> at > moments.whole && at <= moments.end);
+    /** @param reportTimesMs the time at which the program reported each record ID as stored, in chronological order */
+    Result result(Map<String, Long> reportTimesMs, Timeline timeline) {
+        if (reportTimesMs.isEmpty()) {
+            return new Result(countReordered(), timeline.stopMs - timeline.faultMs, false);
         }
-        return new Result(reordered(), silence, isBack);
+
+        Map<Integer, List<Long>> timesByPartition = new TreeMap<>();
+        reportTimesMs.forEach((id, timeMs) -> {
+            // A record that is missing from the topic was most likely written to the faulted leader.
+            int partition = partitionById.getOrDefault(id, timeline.faultedPartition);
+            timesByPartition
+                    .computeIfAbsent(partition, key -> new ArrayList<>())
+                    .add(timeMs);
+        });
+
+        long longestStallMs = 0;
+        boolean hasResumed = true;
+        for (List<Long> timesMs : timesByPartition.values()) {
+            longestStallMs = Math.max(longestStallMs, longestGapMs(timesMs, timeline));
+            hasResumed &=
+                    timesMs.stream().anyMatch(timeMs -> timeMs > timeline.recoveredMs && timeMs <= timeline.stopMs);
+        }
+        return new Result(countReordered(), longestStallMs, hasResumed);
     }
 
-    private static long longestGap(List<Long> times, Moments moments) {
-        long longest = 0;
-        long last = moments.fault;
-        for (long at : times) {
-            if (at <= last || at > moments.end) {
-                continue;
+    private static long longestGapMs(List<Long> timesMs, Timeline timeline) {
+        long longestMs = 0;
+        long previousMs = timeline.faultMs;
+        for (long timeMs : timesMs) {
+            if (timeMs > previousMs && timeMs <= timeline.stopMs) {
+                longestMs = Math.max(longestMs, timeMs - previousMs);
+                previousMs = timeMs;
             }
-            longest = Math.max(longest, at - last);
-            last = at;
         }
-        return Math.max(longest, moments.end - last);
+        return Math.max(longestMs, timeline.stopMs - previousMs);
     }
 
-    /** Of numbers that were given at random, hardly one is higher than all before it. */
-    private Long reordered() {
-        boolean areInOrder = prefixes.size() == 1 && 2 * behind < partitions.size();
-        return areInOrder ? behind : null;
+    /**
+     * Returns null if the IDs don't form a sequence. Almost all random IDs would appear to be out of order, so the IDs
+     * count as a sequence only if more than half of them are in order.
+     */
+    private Long countReordered() {
+        boolean isSequence = idPrefixes.size() == 1 && 2 * outOfOrderCount < partitionById.size();
+        return isSequence ? outOfOrderCount : null;
     }
 }

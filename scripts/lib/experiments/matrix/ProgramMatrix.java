@@ -5,90 +5,97 @@ import java.util.*;
 import java.util.stream.*;
 import scripts.lib.cluster.embedded.Timeouts;
 
-/** Does the missing runs of a list of programs, a fault after the other, and keeps each in the folder. */
+/**
+ * Runs each program from {@code --programs} under each fault. It skips runs that already have a complete result in the
+ * output directory, so an interrupted matrix can be resumed.
+ */
 public final class ProgramMatrix {
-    /** With more programs side by side, their own waiting for the processor would be measured. */
-    private static final int PROGRAMS_A_PROCESSOR = 6;
+    /** With more concurrent programs, the measured stalls would include time spent waiting for a CPU. */
+    private static final int MAX_PROGRAMS_PER_CPU = 6;
 
-    private final MatrixChoice choice;
+    /** One repetition of one fault. The programs in a round can share a trial. */
+    private record Round(int runNumber, MatrixCell.Fault fault) {}
+
+    private final MatrixChoice options;
     private final List<ListedProgram> programs;
-    private ProgramFolder folder;
+    private ProgramFolder directory;
 
-    /** Reads the list, and refuses options that do not go with it. */
-    public ProgramMatrix(MatrixChoice choice) throws Exception {
-        this.choice = choice;
-        choice.requirePossibleForPrograms();
-        programs = ListedProgram.read(choice.own.programs);
-        for (String again : choice.own.again) {
+    /** Reads the program list, and rejects options that can't be combined with it. */
+    public ProgramMatrix(MatrixChoice options) throws Exception {
+        this.options = options;
+        options.requirePossibleForPrograms();
+        programs = ListedProgram.read(options.own.programs);
+
+        for (String namePart : options.own.namesToRerun) {
             MatrixChoice.require(
-                    programs.stream().anyMatch(program -> isNamed(program, again)),
-                    "--again: no program of the list has '" + again + "' in its name.");
+                    programs.stream().anyMatch(program -> program.name().contains(namePart)),
+                    "--again: no program of the list has '" + namePart + "' in its name.");
         }
     }
 
-    private static boolean isNamed(ListedProgram program, String part) {
-        return program.name().contains(part);
-    }
-
-    /** Returns a line for each program and fault. */
+    /** Returns one line for each combination of fault and program. */
     public List<String> list() {
-        return plans().filter(plan -> plan.number() == 1)
+        return allPlans().stream()
+                .filter(plan -> plan.runNumber() == 1)
                 .map(plan -> plan.fault() + " " + plan.program().name())
                 .toList();
     }
 
-    /** Returns all runs, round by round. */
-    private Stream<ProgramResult.Plan> plans() {
-        return IntStream.rangeClosed(1, choice.repeat)
-                .boxed()
-                .flatMap(number -> choice.faultsForPrograms().stream()
-                        .flatMap(fault -> programs.stream()
-                                .map(program -> new ProgramResult.Plan(program, fault, number, choice.holdMs()))));
-    }
-
-    /** Reads the runs that are in a folder, and continues there. */
+    /** Opens the output directory and loads its earlier results. Call this before {@link #run}. */
     public MatrixResults read(Path path) throws Exception {
-        folder = new ProgramFolder(path, programs);
-        folder.requireDuration(Set.copyOf(choice.faultsForPrograms()), choice.holdMs());
-        return folder;
-    }
-
-    private boolean isMissing(ProgramResult.Plan plan) {
-        boolean isAskedFor = choice.own.again.stream().anyMatch(part -> isNamed(plan.program(), part));
-        return isAskedFor || !folder.has(plan);
+        directory = new ProgramFolder(path, programs);
+        directory.requireSameDuration(Set.copyOf(options.faultsForPrograms()), options.holdMs());
+        return directory;
     }
 
     public void run(MatrixCluster cluster, Timeouts timeouts) throws Exception {
-        List<List<ProgramResult.Plan>> trials = trials();
-        for (List<ProgramResult.Plan> plans : trials) {
+        List<List<ProgramResult.Plan>> trials = planTrials();
+        for (int i = 0; i < trials.size(); i++) {
+            List<ProgramResult.Plan> plans = trials.get(i);
             ProgramResult.Plan first = plans.get(0);
             cluster.say(
                     "%d of %d: %s, run %d of %d, %d programs",
-                    trials.indexOf(plans) + 1,
-                    trials.size(),
-                    first.fault(),
-                    first.number(),
-                    choice.repeat,
-                    plans.size());
-            List<ProgramResult> runs = new ProgramTrial(cluster, folder, plans).run(timeouts);
-            folder.add(runs);
-            runs.forEach(cluster::emit);
+                    i + 1, trials.size(), first.fault(), first.runNumber(), options.repeat, plans.size());
+
+            List<ProgramResult> results = new ProgramTrial(cluster, directory, plans).run(timeouts);
+            directory.add(results);
+            results.forEach(cluster::emit);
         }
     }
 
-    /** Returns the missing runs in groups that meet the same fault together, which are of about the same size. */
-    private List<List<ProgramResult.Plan>> trials() {
-        int most = PROGRAMS_A_PROCESSOR * Runtime.getRuntime().availableProcessors();
-        Map<List<Object>, List<ProgramResult.Plan>> missing = plans().filter(this::isMissing)
+    /** Groups the pending runs by round, and splits large rounds into trials of roughly equal size. */
+    private List<List<ProgramResult.Plan>> planTrials() {
+        Map<Round, List<ProgramResult.Plan>> pendingByRound = allPlans().stream()
+                .filter(this::isPending)
                 .collect(Collectors.groupingBy(
-                        plan -> List.of(plan.number(), plan.fault()), LinkedHashMap::new, Collectors.toList()));
+                        plan -> new Round(plan.runNumber(), plan.fault()), LinkedHashMap::new, Collectors.toList()));
+
+        int maxPrograms = MAX_PROGRAMS_PER_CPU * Runtime.getRuntime().availableProcessors();
         List<List<ProgramResult.Plan>> trials = new ArrayList<>();
-        for (List<ProgramResult.Plan> plans : missing.values()) {
-            int groups = (plans.size() + most - 1) / most;
-            for (int i = 0; i < groups; i++) {
-                trials.add(plans.subList(i * plans.size() / groups, (i + 1) * plans.size() / groups));
+        for (List<ProgramResult.Plan> plans : pendingByRound.values()) {
+            int trialCount = (plans.size() + maxPrograms - 1) / maxPrograms;
+            for (int i = 0; i < trialCount; i++) {
+                trials.add(plans.subList(i * plans.size() / trialCount, (i + 1) * plans.size() / trialCount));
             }
         }
         return trials;
+    }
+
+    private List<ProgramResult.Plan> allPlans() {
+        List<ProgramResult.Plan> plans = new ArrayList<>();
+        for (int runNumber = 1; runNumber <= options.repeat; runNumber++) {
+            for (MatrixCell.Fault fault : options.faultsForPrograms()) {
+                for (ListedProgram program : programs) {
+                    plans.add(new ProgramResult.Plan(program, fault, runNumber, options.holdMs()));
+                }
+            }
+        }
+        return plans;
+    }
+
+    private boolean isPending(ProgramResult.Plan plan) {
+        boolean isRerunRequested =
+                options.own.namesToRerun.stream().anyMatch(plan.program().name()::contains);
+        return isRerunRequested || !directory.hasCompleteResult(plan);
     }
 }

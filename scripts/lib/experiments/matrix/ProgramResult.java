@@ -7,11 +7,10 @@ import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 
 /**
- * What a program of a list said under a fault, and what of it was so: a line of the folder.
+ * The result of running one listed program under one fault. It is stored as one line of {@code programs.jsonl}.
  *
- * @param counts of records, by their field
- * @param notes why it is not complete, and what else has to be known of it
- * @param evidence the first records of each kind of finding, and the file that has what the program printed
+ * @param counts the counters, keyed by their JSON field name
+ * @param notes the reasons why the check was incomplete, and other caveats
  */
 record ProgramResult(
         Plan plan,
@@ -20,43 +19,48 @@ record ProgramResult(
         String verdict,
         List<String> notes,
         Evidence evidence) {
-    /** Said to be stored before the fault, and in all. */
-    static final String BEFORE = "saidBefore";
-
-    static final String SAID = "said";
+    static final String REPORTED_BEFORE_FAULT = "saidBefore";
+    static final String REPORTED = "said";
     static final String LOST = ReportedAnomaly.NOT_STORED.field();
-    static final String TWICE = ReportedAnomaly.MORE_OFTEN.field();
-    /** Only of the fault that loses them. */
-    private static final String LOST_ANSWERS = "lostAnswers";
+    static final String DUPLICATED = ReportedAnomaly.MORE_OFTEN.field();
 
-    private static final List<String> COUNTS = List.of(BEFORE, SAID, LOST, TWICE);
+    /** This counter exists only for the {@code lose-answers} fault. */
+    private static final String DROPPED_RESPONSES = "lostAnswers";
 
-    /** A run that is to be done. */
-    record Plan(ListedProgram program, Fault fault, int number, long holdMs) {}
+    private static final List<String> REQUIRED_COUNTS = List.of(REPORTED_BEFORE_FAULT, REPORTED, LOST, DUPLICATED);
 
-    record Evidence(List<?> examples, String log) {}
+    /** The parameters of a run. Run numbers start at 1 and count the repetitions. */
+    record Plan(ListedProgram program, Fault fault, int runNumber, long faultDurationMs) {}
 
-    /** @param before how many records it had said to be stored before the fault */
+    /**
+     * Details that help the user investigate a result.
+     *
+     * @param examples the first few records with each kind of anomaly
+     * @param logFileName the file that contains the program's output
+     */
+    record Evidence(List<?> examples, String logFileName) {}
+
     static ProgramResult of(
             Plan plan,
-            long before,
-            ReportedVerdict word,
+            long reportedBeforeFault,
+            ReportedVerdict verdict,
             ProgramHistory.Result history,
             List<String> notes,
-            String log) {
+            String logFileName) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(BEFORE, before);
-        counts.put(SAID, word.said());
-        counts.put(LOST, word.count(ReportedAnomaly.NOT_STORED));
-        counts.put(TWICE, word.count(ReportedAnomaly.MORE_OFTEN));
-        Evidence evidence = new Evidence(word.outcome().findings().examples(), log);
-        return new ProgramResult(plan, counts, history, word.verdict(), notes, evidence);
+        counts.put(REPORTED_BEFORE_FAULT, reportedBeforeFault);
+        counts.put(REPORTED, verdict.said());
+        counts.put(LOST, verdict.count(ReportedAnomaly.NOT_STORED));
+        counts.put(DUPLICATED, verdict.count(ReportedAnomaly.MORE_OFTEN));
+
+        Evidence evidence = new Evidence(verdict.outcome().findings().examples(), logFileName);
+        return new ProgramResult(plan, counts, history, verdict.verdict(), notes, evidence);
     }
 
-    ProgramResult withLostAnswers(long answers) {
-        Map<String, Long> all = new LinkedHashMap<>(counts);
-        all.put(LOST_ANSWERS, answers);
-        return new ProgramResult(plan, all, history, verdict, notes, evidence);
+    ProgramResult withDroppedResponses(long droppedResponses) {
+        Map<String, Long> newCounts = new LinkedHashMap<>(counts);
+        newCounts.put(DROPPED_RESPONSES, droppedResponses);
+        return new ProgramResult(plan, newCounts, history, verdict, notes, evidence);
     }
 
     long count(String field) {
@@ -67,49 +71,51 @@ record ProgramResult(
         return !verdict.equals("incomplete");
     }
 
-    /** Returns the fields of its event, which are also its line. */
+    /** Returns the fields for both the {@code program-run} event and the line in {@code programs.jsonl}. */
     EventFields fields() {
         EventFields fields = new EventFields()
                 .with("name", plan.program.name())
                 .with("command", plan.program.command())
                 .with("fault", plan.fault.toString())
-                .with("run", plan.number)
-                .with("holdMs", plan.holdMs);
+                .with("run", plan.runNumber)
+                .with("holdMs", plan.faultDurationMs);
         counts.forEach(fields::with);
         return fields.with("reordered", history.reordered())
-                .with("silenceMs", history.silenceMs())
-                .with("back", history.isBack())
+                .with("silenceMs", history.longestStallMs())
+                .with("back", history.hasResumed())
                 .with("verdict", verdict)
                 .with("notes", notes)
                 .with("examples", evidence.examples)
-                .with("log", evidence.log);
+                .with("log", evidence.logFileName);
     }
 
-    static ProgramResult parse(Map<String, Object> line) {
-        ListedProgram program = new ListedProgram(text(line, "name"), text(line, "command"));
-        Fault fault = Fault.valueOf(text(line, "fault").toUpperCase(Locale.ROOT).replace('-', '_'));
-        Plan plan = new Plan(program, fault, (int) number(line, "run"), number(line, "holdMs"));
+    /** Parses a line of {@code programs.jsonl}. Throws a runtime exception if a field is missing or invalid. */
+    static ProgramResult parse(Map<String, Object> json) {
+        ListedProgram program = new ListedProgram(getString(json, "name"), getString(json, "command"));
+        Fault fault =
+                Fault.valueOf(getString(json, "fault").toUpperCase(Locale.ROOT).replace('-', '_'));
+        Plan plan = new Plan(program, fault, (int) getLong(json, "run"), getLong(json, "holdMs"));
+
         Map<String, Long> counts = new LinkedHashMap<>();
-        for (String field : COUNTS) {
-            counts.put(field, number(line, field));
+        for (String field : REQUIRED_COUNTS) {
+            counts.put(field, getLong(json, field));
         }
-        Long reordered = line.get("reordered") == null ? null : number(line, "reordered");
+
+        Long reordered = json.get("reordered") == null ? null : getLong(json, "reordered");
+        ProgramHistory.Result history =
+                new ProgramHistory.Result(reordered, getLong(json, "silenceMs"), (Boolean) json.get("back"));
+
         List<String> notes =
-                ((List<?>) line.get("notes")).stream().map(String::valueOf).toList();
-        return new ProgramResult(
-                plan,
-                counts,
-                new ProgramHistory.Result(reordered, number(line, "silenceMs"), (Boolean) line.get("back")),
-                text(line, "verdict"),
-                notes,
-                new Evidence((List<?>) line.get("examples"), text(line, "log")));
+                ((List<?>) json.get("notes")).stream().map(String::valueOf).toList();
+        Evidence evidence = new Evidence((List<?>) json.get("examples"), getString(json, "log"));
+        return new ProgramResult(plan, counts, history, getString(json, "verdict"), notes, evidence);
     }
 
-    private static String text(Map<String, Object> line, String field) {
-        return (String) Objects.requireNonNull(line.get(field), field);
+    private static String getString(Map<String, Object> json, String field) {
+        return (String) Objects.requireNonNull(json.get(field), field);
     }
 
-    private static long number(Map<String, Object> line, String field) {
-        return ((Number) Objects.requireNonNull(line.get(field), field)).longValue();
+    private static long getLong(Map<String, Object> json, String field) {
+        return ((Number) Objects.requireNonNull(json.get(field), field)).longValue();
     }
 }

@@ -1,7 +1,6 @@
 package scripts.lib.experiments.matrix;
 
 import java.util.*;
-import java.util.function.ToLongFunction;
 import java.util.stream.*;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.TerminalWidth;
@@ -9,120 +8,137 @@ import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.util.Spread;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 
-/** What each fault cost each program of a list: a table for each fault, with the range over the runs. */
+/**
+ * Formats the results of {@code --programs} as one table per fault. Each row shows the range of values across the
+ * complete runs of one program.
+ */
 final class ProgramTable {
     private static final List<String> COLUMNS = List.of(
             "PROGRAM", "RUNS", "SAID STORED", "LOST", "TWICE", "OUT OF ORDER", "LONGEST SILENCE, S", "BACK BY ITSELF");
 
-    private final Map<Fault, Map<ListedProgram, List<ProgramResult>>> runs;
+    private static final int LEFT_ALIGNED_COLUMNS = 1;
 
-    /** @param runs in the order of the rows */
-    ProgramTable(List<ProgramResult> runs) {
-        this.runs = runs.stream()
+    /** If the stalls of all runs differ by less than this, the table shows their median instead of a range. */
+    private static final double MIN_STALL_RANGE_SECONDS = 0.1;
+
+    private final Map<Fault, Map<ListedProgram, List<ProgramResult>>> resultsByFault;
+
+    /** The programs appear in the same order as in {@code results}. */
+    ProgramTable(List<ProgramResult> results) {
+        resultsByFault = results.stream()
                 .collect(Collectors.groupingBy(
                         run -> run.plan().fault(),
                         TreeMap::new,
                         Collectors.groupingBy(run -> run.plan().program(), LinkedHashMap::new, Collectors.toList())));
     }
 
-    /** Returns lines of at most so many columns of a terminal. */
+    /** Formats the tables for a terminal that is {@code width} columns wide. */
     String text(int width) {
-        return runs.entrySet().stream()
-                .map(fault -> title(fault.getKey()) + "\n\n"
-                        + TextTable.of(rows(fault.getValue()), 1, width) + "\n"
-                        + notes(fault.getValue())
-                                .map(note -> TerminalWidth.fold(note, width) + "\n")
-                                .collect(Collectors.joining()))
-                .collect(Collectors.joining("\n"));
+        List<String> sections = new ArrayList<>();
+        for (Fault fault : resultsByFault.keySet()) {
+            String table = TextTable.of(rows(COLUMNS, fault), LEFT_ALIGNED_COLUMNS, width);
+            String notes = notes(fault).stream()
+                    .map(note -> TerminalWidth.fold(note, width) + "\n")
+                    .collect(Collectors.joining());
+            sections.add(title(fault) + "\n\n" + table + "\n" + notes);
+        }
+        return String.join("\n", sections);
     }
 
     String markdown() {
-        List<String> tables = new ArrayList<>();
-        runs.forEach((fault, programs) -> {
-            String table = Markdown.table(lowerCaseTitles(rows(programs)), 1);
-            String notes = notes(programs)
+        List<String> header =
+                COLUMNS.stream().map(column -> column.toLowerCase(Locale.ROOT)).toList();
+
+        List<String> sections = new ArrayList<>();
+        for (Fault fault : resultsByFault.keySet()) {
+            String table = Markdown.table(rows(header, fault), LEFT_ALIGNED_COLUMNS);
+            String notes = notes(fault).stream()
                     .map(note -> "- " + Markdown.sentence(note) + "\n")
                     .collect(Collectors.joining());
-            tables.add("## " + title(fault) + "\n\n" + table + (notes.isEmpty() ? "" : "\n" + notes));
-        });
-        return String.join("\n", tables);
+            sections.add("## " + title(fault) + "\n\n" + table + (notes.isEmpty() ? "" : "\n" + notes));
+        }
+        return String.join("\n", sections);
     }
 
     private String title(Fault fault) {
-        long seconds = runs.get(fault).values().iterator().next().get(0).plan().holdMs() / 1000;
+        long seconds = allRuns(fault).get(0).plan().faultDurationMs() / 1000;
         return fault + ", for " + seconds + " s";
     }
 
-    private static List<List<String>> lowerCaseTitles(List<List<String>> rows) {
-        List<String> titles = rows.get(0).stream()
-                .map(title -> title.toLowerCase(Locale.ROOT))
-                .toList();
-        return Stream.concat(Stream.of(titles), rows.stream().skip(1)).toList();
-    }
-
-    private static List<List<String>> rows(Map<ListedProgram, List<ProgramResult>> programs) {
-        return Stream.concat(
-                        Stream.of(COLUMNS),
-                        programs.entrySet().stream()
-                                .map(program -> row(program.getKey().name(), program.getValue())))
-                .toList();
-    }
-
-    private static List<String> row(String name, List<ProgramResult> all) {
-        List<ProgramResult> complete =
-                all.stream().filter(ProgramResult::isComplete).toList();
-        if (complete.isEmpty()) {
-            return List.of(name, "0", "-", "-", "-", "-", "-", "-");
+    private List<String> notes(Fault fault) {
+        List<String> notes = new ArrayList<>();
+        for (ProgramResult run : allRuns(fault)) {
+            String prefix = run.plan().program().name() + ", run " + run.plan().runNumber() + ": ";
+            run.notes().forEach(note -> notes.add(prefix + note + "."));
         }
+        return notes;
+    }
+
+    private List<ProgramResult> allRuns(Fault fault) {
+        return resultsByFault.get(fault).values().stream().flatMap(List::stream).toList();
+    }
+
+    private List<List<String>> rows(List<String> header, Fault fault) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(header);
+        resultsByFault.get(fault).forEach((program, runs) -> rows.add(row(program.name(), runs)));
+        return rows;
+    }
+
+    private static List<String> row(String programName, List<ProgramResult> runs) {
+        List<ProgramResult> complete =
+                runs.stream().filter(ProgramResult::isComplete).toList();
+        if (complete.isEmpty()) {
+            return List.of(programName, "0", "-", "-", "-", "-", "-", "-");
+        }
+
         return List.of(
-                name,
-                "" + complete.size(),
-                range(complete, run -> run.count(ProgramResult.SAID)),
-                range(complete, run -> run.count(ProgramResult.LOST)),
-                range(complete, run -> run.count(ProgramResult.TWICE)),
-                isReordered(complete),
-                silence(complete),
-                isBack(complete));
+                programName,
+                String.valueOf(complete.size()),
+                formatRange(complete, ProgramResult.REPORTED),
+                formatRange(complete, ProgramResult.LOST),
+                formatRange(complete, ProgramResult.DUPLICATED),
+                formatReordered(complete),
+                formatStall(complete),
+                formatResumed(complete));
     }
 
-    private static String range(List<ProgramResult> runs, ToLongFunction<ProgramResult> count) {
-        LongSummaryStatistics counts = runs.stream().mapToLong(count).summaryStatistics();
-        return counts.getMin() == counts.getMax() ? "" + counts.getMin() : counts.getMin() + " to " + counts.getMax();
+    private static String formatRange(List<ProgramResult> runs, String field) {
+        LongSummaryStatistics counts =
+                runs.stream().mapToLong(run -> run.count(field)).summaryStatistics();
+        if (counts.getMin() == counts.getMax()) {
+            return String.valueOf(counts.getMin());
+        }
+        return counts.getMin() + " to " + counts.getMax();
     }
 
-    /** How many records are out of order differs too much between runs to be compared. */
-    private static String isReordered(List<ProgramResult> runs) {
+    /** Shows only yes or no, because the number of reordered records varies too much between runs to be compared. */
+    private static String formatReordered(List<ProgramResult> runs) {
         List<Long> counts = runs.stream()
                 .map(run -> run.history().reordered())
                 .filter(Objects::nonNull)
                 .toList();
-        if (counts.stream().anyMatch(count -> count > 0)) {
-            return "yes";
+        if (counts.isEmpty()) {
+            return "-";
         }
-        return counts.isEmpty() ? "-" : "no";
+        return counts.stream().anyMatch(count -> count > 0) ? "yes" : "no";
     }
 
-    private static String silence(List<ProgramResult> runs) {
-        Spread spread = Spread.of(runs.stream().mapToDouble(run -> run.history().silenceMs() / 1e3))
+    private static String formatStall(List<ProgramResult> runs) {
+        Spread seconds = Spread.of(
+                        runs.stream().mapToDouble(run -> run.history().longestStallMs() / 1e3))
                 .orElseThrow();
-        return spread.max() - spread.min() < 0.1
-                ? String.format(Locale.ROOT, "%.1f", spread.median())
-                : String.format(Locale.ROOT, "%.1f to %.1f", spread.min(), spread.max());
+        if (seconds.max() - seconds.min() < MIN_STALL_RANGE_SECONDS) {
+            return String.format(Locale.ROOT, "%.1f", seconds.median());
+        }
+        return String.format(Locale.ROOT, "%.1f to %.1f", seconds.min(), seconds.max());
     }
 
-    private static String isBack(List<ProgramResult> runs) {
-        long back = runs.stream().filter(run -> run.history().isBack()).count();
-        if (back == runs.size()) {
+    private static String formatResumed(List<ProgramResult> runs) {
+        long resumed = runs.stream().filter(run -> run.history().hasResumed()).count();
+        if (resumed == runs.size()) {
             return "yes";
         }
-        return back == 0 ? "no" : "in " + back + " of " + runs.size();
-    }
-
-    private static Stream<String> notes(Map<ListedProgram, List<ProgramResult>> programs) {
-        return programs.values().stream()
-                .flatMap(List::stream)
-                .flatMap(run -> run.notes().stream()
-                        .map(note -> run.plan().program().name() + ", run "
-                                + run.plan().number() + ": " + note + "."));
+        return resumed == 0 ? "no" : "in " + resumed + " of " + runs.size();
     }
 }

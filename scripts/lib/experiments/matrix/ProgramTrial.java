@@ -3,7 +3,6 @@ package scripts.lib.experiments.matrix;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
-import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.WatchIsr;
@@ -11,100 +10,124 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.node.Faults;
 
-/** Has programs meet the same fault at the same moment, on a new cluster, and judges each by its own topic. */
+/**
+ * Runs several programs concurrently on a new cluster and exposes them to the same fault. Each program writes to a
+ * separate topic, which is then compared with the records that the program reported as stored.
+ */
 final class ProgramTrial {
-    /** Three on three nodes, so that each node leads one of each topic. */
+    /** The cluster has three nodes, so each node leads one partition of every topic. */
     private static final int PARTITIONS = 3;
 
-    private static final Duration START = Duration.ofMinutes(2);
-    private static final long LOOK_MS = 100;
-    /** How long programs are left alone with the whole cluster, at most: some ask seldom whether it is back. */
-    private static final long LONGEST_AFTER_MS = 40_000;
+    private static final Duration STARTUP_TIMEOUT = Duration.ofMinutes(2);
+    private static final long POLL_INTERVAL_MS = 100;
+
+    /** The programs get up to this long to resume after the cluster recovers, because some clients retry rarely. */
+    private static final long MAX_RESUME_WAIT_MS = 40_000;
+
+    /**
+     * A fault that was injected and has since been reverted.
+     *
+     * @param partitionByTopic the partition of each topic whose leader was affected; empty if no leader was affected
+     */
+    private record InjectedFault(long startMs, Map<String, Integer> partitionByTopic) {}
+
+    private interface ProgramTask<T> {
+        T apply(ProgramUnderTest program) throws Exception;
+    }
 
     private final MatrixCluster cluster;
-    private final ProgramFolder folder;
+    private final ProgramFolder directory;
     private final List<ProgramResult.Plan> plans;
+    private final MatrixCell.Fault fault;
+    private final long faultDurationMs;
     private final List<ProgramUnderTest> programs = new ArrayList<>();
 
-    /** @param plans of one fault */
-    ProgramTrial(MatrixCluster cluster, ProgramFolder folder, List<ProgramResult.Plan> plans) {
+    /** All plans must have the same fault and fault duration. */
+    ProgramTrial(MatrixCluster cluster, ProgramFolder directory, List<ProgramResult.Plan> plans) {
         this.cluster = cluster;
-        this.folder = folder;
+        this.directory = directory;
         this.plans = plans;
+        fault = plans.get(0).fault();
+        faultDurationMs = plans.get(0).faultDurationMs();
     }
 
     List<ProgramResult> run(Timeouts timeouts) throws Exception {
-        MatrixCell.Fault fault = plans.get(0).fault();
         cluster.hasLinks = fault.needsLinks();
         cluster.start(timeouts);
         try (Admin admin = cluster.admin()) {
-            start(admin);
-            Broken broken = fault == MatrixCell.Fault.LOSE_ANSWERS ? loseAnswers() : breakLeader(admin);
+            startPrograms(admin);
+
+            InjectedFault injected = fault == MatrixCell.Fault.LOSE_ANSWERS ? dropResponses() : disruptLeader(admin);
             cluster.await(String.join(",", topics()), WatchIsr.Until.IN_SYNC);
-            long whole = System.currentTimeMillis();
-            Thread.sleep(Math.min(LONGEST_AFTER_MS, plans.get(0).holdMs()));
-            long end = System.currentTimeMillis();
-            endAll();
+            long recoveredMs = System.currentTimeMillis();
+
+            Thread.sleep(Math.min(MAX_RESUME_WAIT_MS, faultDurationMs));
+            long stopMs = System.currentTimeMillis();
+            stopPrograms();
+
             cluster.say("   comparing what they said with their topics");
-            return sideBySide(program -> program.judge(
-                    new ProgramHistory.Moments(broken.led.getOrDefault(program.topic, 0), broken.at, whole, end)));
+            return runInParallel(program -> {
+                int partition = injected.partitionByTopic.getOrDefault(program.topic, 0);
+                return program.check(new ProgramHistory.Timeline(partition, injected.startMs, recoveredMs, stopMs));
+            });
         } finally {
-            endAll();
+            stopPrograms();
             cluster.end();
         }
     }
 
-    private void start(Admin admin) throws Exception {
-        Map<String, String> configs = Map.of("min.insync.replicas", "2");
+    private void startPrograms(Admin admin) throws Exception {
+        Map<String, String> topicConfig = Map.of("min.insync.replicas", "2");
         for (ProgramResult.Plan plan : plans) {
             String topic = MatrixFolder.TOPIC + "program-" + (programs.size() + 1);
-            cluster.createTopic(admin, topic, PARTITIONS, configs);
-            programs.add(new ProgramUnderTest(cluster, plan, topic, folder.log(plan)));
+            cluster.createTopic(admin, topic, PARTITIONS, topicConfig);
+            programs.add(new ProgramUnderTest(cluster, plan, topic, directory.createLog(plan)));
         }
-        long deadline = System.nanoTime() + START.toNanos();
-        while (!programs.stream().allMatch(ProgramUnderTest::isReady) && System.nanoTime() < deadline) {
-            Thread.sleep(LOOK_MS);
+
+        long deadlineNanos = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
+        while (!programs.stream().allMatch(ProgramUnderTest::isReadyForFault) && System.nanoTime() < deadlineNanos) {
+            Thread.sleep(POLL_INTERVAL_MS);
         }
-        programs.forEach(ProgramUnderTest::expectFault);
+        programs.forEach(ProgramUnderTest::markFaultStart);
     }
 
     private List<String> topics() {
         return programs.stream().map(program -> program.topic).toList();
     }
 
-    // ---- The faults: each is undone when it returns ----
-
-    /** @param led the partition of each topic whose leader was broken */
-    private record Broken(long at, Map<String, Integer> led) {}
-
-    private Broken loseAnswers() throws InterruptedException {
-        ProgramResult.Plan plan = plans.get(0);
+    /** Drops one produce response per program and interval, until the fault duration has elapsed. */
+    private InjectedFault dropResponses() throws InterruptedException {
         cluster.say(
-                "   %s for %d s: one every %d s", plan.fault(), plan.holdMs() / 1000, ResponseDropper.EVERY_MS / 1000);
-        List<ResponseDropper> all =
-                programs.stream().flatMap(program -> program.answers.stream()).toList();
-        long began = System.currentTimeMillis();
-        for (long left = plan.holdMs(); left > 0; left -= ResponseDropper.EVERY_MS) {
-            all.forEach(ResponseDropper::loseNext);
-            Thread.sleep(Math.min(left, ResponseDropper.EVERY_MS));
+                "   %s for %d s: one every %d s", fault, faultDurationMs / 1000, ResponseDropper.INTERVAL_MS / 1000);
+        List<ResponseDropper> droppers = programs.stream()
+                .flatMap(program -> program.responseDropper.stream())
+                .toList();
+
+        long startMs = System.currentTimeMillis();
+        for (long remainingMs = faultDurationMs; remainingMs > 0; remainingMs -= ResponseDropper.INTERVAL_MS) {
+            droppers.forEach(ResponseDropper::dropNext);
+            Thread.sleep(Math.min(remainingMs, ResponseDropper.INTERVAL_MS));
         }
-        all.forEach(ResponseDropper::stop);
-        return new Broken(began, Map.of());
+        droppers.forEach(ResponseDropper::stopDropping);
+
+        return new InjectedFault(startMs, Map.of());
     }
 
-    private Broken breakLeader(Admin admin) throws Exception {
-        ProgramResult.Plan plan = plans.get(0);
-        int victim = victim(admin);
-        Map<String, Integer> led = partitionsLedBy(victim, admin);
-        Faults.Applied applied = cluster.fail(plan.fault(), "" + victim);
-        cluster.say("   %s for %d s: node %d", plan.fault(), plan.holdMs() / 1000, applied.node());
-        Thread.sleep(plan.holdMs()); // no condition to await: the fault has to last for this long
+    /** Injects the fault into a partition leader, and reverts it after the fault duration. */
+    private InjectedFault disruptLeader(Admin admin) throws Exception {
+        int target = chooseTarget(admin);
+        Map<String, Integer> partitionByTopic = partitionsLedBy(target, admin);
+
+        Faults.Applied applied = cluster.fail(fault, String.valueOf(target));
+        cluster.say("   %s for %d s: node %d", fault, faultDurationMs / 1000, applied.node());
+        Thread.sleep(faultDurationMs);
         cluster.restoreAll();
-        return new Broken(applied.at().toEpochMilli(), led);
+
+        return new InjectedFault(applied.at().toEpochMilli(), partitionByTopic);
     }
 
-    /** Returns a node that leads a partition of each topic, and is not the active controller. */
-    private int victim(Admin admin) throws Exception {
+    /** Returns a node that leads a partition of every topic and isn't the active controller. */
+    private int chooseTarget(Admin admin) throws Exception {
         int controller = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
         for (int node : cluster.cluster.roles().nodes()) {
             if (node != controller && partitionsLedBy(node, admin).size() == programs.size()) {
@@ -114,56 +137,56 @@ final class ProgramTrial {
         throw new Cli.Exit(Cli.FAILED, "No node leads a partition of each topic: the same command tries it again.");
     }
 
-    /** Returns the partition of each topic that a node leads. */
+    /** Maps each topic to a partition that the node leads. Omits a topic if the node leads none of its partitions. */
     private Map<String, Integer> partitionsLedBy(int node, Admin admin) throws Exception {
-        Map<String, Integer> led = new TreeMap<>();
-        for (TopicDescription topic :
-                admin.describeTopics(topics()).allTopicNames().get().values()) {
+        Map<String, TopicDescription> descriptions =
+                admin.describeTopics(topics()).allTopicNames().get();
+
+        Map<String, Integer> partitionByTopic = new TreeMap<>();
+        for (TopicDescription topic : descriptions.values()) {
             for (TopicPartitionInfo partition : topic.partitions()) {
                 if (partition.leader().id() == node) {
-                    led.put(topic.name(), partition.partition());
+                    partitionByTopic.put(topic.name(), partition.partition());
                 }
             }
         }
-        return led;
+        return partitionByTopic;
     }
 
-    // ---- The end ----
-
-    /** Ends the programs, also after Ctrl-C. */
-    private void endAll() throws Exception {
-        boolean isInterrupted = Thread.interrupted();
+    /** Clears the interrupt flag while it works, so that the programs also stop after Ctrl-C. */
+    private void stopPrograms() throws Exception {
+        boolean wasInterrupted = Thread.interrupted();
         try {
-            sideBySide(program -> {
-                program.end();
+            runInParallel(program -> {
+                program.stop();
                 return program;
             });
         } finally {
-            if (isInterrupted) {
+            if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }
         }
     }
 
-    /** What is done with one of the programs. */
-    private interface Work<T> {
-        T of(ProgramUnderTest program) throws Exception;
-    }
-
-    /** Does with all what is mostly waiting: for a program's last records, or for a proof that a log ends. */
-    private <T> List<T> sideBySide(Work<T> work) throws Exception {
-        ExecutorService threads = Executors.newCachedThreadPool();
+    /**
+     * Runs a task for each program on a separate thread. The tasks spend most of their time waiting, either for a
+     * program's last records or for confirmation that a log has stopped growing.
+     */
+    private <T> List<T> runInParallel(ProgramTask<T> task) throws Exception {
+        ExecutorService executor = Executors.newCachedThreadPool();
         try {
-            List<Callable<T>> all = programs.stream()
-                    .<Callable<T>>map(program -> () -> work.of(program))
-                    .toList();
-            List<T> done = new ArrayList<>();
-            for (Future<T> one : threads.invokeAll(all)) {
-                done.add(one.get());
+            List<Callable<T>> calls = new ArrayList<>();
+            for (ProgramUnderTest program : programs) {
+                calls.add(() -> task.apply(program));
             }
-            return done;
+
+            List<T> results = new ArrayList<>();
+            for (Future<T> future : executor.invokeAll(calls)) {
+                results.add(future.get());
+            }
+            return results;
         } finally {
-            threads.shutdownNow();
+            executor.shutdownNow();
         }
     }
 }

@@ -12,104 +12,121 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.RunningProgram;
 
-/** A program of a list at work, with a topic of its own: what it says, and whether it is so. */
+/** Runs one listed program, collects the records that it reports as stored, and compares them with its topic. */
 final class ProgramUnderTest {
-    /** Nothing is broken before a program has said of so many records that they are stored. */
-    private static final int ENOUGH = 150;
-    /** A program that has stored something, and then nothing for so long, is not waited for. */
-    private static final long STUCK_MS = 20_000;
-    /** How long the last lines of a program that has ended may take. */
-    private static final long REST_MS = 1_000;
+    /** The fault is delayed until the program has reported this many records as stored. */
+    private static final int MIN_RECORDS_BEFORE_FAULT = 150;
 
-    /** Every replica is in sync, so a log in which nothing moves for so long has ended. */
-    private static final Duration QUIET = Duration.ofSeconds(5);
+    /** If a program reports some records and then stalls for this long, the fault is no longer delayed for it. */
+    private static final long STALL_TIMEOUT_MS = 20_000;
+
+    /** The time allowed for reading the remaining output after the program has exited. */
+    private static final long OUTPUT_DRAIN_TIMEOUT_MS = 1_000;
+
+    /** All replicas are in sync during the check, so a log that doesn't advance for this long is complete. */
+    private static final Duration LOG_IDLE_TIMEOUT = Duration.ofSeconds(5);
 
     final String topic;
-    /** Stands between it and the cluster, where that is its fault. */
-    final Optional<ResponseDropper> answers;
+
+    /** The proxy between the program and the cluster. It is present only for the {@code lose-answers} fault. */
+    final Optional<ResponseDropper> responseDropper;
 
     private final MatrixCluster cluster;
     private final ProgramResult.Plan plan;
     private final Path log;
-    private final ReportedRecords said;
-    private final OutputFollower listener;
+    private final ReportedRecords reported;
+    private final OutputFollower outputFollower;
     private final RunningProgram program;
-    private long count;
-    private long counted = System.currentTimeMillis();
-    private long before;
-    private Optional<ProgramExit> ended = Optional.empty();
 
-    /** Starts it. @param log gets what it prints */
+    private long lastReportedCount;
+    private long lastProgressMs = System.currentTimeMillis();
+    private long reportedBeforeFault;
+    private Optional<ProgramExit> unexpectedExit = Optional.empty();
+
+    /** Starts the program and redirects its output to {@code log}. */
     ProgramUnderTest(MatrixCluster cluster, ProgramResult.Plan plan, String topic, Path log) throws Exception {
         this.cluster = cluster;
         this.plan = plan;
         this.topic = topic;
         this.log = log;
-        said = new ReportedRecords("--stored", cluster.word.stored);
-        listener = new OutputFollower(List.of(said));
-        listener.follow(log);
-        answers = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
-                ? Optional.of(new ResponseDropper(cluster.cluster, ProgramFolder.ledgerBeside(log)))
+
+        reported = new ReportedRecords("--stored", cluster.word.stored);
+        outputFollower = new OutputFollower(List.of(reported));
+        outputFollower.follow(log);
+
+        responseDropper = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
+                ? Optional.of(new ResponseDropper(cluster.cluster, ProgramFolder.prepareLedger(log)))
                 : Optional.empty();
-        String bootstrap = answers.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.bootstrapServer);
-        Map<String, String> values = Map.of("topic", topic, "bootstrap", bootstrap);
-        program = new RunningProgram(
-                new ProgramCommand("--programs", plan.program().command()), values, log);
+        String bootstrap =
+                responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.bootstrapServer);
+
+        ProgramCommand command = new ProgramCommand("--programs", plan.program().command());
+        program = new RunningProgram(command, Map.of("topic", topic, "bootstrap", bootstrap), log);
     }
 
-    /** Returns whether it writes, or will not. */
-    boolean isReady() {
-        long now = System.currentTimeMillis();
-        if (said.count() > count) {
-            counted = now;
+    /** Returns true if the program has reported enough records, has stalled or has exited. Poll this regularly. */
+    boolean isReadyForFault() {
+        long nowMs = System.currentTimeMillis();
+        if (reported.count() > lastReportedCount) {
+            lastProgressMs = nowMs;
         }
-        count = said.count();
-        boolean isStuck = count > 0 && now - counted > STUCK_MS;
-        return count >= ENOUGH || isStuck || program.ended().isPresent();
+        lastReportedCount = reported.count();
+
+        boolean isStalled = lastReportedCount > 0 && nowMs - lastProgressMs > STALL_TIMEOUT_MS;
+        return lastReportedCount >= MIN_RECORDS_BEFORE_FAULT
+                || isStalled
+                || program.ended().isPresent();
     }
 
-    /** Notes how much it has said before the fault. */
-    void expectFault() {
-        before = said.count();
+    void markFaultStart() {
+        reportedBeforeFault = reported.count();
     }
 
-    /** Ends it. What it says until then counts, too. */
-    void end() throws Exception {
-        ended = ended.or(program::ended);
+    /** Stops the program. Records that it reports while it shuts down are included in the check. */
+    void stop() throws Exception {
+        unexpectedExit = unexpectedExit.or(program::ended);
         program.end();
-        listener.end(REST_MS);
-        if (answers.isPresent()) {
-            answers.get().close();
+        outputFollower.end(OUTPUT_DRAIN_TIMEOUT_MS);
+
+        if (responseDropper.isPresent()) {
+            responseDropper.get().close();
         }
     }
 
-    /** Compares what it has said with its topic. */
-    ProgramResult judge(ProgramHistory.Moments moments) throws Exception {
-        ProgramHistory history = new ProgramHistory();
+    /** Compares the reported records with the contents of the topic. */
+    ProgramResult check(ProgramHistory.Timeline timeline) throws Exception {
         Cli.Common common = cluster.connection("check-delivery", event -> {});
-        common.timeout = QUIET;
-        ReportedVerdict word = ReportedStoredCheck.of(common, said, cluster.word.id(), topic, history::record);
-        word.requireNotInterrupted();
-        ProgramHistory.Result result = history.result(said.times(), moments);
-        ProgramResult run = ProgramResult.of(
-                plan, before, word, result, notes(word), log.getFileName().toString());
-        return answers.map(lost -> run.withLostAnswers(lost.count())).orElse(run);
+        common.timeout = LOG_IDLE_TIMEOUT;
+
+        ProgramHistory history = new ProgramHistory();
+        ReportedVerdict verdict =
+                ReportedStoredCheck.of(common, reported, cluster.word.id(), topic, history::addRecord);
+        verdict.requireNotInterrupted();
+
+        ProgramHistory.Result measured = history.result(reported.times(), timeline);
+        String logFileName = log.getFileName().toString();
+        ProgramResult result =
+                ProgramResult.of(plan, reportedBeforeFault, verdict, measured, notes(verdict), logFileName);
+        return responseDropper
+                .map(dropper -> result.withDroppedResponses(dropper.droppedCount()))
+                .orElse(result);
     }
 
-    private List<String> notes(ReportedVerdict word) {
-        List<String> notes = new ArrayList<>(word.incomplete());
-        if (before < ENOUGH) {
-            notes.add("only " + before + " records were stored when the fault began");
+    private List<String> notes(ReportedVerdict verdict) {
+        List<String> notes = new ArrayList<>(verdict.incomplete());
+        if (reportedBeforeFault < MIN_RECORDS_BEFORE_FAULT) {
+            notes.add("only " + reportedBeforeFault + " records were stored when the fault began");
         }
-        if (answers.filter(lost -> lost.count() == 0).isPresent()) {
+        if (responseDropper.isPresent() && responseDropper.get().droppedCount() == 0) {
             notes.add("it had no answer that could be lost");
         }
-        ended.map(ProgramUnderTest::describe).ifPresent(notes::add);
+        unexpectedExit.map(ProgramUnderTest::describe).ifPresent(notes::add);
         return notes;
     }
 
-    private static String describe(ProgramExit end) {
-        String last = Cli.printable(end.lastLine());
-        return "it ended by itself, with exit code " + end.code() + (last.isEmpty() ? "" : " and '" + last + "'");
+    private static String describe(ProgramExit exit) {
+        String lastLine = Cli.printable(exit.lastLine());
+        String quotedLine = lastLine.isEmpty() ? "" : " and '" + lastLine + "'";
+        return "it ended by itself, with exit code " + exit.code() + quotedLine;
     }
 }

@@ -10,39 +10,41 @@ import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /**
- * A witness in front of one program, which loses an answer when it is told to. Told so by the clock, it hits all
- * programs alike: every 50th request would hit most the one that batches least.
+ * A witness proxy for one program that drops a produce response on demand.
+ *
+ * <p>The caller triggers drops at a fixed interval, which affects all programs equally. Dropping every 50th response
+ * instead would penalize the programs that send the smallest batches.
  */
 final class ResponseDropper {
-    static final long EVERY_MS = 3_000;
+    static final long INTERVAL_MS = 3_000;
 
-    private static final WireFault ONE = WireFaultParser.parse("drop produce after it is written once");
+    private static final WireFault DROP_ONE_RESPONSE = WireFaultParser.parse("drop produce after it is written once");
 
     private final ClusterWitness witness;
-    private final List<ActiveWireFault> effects = new ArrayList<>();
+    private final List<ActiveWireFault> injectedFaults = new ArrayList<>();
 
-    /** @param ledger gets what the brokers answered */
+    /** Starts the proxy, which records the brokers' responses in {@code ledger}. */
     ResponseDropper(ExperimentCluster cluster, Path ledger) throws Exception {
         witness = new ClusterWitness(cluster, ledger, event -> {});
     }
 
-    /** Returns the address for the program. */
+    /** Returns the bootstrap address that the program must use. */
     String bootstrap() {
         return witness.bootstrap();
     }
 
-    /** Loses the next answer, and no more than that of a program that has not written since the last time. */
-    void loseNext() {
-        stop();
-        effects.add(witness.apply(ONE));
+    /** Drops the next produce response. Cancels a pending drop, so that drops don't accumulate for an idle program. */
+    void dropNext() {
+        stopDropping();
+        injectedFaults.add(witness.apply(DROP_ONE_RESPONSE));
     }
 
-    void stop() {
-        effects.forEach(ActiveWireFault::end);
+    void stopDropping() {
+        injectedFaults.forEach(ActiveWireFault::end);
     }
 
-    long count() {
-        return effects.stream().mapToLong(ActiveWireFault::hits).sum();
+    long droppedCount() {
+        return injectedFaults.stream().mapToLong(ActiveWireFault::hits).sum();
     }
 
     void close() throws Exception {

@@ -5,36 +5,36 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.*;
 
-/** Lines of a stream, read by a thread of its own: whoever waits for one can be interrupted, as by Ctrl-C. */
+/** Reads lines on a background thread, so that Ctrl-C can interrupt a caller that is waiting for input. */
 final class InterruptibleLineReader {
-    /** An empty one is the end. */
+    /** An empty optional marks the end of the input. */
     private final BlockingQueue<Optional<String>> lines = new LinkedBlockingQueue<>();
 
-    private boolean isOver;
+    private boolean isAtEnd;
 
     InterruptibleLineReader(InputStream in) {
-        Thread reader = new Thread(() -> read(in), "typed-lines");
+        Thread reader = new Thread(() -> readAll(in), "typed-lines");
         reader.setDaemon(true);
         reader.start();
     }
 
-    private void read(InputStream in) {
+    /** Waits for the next line, and returns empty at the end of the input. */
+    Optional<String> readLine() throws InterruptedException {
+        Optional<String> line = isAtEnd ? Optional.empty() : lines.take();
+        isAtEnd = line.isEmpty();
+        return line;
+    }
+
+    private void readAll(InputStream in) {
         try {
             BufferedReader reader = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
                 lines.add(Optional.of(line));
             }
         } catch (IOException closed) {
-            // is an end as well
+            // A read error counts as the end of the input.
         } finally {
             lines.add(Optional.empty());
         }
-    }
-
-    /** Waits for the next line. Returns nothing after the last one. */
-    Optional<String> next() throws InterruptedException {
-        Optional<String> line = isOver ? Optional.empty() : lines.take();
-        isOver = line.isEmpty();
-        return line;
     }
 }

@@ -6,49 +6,48 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
-/** Asks what happened, and judges the answers when the run can say it. */
+/** Collects a student's answers to a mystery, and grades them once the checks of the run have finished. */
 public final class MysteryAnswers {
     /**
-     * An answer beside what the run says.
+     * A student's answer together with the solution. All texts are already translated.
      *
-     * @param answer empty if there is none
-     * @param reason a sentence, or empty
+     * @param answer the student's answer, or an empty string if the student skipped the question
+     * @param reason a sentence that explains the solution, or an empty string
      */
     public record GradedAnswer(String question, String answer, boolean isRight, String solution, String reason) {
-        /** Returns the line that the lab prints of it. */
-        public String line(Messages words) {
-            return (outcome(words) + " " + reason).strip();
+        /** Formats the outcome and the reason as one line. */
+        public String line(Messages messages) {
+            return (outcome(messages) + " " + reason).strip();
         }
 
-        private String outcome(Messages words) {
+        private String outcome(Messages messages) {
             if (answer.isEmpty()) {
-                return words.text("mystery.open", question, solution);
+                return messages.text("mystery.open", question, solution);
             }
             return isRight
-                    ? words.text("mystery.right", question, answer)
-                    : words.text("mystery.wrong", question, answer, solution);
+                    ? messages.text("mystery.right", question, answer)
+                    : messages.text("mystery.wrong", question, answer, solution);
         }
 
-        /** Returns a mystery's question in the given language, and any other question unchanged. */
-        public String questionIn(Messages words) {
+        /** Translates a mystery question into the language of {@code messages}. Returns other questions unchanged. */
+        public String questionIn(Messages messages) {
             for (String language : List.of("en", "ru")) {
-                Messages asked = Messages.of(language, "mystery-messages");
-                for (Question each : Question.values()) {
-                    if (asked.text("ask." + each).equals(question)) {
-                        return words.text("ask." + each);
+                Messages original = Messages.of(language, "mystery-messages");
+                for (Question candidate : Question.values()) {
+                    if (original.text("ask." + candidate).equals(question)) {
+                        return messages.text("ask." + candidate);
                     }
                 }
             }
             return question;
         }
 
-        /** Returns what verdict.json has of it. */
+        /** Returns the fields that are stored in {@code verdict.json}. */
         public Map<String, Object> fields() {
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("question", question);
@@ -60,159 +59,142 @@ public final class MysteryAnswers {
         }
     }
 
-    private final Messages words;
-    private final Map<Question, String> typed = new EnumMap<>(Question.class);
+    private final Messages messages;
 
-    public MysteryAnswers(Messages words) {
-        this.words = words;
+    /** Skipped questions have no entry. For a multiple-choice question, the value is the number of the choice. */
+    private final Map<Question, String> answers = new EnumMap<>(Question.class);
+
+    public MysteryAnswers(Messages messages) {
+        this.messages = messages;
     }
 
-    /** Asks each question, until the input ends. An empty line leaves one open. @param nodes that there are */
-    public void ask(InputStream in, PrintWriter out, Collection<Integer> nodes) throws InterruptedException {
-        InterruptibleLineReader lines = new InterruptibleLineReader(in);
+    /**
+     * Asks each question in turn, and stops early if the input ends. An empty line skips a question.
+     *
+     * @param nodeIds the IDs of all nodes in the cluster
+     */
+    public void ask(InputStream in, PrintWriter out, Collection<Integer> nodeIds) throws InterruptedException {
+        MysteryPrompt prompt = new MysteryPrompt(messages, in, out, nodeIds);
         for (Question question : Question.values()) {
-            out.println();
-            List<String> choices = question.choices();
-            String hint = choices.isEmpty() ? " " + words.text("hint." + question) : "";
-            out.println("   " + words.text("ask." + question) + hint);
-            for (int i = 0; i < choices.size(); i++) {
-                out.printf(Locale.ROOT, "   %3d  %s%n", i + 1, words.text(choices.get(i)));
-            }
-            Optional<String> answer = answer(question, lines, out);
-            while (question == Question.NODES && !nodes.containsAll(Question.numbers(answer.orElse("")))) {
-                out.println("   " + words.text("mystery.again-node", commas(nodes)));
-                answer = answer(question, lines, out);
-            }
+            Optional<String> answer = prompt.ask(question);
             if (answer.isEmpty()) {
                 return;
             }
-            if (!answer.get().isEmpty()) {
-                typed.put(question, answer.get());
-            }
+            recordAnswer(question, answer.get());
         }
     }
 
-    /** Asks until it understands the answer. Returns an empty one for an empty line, and nothing at the end. */
-    private Optional<String> answer(Question question, InterruptibleLineReader lines, PrintWriter out)
-            throws InterruptedException {
-        while (true) {
-            out.print("   > ");
-            out.flush();
-            Optional<String> answer = lines.next().map(String::strip).map(text -> numbered(question, text));
-            boolean isDone = answer.isEmpty() || answer.get().isEmpty() || question.isUnderstood(answer.get());
-            if (isDone) {
-                return answer;
-            }
-            int choices = question.choices().size();
-            out.println("   "
-                    + (choices > 0
-                            ? words.text("mystery.again-number", answer.get(), choices)
-                            : words.text("mystery.again", answer.get()) + " " + words.text("hint." + question)));
-        }
-    }
-
-    /** Returns the number of a choice that was typed as its words, or as their beginning: yes, or y. */
-    private String numbered(Question question, String typed) {
-        List<String> choices = question.choices();
-        List<Integer> meant = IntStream.range(0, choices.size())
-                .filter(i -> !typed.isEmpty()
-                        && words.text(choices.get(i))
-                                .toLowerCase(Locale.ROOT)
-                                .startsWith(typed.toLowerCase(Locale.ROOT)))
-                .boxed()
-                .toList();
-        return meant.size() == 1 ? "" + (meant.get(0) + 1) : typed;
-    }
-
-    /** Judges each answer. @param lost acknowledged records that the checks did not find */
-    public List<GradedAnswer> judge(MysteryFacts facts, long lost) {
+    /**
+     * Grades all questions, including skipped ones.
+     *
+     * @param lostRecords the number of acknowledged records that the checks didn't find
+     */
+    public List<GradedAnswer> judge(MysteryFacts facts, long lostRecords) {
         return Arrays.stream(Question.values())
-                .map(question -> judge(question, facts, lost))
+                .map(question -> gradeAnswer(question, facts, lostRecords))
                 .toList();
     }
 
     /**
-     * Judges the answers that a run's files have again, by the faults in its events.
+     * Grades the stored answers of a finished run again, using the fault events of that run as the truth.
      *
-     * @param lost acknowledged records that the checks did not find
-     * @return nothing where the questions or the choices had other words
+     * @param lostRecords the number of acknowledged records that the checks didn't find
+     * @return empty if the stored texts or the events don't match the current questions and choices
      */
     public Optional<List<GradedAnswer>> judgeAgain(
-            List<GradedAnswer> stored, List<Map<String, Object>> faults, long lost) {
+            List<GradedAnswer> stored, List<Map<String, Object>> faultEvents, long lostRecords) {
         Question[] questions = Question.values();
-        if (stored.size() != questions.length || faults.isEmpty()) {
+        if (stored.size() != questions.length || faultEvents.isEmpty()) {
             return Optional.empty();
         }
-        Optional<MysteryFault> riddle = riddle(stored.get(0).solution, faults.get(0));
-        if (riddle.isEmpty()) {
+
+        Optional<MysteryFault> fault = identifyFault(stored.get(0).solution, faultEvents.get(0));
+        if (fault.isEmpty()) {
             return Optional.empty();
         }
-        MysteryFacts facts = new MysteryFacts(riddle.get());
-        faults.forEach(facts::accept);
+        MysteryFacts facts = new MysteryFacts(fault.get());
+        faultEvents.forEach(facts::accept);
+
         for (int i = 0; i < questions.length; i++) {
-            Optional<String> answer = typed(questions[i], stored.get(i).answer);
+            Optional<String> answer = toInput(questions[i], stored.get(i).answer);
             if (answer.isEmpty()) {
                 return Optional.empty();
             }
-            if (!answer.get().isEmpty()) {
-                typed.put(questions[i], answer.get());
-            }
+            recordAnswer(questions[i], answer.get());
         }
-        return Optional.of(judge(facts, lost));
+        return Optional.of(judge(facts, lostRecords));
     }
 
-    /** Returns the riddle with that solution if the fault is of it, else another that has such a fault. */
-    private Optional<MysteryFault> riddle(String solution, Map<String, Object> fault) {
-        boolean isKnown = Stream.of(MysteryFault.values()).anyMatch(each -> isCalled(each, solution));
-        return Stream.of(MysteryFault.values())
-                .filter(each -> isKnown && each.begins("" + fault.getOrDefault("mode", fault.get("state"))))
-                .min(Comparator.comparing(each -> !isCalled(each, solution)));
-    }
-
-    private boolean isCalled(MysteryFault riddle, String solution) {
-        return words.text("riddle." + riddle).equals(solution);
-    }
-
-    /** Returns what was typed for an answer: of a choice its number. */
-    private Optional<String> typed(Question question, String answer) {
-        List<String> choices = question.choices();
-        if (answer.isEmpty() || choices.isEmpty()) {
-            return Optional.of(answer);
+    private void recordAnswer(Question question, String answer) {
+        if (!answer.isEmpty()) {
+            answers.put(question, answer);
         }
-        return IntStream.range(0, choices.size())
-                .filter(i -> words.text(choices.get(i)).equals(answer))
-                .mapToObj(i -> "" + (i + 1))
+    }
+
+    /**
+     * Returns the fault that the stored solution describes, if it matches the first fault event. Otherwise, returns
+     * another fault that matches the event. Returns empty if the solution doesn't describe any known fault.
+     */
+    private Optional<MysteryFault> identifyFault(String solution, Map<String, Object> firstEvent) {
+        if (Stream.of(MysteryFault.values()).noneMatch(fault -> hasDescription(fault, solution))) {
+            return Optional.empty();
+        }
+
+        String keyword = String.valueOf(firstEvent.getOrDefault("mode", firstEvent.get("state")));
+        List<MysteryFault> candidates = Stream.of(MysteryFault.values())
+                .filter(fault -> fault.startsWith(keyword))
+                .toList();
+        return candidates.stream()
+                .filter(fault -> hasDescription(fault, solution))
+                .findFirst()
+                .or(() -> candidates.stream().findFirst());
+    }
+
+    private boolean hasDescription(MysteryFault fault, String description) {
+        return messages.text("riddle." + fault).equals(description);
+    }
+
+    /** Converts the stored text of a choice back to its number, or returns empty if no choice has that text. */
+    private Optional<String> toInput(Question question, String storedAnswer) {
+        List<String> choiceKeys = question.choiceKeys();
+        if (storedAnswer.isEmpty() || choiceKeys.isEmpty()) {
+            return Optional.of(storedAnswer);
+        }
+
+        return IntStream.range(0, choiceKeys.size())
+                .filter(i -> messages.text(choiceKeys.get(i)).equals(storedAnswer))
+                .mapToObj(i -> String.valueOf(i + 1))
                 .findFirst();
     }
 
-    private GradedAnswer judge(Question question, MysteryFacts facts, long lost) {
-        String answer = typed.getOrDefault(question, "");
-        boolean isRight = !answer.isEmpty() && question.isRight(answer, facts, lost);
-        boolean isChosen = !answer.isEmpty() && !question.choices().isEmpty();
-        String said = isChosen ? words.text(question.choices().get(Integer.parseInt(answer) - 1)) : answer;
-        String asked = words.text("ask." + question);
+    private GradedAnswer gradeAnswer(Question question, MysteryFacts facts, long lostRecords) {
+        String answer = answers.getOrDefault(question, "");
+        boolean isRight = !answer.isEmpty() && question.isRight(answer, facts, lostRecords);
+        boolean isChoice = !answer.isEmpty() && !question.choiceKeys().isEmpty();
+        String answerText = isChoice ? messages.text(question.choiceKey(answer)) : answer;
+
         return new GradedAnswer(
-                asked, Cli.printable(said), isRight, solution(question, facts, lost), reason(question, facts, lost));
+                messages.text("ask." + question),
+                Cli.printable(answerText),
+                isRight,
+                solution(question, facts, lostRecords),
+                reason(question, facts, lostRecords));
     }
 
-    private String solution(Question question, MysteryFacts facts, long lost) {
+    private String solution(Question question, MysteryFacts facts, long lostRecords) {
         return switch (question) {
-            case NODES -> commas(facts.nodes());
-            case TIME -> facts.began().truncatedTo(ChronoUnit.SECONDS).toString();
-            default -> words.text(question.solution(facts, lost));
+            case NODES -> Question.formatNodeIds(facts.affectedNodes());
+            case TIME -> facts.startTime().truncatedTo(ChronoUnit.SECONDS).toString();
+            default -> messages.text(question.solutionKey(facts, lostRecords));
         };
     }
 
-    private static String commas(Collection<Integer> nodes) {
-        return nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    }
-
-    private String reason(Question question, MysteryFacts facts, long lost) {
+    private String reason(Question question, MysteryFacts facts, long lostRecords) {
         return switch (question) {
-            case WHAT -> words.text("why." + facts.riddle());
+            case WHAT -> messages.text("why." + facts.fault());
             case NODES, TIME -> "";
-            case LOST -> words.text(lost > 0 ? "why.lost" : "why.none-lost", lost);
-            case REMEDY -> words.text("why." + facts.remedy(lost));
+            case LOST -> messages.text(lostRecords > 0 ? "why.lost" : "why.none-lost", lostRecords);
+            case REMEDY -> messages.text("why." + facts.remedy(lostRecords));
         };
     }
 }

@@ -3,62 +3,60 @@ package scripts.lib.teaching.mystery;
 import java.time.Instant;
 import java.util.*;
 
-/** What was done to the cluster, by the run's own events. */
+/** Extracts the solution of a mystery from the events of the run: the affected nodes and the time of the fault. */
 public final class MysteryFacts {
-    private final MysteryFault riddle;
-    private final Set<Integer> broken = new TreeSet<>();
-    private final List<Set<Integer>> links = new ArrayList<>();
-    private Instant began;
+    private final MysteryFault fault;
+    private final Set<Integer> faultedNodes = new TreeSet<>();
 
-    public MysteryFacts(MysteryFault riddle) {
-        this.riddle = riddle;
+    /** Each element contains the two nodes at the ends of a link. */
+    private final List<Set<Integer>> faultedLinks = new ArrayList<>();
+
+    private Instant startTime;
+
+    public MysteryFacts(MysteryFault fault) {
+        this.fault = fault;
     }
 
-    /** Takes an event; those of faults count. */
+    /** Records a node or link fault, and ignores all other events. */
     public synchronized void accept(Map<String, Object> event) {
-        switch (String.valueOf(event.get("type"))) {
-            case "fault" -> {
-                broken.add((Integer) event.get("node"));
-                begin(event.get("at"));
-            }
-            case "link" -> {
-                if (event.get("state").equals("up")) {
-                    return;
-                }
-                links.add(Set.of((Integer) event.get("from"), (Integer) event.get("to")));
-                begin(event.get("ts"));
-            }
-            default -> {}
+        Object type = event.get("type");
+        if ("fault".equals(type)) {
+            faultedNodes.add((Integer) event.get("node"));
+            updateStartTime(event.get("at"));
+        } else if ("link".equals(type) && !event.get("state").equals("up")) {
+            faultedLinks.add(Set.of((Integer) event.get("from"), (Integer) event.get("to")));
+            updateStartTime(event.get("ts"));
         }
     }
 
-    private void begin(Object time) {
-        Instant moment = Instant.parse(time.toString());
-        if (began == null || moment.isBefore(began)) {
-            began = moment;
+    private void updateStartTime(Object timestamp) {
+        Instant time = Instant.parse(timestamp.toString());
+        if (startTime == null || time.isBefore(startTime)) {
+            startTime = time;
         }
     }
 
-    MysteryFault riddle() {
-        return riddle;
+    MysteryFault fault() {
+        return fault;
     }
 
-    /** Returns what would have helped most. @param lost acknowledged records that the checks did not find */
-    Remedy remedy(long lost) {
-        return lost > 0 ? Remedy.ACKS : riddle.remedy;
+    /** Returns the most effective remedy. Preventing data loss takes priority over shortening the outage. */
+    Remedy remedy(long lostRecords) {
+        return lostRecords > 0 ? Remedy.ACKS : fault.remedy;
     }
 
-    /** Returns the nodes that were broken; of links, those that all of them have in common. */
-    synchronized Set<Integer> nodes() {
-        if (links.isEmpty()) {
-            return new TreeSet<>(broken);
+    /** Returns the faulted nodes. For a link fault, returns the nodes that all faulted links have in common. */
+    synchronized Set<Integer> affectedNodes() {
+        if (faultedLinks.isEmpty()) {
+            return new TreeSet<>(faultedNodes);
         }
-        Set<Integer> common = new TreeSet<>(links.get(0));
-        links.forEach(common::retainAll);
-        return common;
+
+        Set<Integer> sharedNodes = new TreeSet<>(faultedLinks.get(0));
+        faultedLinks.forEach(sharedNodes::retainAll);
+        return sharedNodes;
     }
 
-    synchronized Instant began() {
-        return began;
+    synchronized Instant startTime() {
+        return startTime;
     }
 }

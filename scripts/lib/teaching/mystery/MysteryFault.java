@@ -8,7 +8,10 @@ import java.util.stream.Stream;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 
-/** What may be broken: in the words of scenarios, with conditions after which the evidence is there. */
+/**
+ * A fault that students must identify. Each fault has scenario steps that inject it and then wait until its symptoms
+ * are visible.
+ */
 public enum MysteryFault {
     DEAD_BROKER(1, "dead-broker", Remedy.SESSION, "kill follower:critical_data-0", "await writes", "await out-of-isr"),
     DEAD_CONTROLLER(
@@ -31,84 +34,89 @@ public enum MysteryFault {
             "await writes"),
     SLOW_LINK(3, "slow-link", Remedy.LINK, "slow leader:critical_data-0-follower:critical_data-0 by 300ms", "wait 11s");
 
-    /** Seconds before anything is broken, so that the moment is no constant. */
-    private static final int SOONEST = 6;
+    /** The fault starts after a random delay, so that the time of the fault differs between mysteries. */
+    private static final int MIN_DELAY_SECONDS = 6;
 
-    private static final int LATEST = 15;
-    /** Seconds in which the student sees how it goes on. */
-    private static final int LAST_SECONDS = 4;
+    private static final int MAX_DELAY_SECONDS = 15;
 
-    /** From 1, dead nodes, to 3, links; between them are nodes that live and do not answer all. */
+    /** The student can watch the symptoms for this long before the questions start. */
+    private static final int OBSERVATION_SECONDS = 4;
+
+    /** Level 1 kills nodes, level 2 pauses or isolates a node, and level 3 disrupts a single link. */
     private final int level;
 
-    /** What would have shortened the longest wait of a partition most; a loss counts for more than that. */
+    /** The remedy that would shorten the longest write stall the most. It applies only if no records were lost. */
     final Remedy remedy;
 
-    private final String name;
-    private final List<String> lines;
+    private final String key;
+    private final List<String> steps;
 
-    MysteryFault(int level, String name, Remedy remedy, String... lines) {
+    MysteryFault(int level, String key, Remedy remedy, String... steps) {
         this.level = level;
-        this.name = name;
+        this.key = key;
         this.remedy = remedy;
-        this.lines = List.of(lines);
+        this.steps = List.of(steps);
     }
 
     /**
-     * A riddle, and how it is set.
+     * A randomly chosen fault and its parameters.
      *
-     * @param seconds for which the cluster is whole before
-     * @param acks of the producer
+     * @param delaySeconds how long the cluster stays healthy before the fault
+     * @param acks the producer's {@code acks} setting
      */
-    public record Drawn(MysteryFault riddle, int seconds, String acks) {
-        /** Returns the scenario that carries it out, and restores nothing. */
+    public record Drawn(MysteryFault riddle, int delaySeconds, String acks) {
+        /** Returns the steps of a scenario that injects the fault and leaves it in place. */
         public List<String> scenario() {
-            List<String> all = new ArrayList<>(riddle.lines);
-            all.add(0, "wait " + seconds + "s");
-            all.add("wait " + LAST_SECONDS + "s");
-            return all;
+            List<String> steps = new ArrayList<>();
+            steps.add("wait " + delaySeconds + "s");
+            steps.addAll(riddle.steps);
+            steps.add("wait " + OBSERVATION_SECONDS + "s");
+            return steps;
         }
     }
 
     /**
-     * Draws a riddle: the same for the same seed, student and kind of cluster.
+     * Chooses a fault at random. The same arguments always give the same result.
      *
-     * @param student whose run it is; empty for nobody's
-     * @param level of those to draw from; null: all
+     * @param student the student's name, or an empty string
+     * @param level the level to choose from, or null for all levels
      */
     static Drawn draw(long seed, String student, KillNode.RuntimeKind runtime, Integer level) {
-        List<MysteryFault> possible = Stream.of(values())
-                .filter(riddle -> riddle.isPossible(runtime) && (level == null || level == riddle.level))
+        List<MysteryFault> candidates = Stream.of(values())
+                .filter(fault -> fault.isSupportedBy(runtime) && (level == null || level == fault.level))
                 .toList();
-        if (possible.isEmpty()) {
+        if (candidates.isEmpty()) {
             throw new Cli.Exit(
                     Cli.USAGE,
                     "There is no mystery of level " + level + " here: 1 and 2 are everywhere, and 3 is about"
                             + " links, which only nodes of the lab's own have that run as processes.");
         }
-        long name = student.strip().toLowerCase(Locale.ROOT).hashCode();
-        SplittableRandom random = new SplittableRandom(seed * 31 + name);
-        MysteryFault riddle = possible.get(random.nextInt(possible.size()));
-        int seconds = random.nextInt(SOONEST, LATEST + 1);
-        // With acks=1 a leader that is cut off is sure to lose records; a dead one only may, and nobody could tell.
-        boolean isUnsafe = riddle == CUT_OFF && random.nextBoolean();
-        return new Drawn(riddle, seconds, isUnsafe ? "1" : "all");
+
+        long studentHash = student.strip().toLowerCase(Locale.ROOT).hashCode();
+        SplittableRandom random = new SplittableRandom(seed * 31 + studentHash);
+        MysteryFault fault = candidates.get(random.nextInt(candidates.size()));
+        int delaySeconds = random.nextInt(MIN_DELAY_SECONDS, MAX_DELAY_SECONDS + 1);
+
+        // With acks=1, an isolated leader always loses records. A killed leader loses them only sometimes, so the
+        // student couldn't deduce the answer.
+        boolean usesAcks1 = fault == CUT_OFF && random.nextBoolean();
+        return new Drawn(fault, delaySeconds, usesAcks1 ? "1" : "all");
     }
 
-    /** Only nodes that the lab runs as processes have links that can be cut. */
-    private boolean isPossible(KillNode.RuntimeKind runtime) {
-        return runtime == KillNode.RuntimeKind.EMBEDDED
-                || !List.of(CUT_OFF, ONE_WAY, SLOW_LINK).contains(this);
+    /** The lab can inject link faults only between nodes that it runs as local processes. */
+    private boolean isSupportedBy(KillNode.RuntimeKind runtime) {
+        boolean isLinkFault = this == CUT_OFF || this == ONE_WAY || this == SLOW_LINK;
+        return !isLinkFault || runtime == KillNode.RuntimeKind.EMBEDDED;
     }
 
-    /** Returns whether its first fault is of that mode. */
-    boolean begins(String mode) {
-        return lines.get(0).startsWith(mode + " ");
+    /** Returns true if the first step uses this scenario keyword, such as {@code kill} or {@code cut}. */
+    boolean startsWith(String keyword) {
+        return steps.get(0).startsWith(keyword + " ");
     }
 
-    /** Returns the key of what it is called, and of what is said of it. */
+    /** Returns the suffix of the message keys that describe and explain this fault. */
     @Override
     public String toString() {
-        return name;
+        return key;
     }
 }

@@ -6,10 +6,12 @@ import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 
-/** The options that put a mystery in the place of a scenario. */
+/** The {@code lab} options that run a mystery instead of a scenario. */
 public final class MysteryOptions {
-    /** Records of the load test, which a mystery is not about. */
-    private static final long RECORDS = 10_000;
+    /** The load test isn't part of the mystery, so it is kept short by default. */
+    private static final long DEFAULT_LOAD_TEST_RECORDS = 10_000;
+
+    private static final long RANDOM_SEED_BOUND = 1_000_000;
 
     @Option(
             names = "--mystery",
@@ -32,43 +34,45 @@ public final class MysteryOptions {
             description = "Whose run it is, for its page and its files; with --mystery, draw that of this student.")
     String student;
 
-    /** Refuses what does not fit together. @param typed the command line */
-    public void requirePossible(ParseResult typed) {
+    /** Rejects invalid combinations of options. */
+    public void requirePossible(ParseResult commandLine) {
         if (!isOn && (seed != null || level != null)) {
             throw new Cli.Exit(Cli.USAGE, "--seed and --level choose a mystery: add --mystery.");
         }
-        if (isOn && typed.hasMatchedOption("--scenario")) {
+        if (isOn && commandLine.hasMatchedOption("--scenario")) {
             throw new Cli.Exit(Cli.USAGE, "--mystery chooses what happens itself: drop it, or --scenario.");
         }
-        if (isOn && typed.hasMatchedOption("--dashboard")) {
+        if (isOn && commandLine.hasMatchedOption("--dashboard")) {
             throw new Cli.Exit(Cli.USAGE, "--dashboard would show what is broken: drop it, or --mystery.");
         }
     }
 
-    /** Returns how many records to load. */
-    public long records(ParseResult typed, long chosen) {
-        return isOn && !typed.hasMatchedOption("--records") ? RECORDS : chosen;
+    /** Returns the number of records for the load test. An explicit {@code --records} always takes precedence. */
+    public long records(ParseResult commandLine, long configuredRecords) {
+        return isOn && !commandLine.hasMatchedOption("--records") ? DEFAULT_LOAD_TEST_RECORDS : configuredRecords;
     }
 
-    /** Draws the mystery, without a seed a new one. Returns null if none is wanted. */
+    /** Chooses the mystery, with a random seed if none was given. Returns null without {@code --mystery}. */
     public MysteryFault.Drawn draw(KillNode.RuntimeKind runtime) {
         if (!isOn) {
             return null;
         }
+
         if (seed == null) {
-            seed = ThreadLocalRandom.current().nextLong(1, 1_000_000);
+            seed = ThreadLocalRandom.current().nextLong(1, RANDOM_SEED_BOUND);
         }
         return MysteryFault.draw(seed, student(), runtime, level);
     }
 
-    /** Returns whose run it is; empty if nobody is named. */
+    /** Returns the student's name, or an empty string if none was given. */
     public String student() {
         return student == null ? "" : student;
     }
 
-    /** Returns the options that draw the same mystery. */
+    /** Returns the shell arguments that reproduce this mystery, with a leading space. */
     public String command() {
-        String name = student == null ? "" : " --student '" + student.replace("'", "'\\''") + "'";
-        return " --mystery --seed " + seed + (level == null ? "" : " --level " + level) + name;
+        String levelOption = level == null ? "" : " --level " + level;
+        String studentOption = student == null ? "" : " --student '" + student.replace("'", "'\\''") + "'";
+        return " --mystery --seed " + seed + levelOption + studentOption;
     }
 }

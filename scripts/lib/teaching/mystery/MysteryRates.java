@@ -10,81 +10,92 @@ import java.util.stream.Collectors;
 import scripts.lib.core.cli.Messages;
 
 /**
- * Prints a line a second: how many writes were acknowledged, and how long the slowest of them took; and in the end the
- * slowest write to each partition.
+ * Prints the number of acknowledged records and the maximum latency once per second during a mystery. At the end, it
+ * prints the recent maximum latency of each partition.
  */
 public final class MysteryRates implements AutoCloseable {
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("HH:mm:ss").withZone(ZoneOffset.UTC);
 
-    private static final int LAST_SECONDS = 10;
+    private static final long INTERVAL_MS = 1000;
+    private static final int SUMMARY_WINDOW_SECONDS = 10;
+
+    /** The latency of a second without acknowledgements. Real latencies are rounded up to at least 1 ms. */
+    private static final long NO_WRITES = 0;
 
     private final PrintWriter out;
-    private final Messages words;
-    private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(task -> {
+    private final Messages messages;
+    private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "mystery-rates");
         thread.setDaemon(true);
         return thread;
     });
-    /** Milliseconds of the slowest write to each partition in the last seconds; 0: there was none. */
-    private final SortedMap<Integer, Deque<Long>> slowest = new TreeMap<>();
 
-    private int acknowledged;
-    private long slowestUs;
+    /** Holds each partition's maximum latency for every second in the window, ending with the current second. */
+    private final SortedMap<Integer, Deque<Long>> maxLatenciesMsByPartition = new TreeMap<>();
 
-    public MysteryRates(PrintWriter out, Messages words) {
+    private int acksThisSecond;
+    private long maxLatencyUsThisSecond;
+
+    public MysteryRates(PrintWriter out, Messages messages) {
         this.out = out;
-        this.words = words;
+        this.messages = messages;
     }
 
-    /** Begins with the next full second. */
+    /** Starts printing at the next full second of the wall clock. */
     public void start() {
-        long toNext = 1000 - System.currentTimeMillis() % 1000;
-        clock.scheduleAtFixedRate(this::print, toNext, 1000, TimeUnit.MILLISECONDS);
+        long initialDelayMs = INTERVAL_MS - System.currentTimeMillis() % INTERVAL_MS;
+        scheduler.scheduleAtFixedRate(this::finishSecond, initialDelayMs, INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Takes an event of the run; acknowledgements count. */
+    /** Records an acknowledgement, and ignores all other events. */
     public synchronized void accept(Map<String, Object> event) {
         if (!"ack".equals(event.get("type"))) {
             return;
         }
-        acknowledged += ((Number) event.getOrDefault("records", 1)).intValue();
+
+        acksThisSecond += ((Number) event.getOrDefault("records", 1)).intValue();
         long latencyUs = ((Number) event.get("latencyUs")).longValue();
-        slowestUs = Math.max(slowestUs, latencyUs);
-        Deque<Long> ofPartition =
-                slowest.computeIfAbsent((Integer) event.get("partition"), p -> new ArrayDeque<>(List.of(0L)));
-        ofPartition.add(Math.max(ofPartition.removeLast(), 1 + latencyUs / 1000));
+        maxLatencyUsThisSecond = Math.max(maxLatencyUsThisSecond, latencyUs);
+
+        Deque<Long> maxLatenciesMs = maxLatenciesMsByPartition.computeIfAbsent(
+                (Integer) event.get("partition"), partition -> new ArrayDeque<>(List.of(NO_WRITES)));
+        long latencyMs = 1 + latencyUs / 1000;
+        maxLatenciesMs.add(Math.max(maxLatenciesMs.removeLast(), latencyMs));
     }
 
-    private synchronized void print() {
-        String second = TIME.format(Instant.now().minusMillis(500)); // the one that has just ended
-        String key = acknowledged == 0 ? "mystery.second-silent" : "mystery.second";
-        out.println("   " + words.text(key, second, acknowledged, slowestUs / 1e3));
-        acknowledged = 0;
-        slowestUs = 0;
-        slowest.values().forEach(seconds -> {
-            seconds.add(0L);
-            if (seconds.size() > LAST_SECONDS) {
-                seconds.remove();
+    private synchronized void finishSecond() {
+        // Label the line with the second that has just ended.
+        String time = TIME_FORMAT.format(Instant.now().minusMillis(INTERVAL_MS / 2));
+        String key = acksThisSecond == 0 ? "mystery.second-silent" : "mystery.second";
+        out.println("   " + messages.text(key, time, acksThisSecond, maxLatencyUsThisSecond / 1e3));
+
+        acksThisSecond = 0;
+        maxLatencyUsThisSecond = 0;
+        for (Deque<Long> maxLatenciesMs : maxLatenciesMsByPartition.values()) {
+            maxLatenciesMs.add(NO_WRITES);
+            if (maxLatenciesMs.size() > SUMMARY_WINDOW_SECONDS) {
+                maxLatenciesMs.remove();
             }
-        });
+        }
     }
 
-    private String milliseconds(long ms) {
-        return ms == 0 ? "-" : words.text("mystery.ms", ms);
-    }
-
-    /** Ends the lines, and prints the slowest write to each partition in the last seconds. */
+    /** Stops the periodic output, and prints the maximum latency of each partition within the summary window. */
     public synchronized void end() {
         close();
-        String partitions = slowest.entrySet().stream()
-                .map(partition -> partition.getKey() + ": " + milliseconds(Collections.max(partition.getValue())))
+
+        String latencies = maxLatenciesMsByPartition.entrySet().stream()
+                .map(entry -> entry.getKey() + ": " + formatLatency(Collections.max(entry.getValue())))
                 .collect(Collectors.joining(", "));
-        out.println("   " + words.text("mystery.partitions", LAST_SECONDS, partitions));
+        out.println("   " + messages.text("mystery.partitions", SUMMARY_WINDOW_SECONDS, latencies));
+    }
+
+    private String formatLatency(long latencyMs) {
+        return latencyMs == NO_WRITES ? "-" : messages.text("mystery.ms", latencyMs);
     }
 
     @Override
     public void close() {
-        clock.shutdownNow();
+        scheduler.shutdownNow();
     }
 }

@@ -5,104 +5,127 @@ import java.util.*;
 import java.util.regex.*;
 import java.util.stream.*;
 
-/** What is asked, in this order, and whether an answer is right. */
+/**
+ * The questions of a mystery, in the order in which the lab asks them. The default methods handle multiple-choice
+ * questions, whose answer is the number of a choice, starting at 1.
+ */
 enum Question {
     WHAT {
         @Override
-        List<String> choices() {
+        List<String> choiceKeys() {
             return Stream.of(MysteryFault.values())
-                    .map(riddle -> "riddle." + riddle)
+                    .map(fault -> "riddle." + fault)
                     .toList();
         }
     },
     NODES {
         @Override
-        boolean isUnderstood(String typed) {
-            return !numbers(typed).isEmpty();
+        boolean isValid(String answer) {
+            return !parseNodeIds(answer).isEmpty();
         }
 
         @Override
-        boolean isRight(String typed, MysteryFacts facts, long lost) {
-            return numbers(typed).equals(facts.nodes());
+        boolean isRight(String answer, MysteryFacts facts, long lostRecords) {
+            return parseNodeIds(answer).equals(facts.affectedNodes());
         }
     },
     TIME {
         @Override
-        boolean isUnderstood(String typed) {
-            return time(typed).isPresent();
+        boolean isValid(String answer) {
+            return parseTime(answer).isPresent();
         }
 
         @Override
-        boolean isRight(String typed, MysteryFacts facts, long lost) {
-            LocalTime began = LocalTime.ofInstant(facts.began(), ZoneOffset.UTC);
-            long apart =
-                    Duration.between(began, time(typed).orElseThrow()).abs().toSeconds();
-            return Math.min(apart, Duration.ofDays(1).toSeconds() - apart) <= TOLERANCE_SECONDS;
+        boolean isRight(String answer, MysteryFacts facts, long lostRecords) {
+            LocalTime actual = LocalTime.ofInstant(facts.startTime(), ZoneOffset.UTC);
+            long errorSeconds = Duration.between(actual, parseTime(answer).orElseThrow())
+                    .abs()
+                    .toSeconds();
+            long errorAcrossMidnightSeconds = Duration.ofDays(1).toSeconds() - errorSeconds;
+            return Math.min(errorSeconds, errorAcrossMidnightSeconds) <= TIME_TOLERANCE_SECONDS;
         }
     },
     LOST {
         @Override
-        List<String> choices() {
+        List<String> choiceKeys() {
             return List.of("lost.yes", "lost.no");
         }
     },
     REMEDY {
         @Override
-        List<String> choices() {
+        List<String> choiceKeys() {
             return Stream.of(Remedy.values()).map(remedy -> "remedy." + remedy).toList();
         }
     };
 
-    /** How far the answer may be from the moment of the fault. */
-    static final int TOLERANCE_SECONDS = 10;
+    static final int TIME_TOLERANCE_SECONDS = 10;
 
-    private static final Pattern CLOCK = Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d):([0-5]\\d)");
+    private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d):([0-5]\\d)");
+    private static final Pattern NODE_ID = Pattern.compile("\\d{1,6}");
 
-    /** Returns the keys of what there is to choose from; none where the answer is free. */
-    List<String> choices() {
+    /** Returns the message keys of the choices, or an empty list if the answer is free text. */
+    List<String> choiceKeys() {
         return List.of();
     }
 
-    /** Returns whether it is an answer, right or wrong. */
-    boolean isUnderstood(String typed) {
-        return typed.matches("\\d{1,2}")
-                && Integer.parseInt(typed) >= 1
-                && Integer.parseInt(typed) <= choices().size();
+    /** Returns the message key of the choice that a valid answer selects. */
+    String choiceKey(String answer) {
+        return choiceKeys().get(Integer.parseInt(answer) - 1);
     }
 
-    /** Returns whether an answer that is understood is right. @param lost acknowledged records that were not found */
-    boolean isRight(String typed, MysteryFacts facts, long lost) {
-        return choices().get(Integer.parseInt(typed) - 1).equals(solution(facts, lost));
+    /** Returns true if the answer has the expected format, whether or not it is right. */
+    boolean isValid(String answer) {
+        if (!answer.matches("\\d{1,2}")) {
+            return false;
+        }
+        int choice = Integer.parseInt(answer);
+        return choice >= 1 && choice <= choiceKeys().size();
     }
 
-    /** Returns the key of the right choice. */
-    String solution(MysteryFacts facts, long lost) {
+    /**
+     * Grades a valid answer.
+     *
+     * @param lostRecords the number of acknowledged records that the checks didn't find
+     */
+    boolean isRight(String answer, MysteryFacts facts, long lostRecords) {
+        return choiceKey(answer).equals(solutionKey(facts, lostRecords));
+    }
+
+    /** Returns the message key of the right choice. */
+    String solutionKey(MysteryFacts facts, long lostRecords) {
         return switch (this) {
-            case WHAT -> "riddle." + facts.riddle();
-            case LOST -> lost > 0 ? "lost.yes" : "lost.no";
-            case REMEDY -> "remedy." + facts.remedy(lost);
+            case WHAT -> "riddle." + facts.fault();
+            case LOST -> lostRecords > 0 ? "lost.yes" : "lost.no";
+            case REMEDY -> "remedy." + facts.remedy(lostRecords);
             default -> throw new IllegalStateException(this + " has no choices");
         };
     }
 
-    /** Returns the nodes of "2", "kafka02", "1 and 3" or "1->3". */
-    static Set<Integer> numbers(String typed) {
-        return Pattern.compile("\\d{1,6}")
-                .matcher(typed)
+    /** Extracts the node IDs from answers such as "2", "kafka02", "1 and 3" or "1->3". */
+    static Set<Integer> parseNodeIds(String answer) {
+        return NODE_ID.matcher(answer)
                 .results()
-                .map(number -> Integer.valueOf(number.group()))
+                .map(match -> Integer.valueOf(match.group()))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static Optional<LocalTime> time(String typed) {
-        Matcher clock = CLOCK.matcher(typed);
-        if (!clock.find()) {
-            return Optional.empty();
-        }
-        return Optional.of(LocalTime.of(
-                Integer.parseInt(clock.group(1)), Integer.parseInt(clock.group(2)), Integer.parseInt(clock.group(3))));
+    static String formatNodeIds(Collection<Integer> nodeIds) {
+        return nodeIds.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
+    private static Optional<LocalTime> parseTime(String answer) {
+        Matcher time = TIME_OF_DAY.matcher(answer);
+        if (!time.find()) {
+            return Optional.empty();
+        }
+
+        int hour = Integer.parseInt(time.group(1));
+        int minute = Integer.parseInt(time.group(2));
+        int second = Integer.parseInt(time.group(3));
+        return Optional.of(LocalTime.of(hour, minute, second));
+    }
+
+    /** Returns the suffix of the message keys for this question. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT);

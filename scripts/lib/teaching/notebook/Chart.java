@@ -4,36 +4,42 @@ import java.io.IOException;
 import java.util.*;
 import java.util.stream.*;
 
-/** A chart of a notebook: Git hosts draw Mermaid in Markdown, and everything else shows pictures. */
+/** A chart in a notebook. Markdown notebooks use Mermaid, which Git hosts render, and Jupyter notebooks use PNG. */
 public interface Chart {
-    /** Returns it for Mermaid, without the fence around it. */
+    /** Returns the Mermaid source, without a code fence. */
     String mermaid();
 
-    /** Returns it as a picture in PNG. */
     byte[] png() throws IOException;
 
     /**
-     * Returns what Mermaid does not take for its own: letters and figures of any script, and what does not end a name,
-     * a line, or a block. A colon divides a gantt's task from its times, and two percent signs begin a comment.
+     * Replaces the characters that Mermaid could interpret as syntax, and keeps letters and digits in any alphabet. For
+     * example, a colon separates a Gantt task from its times, and two percent signs start a comment.
      */
-    static String plain(String text) {
-        String known = text.replaceAll("[^\\p{L}\\p{N} .,/_()+-]", " ");
-        return known.replaceAll("\\s+", " ").strip();
+    static String sanitize(String text) {
+        String safe = text.replaceAll("[^\\p{L}\\p{N} .,/_()+-]", " ");
+        return safe.replaceAll("\\s+", " ").strip();
     }
 
-    static String quoted(String text) {
-        return '"' + plain(text) + '"';
+    static String quote(String text) {
+        return '"' + sanitize(text) + '"';
     }
 
-    /** Returns numbers with two decimals at most. */
-    static String numbers(DoubleStream values) {
-        return values.mapToObj(v -> v == Math.rint(v) ? "" + (long) v : String.format(Locale.ROOT, "%.2f", v))
-                .collect(Collectors.joining(", ", "[", "]"));
+    /** Formats values as a Mermaid array. Integers have no decimals, and other values have two. */
+    static String formatSeries(DoubleStream values) {
+        return values.mapToObj(Chart::formatValue).collect(Collectors.joining(", ", "[", "]"));
     }
 
-    /** Returns a diagram with its settings, in Mermaid's own form of JSON. */
-    static String diagram(String settings, String kind, List<String> lines) {
-        return "%%{init: " + settings + "}%%\n" + kind + "\n"
-                + lines.stream().map(line -> "    " + line + "\n").collect(Collectors.joining());
+    private static String formatValue(double value) {
+        return value == Math.rint(value) ? String.valueOf((long) value) : String.format(Locale.ROOT, "%.2f", value);
+    }
+
+    /**
+     * Assembles the source of a Mermaid diagram.
+     *
+     * @param config the {@code init} directive, in Mermaid's single-quoted JSON
+     */
+    static String diagram(String config, String type, List<String> lines) {
+        String body = lines.stream().map(line -> "    " + line + "\n").collect(Collectors.joining());
+        return "%%{init: " + config + "}%%\n" + type + "\n" + body;
     }
 }

@@ -7,13 +7,17 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 
 /**
- * Writes a notebook for Jupyter, in its form 4.5: a cell for each command, with what it printed below, and the charts
- * as pictures. It records a run; docs/lab.ipynb is the one to run.
+ * Renders a notebook in Jupyter's nbformat 4.5. Each command becomes a code cell with its output, and each chart
+ * becomes a PNG attachment. The result documents a finished run, unlike the executable {@code docs/lab.ipynb}.
  */
 public final class JupyterNotebook {
+    private static final int NBFORMAT_MAJOR = 4;
+    private static final int NBFORMAT_MINOR = 5;
+
     private final List<EventFields> cells = new ArrayList<>();
-    /** The paragraphs of the next cell of text. */
-    private final List<String> prose = new ArrayList<>();
+
+    /** Consecutive paragraphs share one Markdown cell, until a heading or another kind of part follows. */
+    private final List<String> pendingParagraphs = new ArrayList<>();
 
     private JupyterNotebook() {}
 
@@ -22,69 +26,74 @@ public final class JupyterNotebook {
         for (NotebookPart part : parts) {
             notebook.add(part);
         }
-        notebook.endProse();
+        notebook.flushParagraphs();
+        return notebook.toJson();
+    }
+
+    private String toJson() throws IOException {
         EventFields kernel = new EventFields()
                 .with("display_name", "Bash")
                 .with("language", "bash")
                 .with("name", "bash");
         EventFields language = new EventFields().with("name", "bash");
-        EventFields file = new EventFields()
-                .with("cells", notebook.cells)
+        EventFields document = new EventFields()
+                .with("cells", cells)
                 .with("metadata", new EventFields().with("kernelspec", kernel).with("language_info", language))
-                .with("nbformat", 4)
-                .with("nbformat_minor", 5);
-        return JSON.std
-                        .with(JSON.Feature.PRETTY_PRINT_OUTPUT, JSON.Feature.WRITE_NULL_PROPERTIES)
-                        .asString(file.asMap())
-                + "\n";
+                .with("nbformat", NBFORMAT_MAJOR)
+                .with("nbformat_minor", NBFORMAT_MINOR);
+
+        JSON writer = JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT, JSON.Feature.WRITE_NULL_PROPERTIES);
+        return writer.asString(document.asMap()) + "\n";
     }
 
     private void add(NotebookPart part) throws IOException {
-        if (part instanceof NotebookPart.Prose said) {
-            if (said.markdown().startsWith("#")) {
-                endProse();
+        if (part instanceof NotebookPart.Prose prose) {
+            if (prose.markdown().startsWith("#")) {
+                flushParagraphs();
             }
-            prose.add(said.markdown());
+            pendingParagraphs.add(prose.markdown());
             return;
         }
-        endProse();
+
+        flushParagraphs();
         if (part instanceof NotebookPart.Command command) {
-            command(command);
+            addCommand(command);
         } else if (part instanceof NotebookPart.Drawing drawing) {
-            picture(drawing.chart());
+            addChart(drawing.chart());
         }
     }
 
-    private void endProse() {
-        if (!prose.isEmpty()) {
-            cell("markdown", String.join("\n\n", prose));
+    private void flushParagraphs() {
+        if (!pendingParagraphs.isEmpty()) {
+            addCell("markdown", String.join("\n\n", pendingParagraphs));
         }
-        prose.clear();
+        pendingParagraphs.clear();
     }
 
-    private EventFields cell(String kind, String source) {
+    private void addCommand(NotebookPart.Command command) {
+        EventFields stdout = new EventFields()
+                .with("output_type", "stream")
+                .with("name", "stdout")
+                .with("text", command.printableOutput());
+        addCell("code", Cli.printable(command.line()))
+                .with("execution_count", null)
+                .with("outputs", command.output().isEmpty() ? List.of() : List.of(stdout));
+    }
+
+    private void addChart(Chart chart) throws IOException {
+        String base64 = Base64.getEncoder().encodeToString(chart.png());
+        EventFields image = new EventFields().with("image/png", base64);
+        addCell("markdown", "![](attachment:chart.png)")
+                .with("attachments", new EventFields().with("chart.png", image));
+    }
+
+    private EventFields addCell(String type, String source) {
         EventFields cell = new EventFields()
                 .with("id", "cell-" + (cells.size() + 1))
-                .with("cell_type", kind)
+                .with("cell_type", type)
                 .with("metadata", new EventFields())
                 .with("source", source);
         cells.add(cell);
         return cell;
-    }
-
-    private void command(NotebookPart.Command command) {
-        EventFields printed = new EventFields()
-                .with("output_type", "stream")
-                .with("name", "stdout")
-                .with("text", command.printed());
-        cell("code", Cli.printable(command.line()))
-                .with("execution_count", null)
-                .with("outputs", command.output().isEmpty() ? List.of() : List.of(printed));
-    }
-
-    private void picture(Chart chart) throws IOException {
-        String png = Base64.getEncoder().encodeToString(chart.png());
-        EventFields picture = new EventFields().with("image/png", png);
-        cell("markdown", "![](attachment:chart.png)").with("attachments", new EventFields().with("chart.png", picture));
     }
 }

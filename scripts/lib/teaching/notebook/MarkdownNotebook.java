@@ -4,25 +4,26 @@ import java.util.List;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 
-/** Writes a notebook as Git hosts show it: Markdown, with charts that they draw themselves. */
+/** Renders a notebook as Markdown with Mermaid charts, which Git hosts can display. */
 public final class MarkdownNotebook {
     private MarkdownNotebook() {}
 
     public static String text(List<NotebookPart> parts) {
-        return parts.stream().map(MarkdownNotebook::text).collect(Collectors.joining("\n"));
+        return parts.stream().map(MarkdownNotebook::renderPart).collect(Collectors.joining("\n"));
     }
 
-    private static String text(NotebookPart part) {
+    private static String renderPart(NotebookPart part) {
         if (part instanceof NotebookPart.Command command) {
-            return fenced("console", "$ " + Cli.printable(command.line()) + "\n" + command.printed());
+            return codeBlock("console", "$ " + Cli.printable(command.line()) + "\n" + command.printableOutput());
         }
-        return part instanceof NotebookPart.Drawing drawing
-                ? fenced("mermaid", drawing.chart().mermaid())
-                : ((NotebookPart.Prose) part).markdown() + "\n";
+        if (part instanceof NotebookPart.Drawing drawing) {
+            return codeBlock("mermaid", drawing.chart().mermaid());
+        }
+        return ((NotebookPart.Prose) part).markdown() + "\n";
     }
 
-    /** Returns text within a fence that is longer than any it contains. */
-    private static String fenced(String language, String text) {
+    /** The fence is longer than any run of backticks in the text, so the text can't close the block. */
+    private static String codeBlock(String language, String text) {
         String fence = "```";
         while (text.contains(fence)) {
             fence += "`";

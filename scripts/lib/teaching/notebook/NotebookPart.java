@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 
-/** A part of a run's notebook, which each form of it writes in its own way. */
+/** An element of a run's notebook, independent of the output format. */
 public sealed interface NotebookPart {
-    /** Paragraphs in Markdown. */
+    /** One or more paragraphs of Markdown. */
     record Prose(String markdown) implements NotebookPart {}
 
-    /** A command as one types it, and the lines that it printed. */
+    /** A command line and the lines that it printed. */
     record Command(String line, List<String> output) implements NotebookPart {
-        String printed() {
+        String printableOutput() {
             return output.stream().map(text -> Cli.printable(text) + "\n").collect(Collectors.joining());
         }
     }

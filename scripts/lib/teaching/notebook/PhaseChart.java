@@ -5,78 +5,102 @@ import java.time.*;
 import java.time.format.DateTimeFormatter;
 import java.util.*;
 
-/** The phases of the longest gap of each fault, as bars in time. */
+/** A Gantt chart with one row per fault, which shows the phases of that fault's longest write stall. */
 public record PhaseChart(String title, List<Row> rows) implements Chart {
-    public record Row(String name, List<Bar> bars) {}
+    /** The phases of one stall in chronological order. A row must have at least one bar. */
+    public record Row(String name, List<Bar> bars) {
+        private long millisUntil(Instant time) {
+            return Duration.between(bars.get(0).from, time).toMillis();
+        }
 
-    /** A phase. */
+        private long durationMs() {
+            return millisUntil(bars.get(bars.size() - 1).to);
+        }
+    }
+
+    /** One phase of a stall. */
     public record Bar(Kind kind, String name, Instant from, Instant to) {}
 
-    /** Says what writes waited for. @param mermaid how a gantt colours its task */
+    /** The reason why writes were blocked during a phase. It determines the color of the bar. */
     public enum Kind {
         BROKEN("crit, ", "#c0392b"),
         ELECTION("active, ", "#e08e2b"),
         WAIT("", "#8a9bb5"),
         LAST("done, ", "#5b8c5a");
 
-        private final String mermaid;
-        private final String colour;
+        private final String mermaidTag;
+        private final String pngColor;
 
-        Kind(String mermaid, String colour) {
-            this.mermaid = mermaid;
-            this.colour = colour;
+        Kind(String mermaidTag, String pngColor) {
+            this.mermaidTag = mermaidTag;
+            this.pngColor = pngColor;
         }
     }
 
-    private static final DateTimeFormatter TIME =
+    private static final DateTimeFormatter TIME_FORMAT =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
-    private static final int UPPER = 34, ROW = 44, MARGIN = 20;
+
+    /** The extra padding leaves room for long section names. */
+    private static final String MERMAID_CONFIG = "{'gantt': {'leftPadding': 220}}";
+
+    private static final int SIDE_MARGIN_PX = 20;
+    private static final int BOTTOM_MARGIN_PX = 6;
+    private static final int TITLE_BASELINE_PX = 20;
+    private static final int FIRST_ROW_TOP_PX = 34;
+    private static final int ROW_HEIGHT_PX = 44;
+    private static final int LABEL_OFFSET_PX = 12;
+    private static final int BAR_OFFSET_PX = 18;
+    private static final int BAR_HEIGHT_PX = 14;
 
     @Override
     public String mermaid() {
-        List<String> lines = new ArrayList<>(
-                List.of("title " + Chart.plain(title), "dateFormat YYYY-MM-DD HH:mm:ss.SSS", "axisFormat %H:%M:%S"));
+        List<String> lines = new ArrayList<>();
+        lines.add("title " + Chart.sanitize(title));
+        lines.add("dateFormat YYYY-MM-DD HH:mm:ss.SSS");
+        lines.add("axisFormat %H:%M:%S");
+
         for (Row row : rows) {
-            lines.add("section " + Chart.plain(row.name));
-            row.bars.forEach(bar -> lines.add("    " + Chart.plain(bar.name) + " :" + bar.kind.mermaid + task(bar)));
+            lines.add("section " + Chart.sanitize(row.name));
+            row.bars.forEach(bar -> lines.add("    " + formatTask(bar)));
         }
-        return Chart.diagram("{'gantt': {'leftPadding': 220}}", "gantt", lines); // sections have long names
+        return Chart.diagram(MERMAID_CONFIG, "gantt", lines);
     }
 
-    /** Returns the times of a task. One of no length would be a milestone's, and is not drawn. */
-    private static String task(Bar bar) {
+    private static String formatTask(Bar bar) {
+        // Mermaid treats a task with no duration as a milestone and doesn't draw it, so each task lasts at least 1 ms.
         Instant end = Collections.max(List.of(bar.to, bar.from.plusMillis(1)));
-        return TIME.format(bar.from) + ", " + TIME.format(end);
+        String times = TIME_FORMAT.format(bar.from) + ", " + TIME_FORMAT.format(end);
+        return Chart.sanitize(bar.name) + " :" + bar.kind.mermaidTag + times;
     }
 
-    // ---- The picture ----
-
-    /** Draws each row from its own beginning, all on one scale. */
+    /** All rows start at the left margin and use the same time scale. */
     @Override
     public byte[] png() throws IOException {
-        long longest = rows.stream()
-                .mapToLong(row -> until(row, row.bars.get(row.bars.size() - 1).to))
-                .max()
-                .orElse(1);
-        double perMs = (PngCanvas.WIDTH - 2.0 * MARGIN) / Math.max(1, longest);
-        PngCanvas picture = new PngCanvas();
-        picture.text(MARGIN, 20, 0, Chart.plain(title));
-        int y = UPPER;
+        long longestMs = rows.stream().mapToLong(Row::durationMs).max().orElse(1);
+        double pixelsPerMs = (PngCanvas.WIDTH_PX - 2.0 * SIDE_MARGIN_PX) / Math.max(1, longestMs);
+
+        PngCanvas canvas = new PngCanvas();
+        canvas.drawText(SIDE_MARGIN_PX, TITLE_BASELINE_PX, PngCanvas.Alignment.LEFT, Chart.sanitize(title));
+
+        int rowTop = FIRST_ROW_TOP_PX;
         for (Row row : rows) {
-            List<String> names =
-                    row.bars.stream().map(bar -> Chart.plain(bar.name)).toList();
-            picture.text(MARGIN, y + 12, 0, Chart.plain(row.name) + " - " + String.join(", ", names));
-            for (Bar bar : row.bars) {
-                double from = MARGIN + until(row, bar.from) * perMs;
-                picture.box(
-                        from, y + 18, Math.max(1, (until(row, bar.to) * perMs) + MARGIN - from), 14, bar.kind.colour);
-            }
-            y += ROW;
+            drawRow(canvas, row, rowTop, pixelsPerMs);
+            rowTop += ROW_HEIGHT_PX;
         }
-        return picture.png(y + 6);
+        return canvas.toPng(rowTop + BOTTOM_MARGIN_PX);
     }
 
-    private static long until(Row row, Instant moment) {
-        return Duration.between(row.bars.get(0).from, moment).toMillis();
+    private static void drawRow(PngCanvas canvas, Row row, int rowTop, double pixelsPerMs) {
+        List<String> phaseNames =
+                row.bars.stream().map(bar -> Chart.sanitize(bar.name)).toList();
+        String label = Chart.sanitize(row.name) + " - " + String.join(", ", phaseNames);
+        canvas.drawText(SIDE_MARGIN_PX, rowTop + LABEL_OFFSET_PX, PngCanvas.Alignment.LEFT, label);
+
+        for (Bar bar : row.bars) {
+            double left = SIDE_MARGIN_PX + row.millisUntil(bar.from) * pixelsPerMs;
+            double right = SIDE_MARGIN_PX + row.millisUntil(bar.to) * pixelsPerMs;
+            canvas.fillRectangle(
+                    left, rowTop + BAR_OFFSET_PX, Math.max(1, right - left), BAR_HEIGHT_PX, bar.kind.pngColor);
+        }
     }
 }

@@ -17,67 +17,85 @@ import java.util.function.Consumer;
 import javax.imageio.ImageIO;
 
 /**
- * Draws a chart as PNG, which Jupyter shows in every notebook; SVG it does not. It has a ground of its own, so that it
- * can be read on a dark page as well.
+ * Collects drawing operations and renders them as a PNG image. Jupyter displays PNG in every notebook, but not SVG. The
+ * image has a white background, so it stays readable in a dark theme.
  */
 final class PngCanvas {
-    static final int WIDTH = 760;
-    /** Pixels of a unit: text stays sharp on a screen with many of them. */
+    /** The horizontal position of a text relative to its x coordinate. */
+    enum Alignment {
+        LEFT(0),
+        CENTER(0.5),
+        RIGHT(1);
+
+        private final double fractionLeftOfX;
+
+        Alignment(double fractionLeftOfX) {
+            this.fractionLeftOfX = fractionLeftOfX;
+        }
+    }
+
+    /** The width in logical pixels, which are the unit of all coordinates. */
+    static final int WIDTH_PX = 760;
+
+    /** The number of image pixels per logical pixel. It keeps text sharp on high-resolution screens. */
     private static final int SCALE = 2;
 
-    private static final String TEXT = "#333333";
+    private static final int FONT_SIZE_PX = 12;
+    private static final int CURVE_WIDTH_PX = 2;
+    private static final String TEXT_COLOR = "#333333";
 
     static {
-        System.setProperty("java.awt.headless", "true"); // a display may be named that is not there
+        // DISPLAY may refer to a display that doesn't exist.
+        System.setProperty("java.awt.headless", "true");
         ImageIO.setUseCache(false);
     }
 
-    private final List<Consumer<Graphics2D>> drawn = new ArrayList<>();
+    private final List<Consumer<Graphics2D>> operations = new ArrayList<>();
 
-    private void draw(String colour, Consumer<Graphics2D> what) {
-        drawn.add(graphics -> {
-            graphics.setColor(Color.decode(colour));
-            what.accept(graphics);
-        });
+    void fillRectangle(double x, double y, double width, double height, String color) {
+        addOperation(color, graphics -> graphics.fill(new Rectangle2D.Double(x, y, width, height)));
     }
 
-    void box(double x, double y, double width, double height, String colour) {
-        draw(colour, graphics -> graphics.fill(new Rectangle2D.Double(x, y, width, height)));
+    void drawLine(double x1, double y1, double x2, double y2, String color) {
+        addOperation(color, graphics -> graphics.draw(new Line2D.Double(x1, y1, x2, y2)));
     }
 
-    void line(double x1, double y1, double x2, double y2, String colour) {
-        draw(colour, graphics -> graphics.draw(new Line2D.Double(x1, y1, x2, y2)));
+    void drawCurve(Shape curve, String color) {
+        addOperation(color, graphics -> graphics.fill(new BasicStroke(CURVE_WIDTH_PX).createStrokedShape(curve)));
     }
 
-    /** Draws a line twice as thick. */
-    void curve(Shape curve, String colour) {
-        draw(colour, graphics -> graphics.fill(new BasicStroke(2).createStrokedShape(curve)));
-    }
-
-    /** Writes a text. @param before which part of it is left of x: 0, 0.5 or 1 */
-    void text(double x, double y, double before, String text) {
-        draw(TEXT, graphics -> {
+    void drawText(double x, double baseline, Alignment alignment, String text) {
+        addOperation(TEXT_COLOR, graphics -> {
             try {
                 double width = graphics.getFontMetrics().stringWidth(text);
-                graphics.drawString(text, (float) (x - before * width), (float) y);
+                graphics.drawString(text, (float) (x - alignment.fractionLeftOfX * width), (float) baseline);
             } catch (RuntimeException | InternalError | LinkageError noFonts) {
-                // a machine without fonts: the sentence below the chart has its numbers
+                // The machine has no fonts. The chart is still useful, because its caption contains the numbers.
             }
         });
     }
 
-    byte[] png(int height) throws IOException {
-        BufferedImage image = new BufferedImage(SCALE * WIDTH, SCALE * height, BufferedImage.TYPE_INT_RGB);
+    byte[] toPng(int heightPx) throws IOException {
+        BufferedImage image = new BufferedImage(SCALE * WIDTH_PX, SCALE * heightPx, BufferedImage.TYPE_INT_RGB);
         Graphics2D graphics = image.createGraphics();
         graphics.scale(SCALE, SCALE);
         graphics.setRenderingHint(RenderingHints.KEY_ANTIALIASING, RenderingHints.VALUE_ANTIALIAS_ON);
         graphics.setRenderingHint(RenderingHints.KEY_STROKE_CONTROL, RenderingHints.VALUE_STROKE_PURE);
-        graphics.setFont(new Font(Font.SANS_SERIF, Font.PLAIN, 12));
+        graphics.setFont(new Font(Font.SANS_SERIF, Font.PLAIN, FONT_SIZE_PX));
+
         graphics.setColor(Color.WHITE);
-        graphics.fillRect(0, 0, WIDTH, height);
-        drawn.forEach(part -> part.accept(graphics));
+        graphics.fillRect(0, 0, WIDTH_PX, heightPx);
+        operations.forEach(operation -> operation.accept(graphics));
+
         ByteArrayOutputStream png = new ByteArrayOutputStream();
         ImageIO.write(image, "png", png);
         return png.toByteArray();
+    }
+
+    private void addOperation(String color, Consumer<Graphics2D> operation) {
+        operations.add(graphics -> {
+            graphics.setColor(Color.decode(color));
+            operation.accept(graphics);
+        });
     }
 }

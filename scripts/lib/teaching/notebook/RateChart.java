@@ -4,89 +4,128 @@ import java.awt.geom.Path2D;
 import java.io.IOException;
 import java.util.*;
 import java.util.stream.*;
+import scripts.lib.teaching.notebook.PngCanvas.Alignment;
 
 /**
- * Acknowledgements over time, with the faults as marks on the curve.
+ * A line chart of the acknowledgement rate over time, with a vertical mark for each fault.
  *
- * @param names of the chart and its axes
- * @param width of a point, in seconds
- * @param rate by point, a second
- * @param top where the y-axis ends, and what is above it is cut off
+ * @param secondsPerPoint the interval that each data point covers
+ * @param rates the acknowledged records per second at each data point
+ * @param maxRate the top of the y-axis; higher rates are clipped to this value
  */
-public record RateChart(Names names, long width, double[] rate, long top, List<Mark> marks) implements Chart {
-    public record Names(String title, String x, String y) {}
+public record RateChart(Names names, long secondsPerPoint, double[] rates, long maxRate, List<Mark> marks)
+        implements Chart {
+    public record Names(String title, String xAxis, String yAxis) {}
 
-    /** A fault. */
+    /** The number of a fault and its position on the x-axis. */
     public record Mark(int number, double second) {}
 
-    private static final String CURVE = "#3f68c8";
-    private static final String MARK = "#d98c7c";
-    private static final int LEFT = 50, RIGHT = 20, UPPER = 44, LOWER = 200;
+    /** Mermaid's default blue is barely visible on a white background. */
+    private static final String CURVE_COLOR = "#3f68c8";
 
-    /** Returns where the x-axis ends. */
-    private long seconds() {
-        return width * (rate.length - 1);
-    }
+    private static final String MARK_COLOR = "#d98c7c";
+    private static final String GRID_COLOR = "#dddddd";
 
-    private DoubleStream drawn() {
-        return Arrays.stream(rate).map(r -> Math.min(r, top));
-    }
+    private static final int MAX_TICK_INTERVALS = 5;
+
+    private static final int PLOT_LEFT_PX = 50;
+    private static final int PLOT_RIGHT_PX = PngCanvas.WIDTH_PX - 20;
+    private static final int PLOT_TOP_PX = 44;
+    private static final int PLOT_BOTTOM_PX = 200;
+    private static final int HEIGHT_PX = PLOT_BOTTOM_PX + 50;
+
+    private static final int TITLE_BASELINE_PX = 20;
+    private static final int MARK_LABEL_BASELINE_PX = PLOT_TOP_PX - 4;
+    private static final int TICK_LABEL_BASELINE_PX = PLOT_BOTTOM_PX + 18;
+    private static final int AXIS_LABEL_BASELINE_PX = PLOT_BOTTOM_PX + 38;
+    private static final int RATE_LABEL_RIGHT_PX = PLOT_LEFT_PX - 6;
+    private static final int RATE_LABEL_OFFSET_PX = 4;
 
     @Override
     public String mermaid() {
-        List<String> lines = new ArrayList<>(List.of(
-                "title " + Chart.quoted(names.title),
-                "x-axis " + Chart.quoted(names.x) + " 0 --> " + seconds(),
-                "y-axis " + Chart.quoted(names.y) + " 0 --> " + top));
+        List<String> lines = new ArrayList<>();
+        lines.add("title " + Chart.quote(names.title));
+        lines.add("x-axis " + Chart.quote(names.xAxis) + " 0 --> " + durationSeconds());
+        lines.add("y-axis " + Chart.quote(names.yAxis) + " 0 --> " + maxRate);
         if (!marks.isEmpty()) {
-            lines.add("bar " + Chart.numbers(bars())); // Mermaid has no other way to mark a moment
+            lines.add("bar " + Chart.formatSeries(markBars()));
         }
-        lines.add("line " + Chart.numbers(drawn()));
-        // Its own blue can hardly be seen on white.
-        String colours = marks.isEmpty() ? CURVE : MARK + ", " + CURVE;
-        return Chart.diagram(
-                "{'themeVariables': {'xyChart': {'plotColorPalette': '" + colours + "'}}}", "xychart-beta", lines);
+        lines.add("line " + Chart.formatSeries(clippedRates()));
+
+        String palette = marks.isEmpty() ? CURVE_COLOR : MARK_COLOR + ", " + CURVE_COLOR;
+        String config = "{'themeVariables': {'xyChart': {'plotColorPalette': '" + palette + "'}}}";
+        return Chart.diagram(config, "xychart-beta", lines);
     }
 
-    private DoubleStream bars() {
-        Set<Long> marked = marks.stream().map(m -> Math.round(m.second / width)).collect(Collectors.toSet());
-        return IntStream.range(0, rate.length).mapToDouble(point -> marked.contains((long) point) ? top : 0);
+    /** Mermaid can't draw a vertical line, so each fault becomes a full-height bar at the nearest data point. */
+    private DoubleStream markBars() {
+        Set<Long> markedPoints = marks.stream()
+                .map(mark -> Math.round(mark.second / secondsPerPoint))
+                .collect(Collectors.toSet());
+        return LongStream.range(0, rates.length).mapToDouble(point -> markedPoints.contains(point) ? maxRate : 0);
     }
-
-    // ---- The picture ----
 
     @Override
     public byte[] png() throws IOException {
-        PngCanvas picture = new PngCanvas();
-        picture.text(LEFT, 20, 0, Chart.plain(names.title));
-        for (double part : new double[] {0, 0.5, 1}) {
-            picture.line(LEFT, y(part * top), PngCanvas.WIDTH - RIGHT, y(part * top), "#dddddd");
-            picture.text(LEFT - 6, y(part * top) + 4, 1, "" + Math.round(part * top));
+        PngCanvas canvas = new PngCanvas();
+        canvas.drawText(PLOT_LEFT_PX, TITLE_BASELINE_PX, Alignment.LEFT, Chart.sanitize(names.title));
+        drawRateAxis(canvas);
+        drawTimeAxis(canvas);
+        drawMarks(canvas);
+        drawRates(canvas);
+        return canvas.toPng(HEIGHT_PX);
+    }
+
+    private void drawRateAxis(PngCanvas canvas) {
+        for (double rate : new double[] {0, 0.5 * maxRate, maxRate}) {
+            double y = toY(rate);
+            canvas.drawLine(PLOT_LEFT_PX, y, PLOT_RIGHT_PX, y, GRID_COLOR);
+            canvas.drawText(
+                    RATE_LABEL_RIGHT_PX, y + RATE_LABEL_OFFSET_PX, Alignment.RIGHT, String.valueOf(Math.round(rate)));
         }
-        long step = (seconds() + 4) / 5;
-        for (long tick = 0; tick <= seconds(); tick += step) {
-            picture.text(x(tick), LOWER + 18, 0.5, "" + tick);
+    }
+
+    private void drawTimeAxis(PngCanvas canvas) {
+        long tickSeconds = (durationSeconds() + MAX_TICK_INTERVALS - 1) / MAX_TICK_INTERVALS;
+        for (long second = 0; second <= durationSeconds(); second += tickSeconds) {
+            canvas.drawText(toX(second), TICK_LABEL_BASELINE_PX, Alignment.CENTER, String.valueOf(second));
         }
-        picture.text((LEFT + PngCanvas.WIDTH - RIGHT) / 2.0, LOWER + 38, 0.5, Chart.plain(names.x));
+
+        double center = (PLOT_LEFT_PX + PLOT_RIGHT_PX) / 2.0;
+        canvas.drawText(center, AXIS_LABEL_BASELINE_PX, Alignment.CENTER, Chart.sanitize(names.xAxis));
+    }
+
+    private void drawMarks(PngCanvas canvas) {
         for (Mark mark : marks) {
-            picture.line(x(mark.second), UPPER, x(mark.second), LOWER, MARK);
-            picture.text(x(mark.second), UPPER - 4, 0.5, "" + mark.number);
+            double x = toX(mark.second);
+            canvas.drawLine(x, PLOT_TOP_PX, x, PLOT_BOTTOM_PX, MARK_COLOR);
+            canvas.drawText(x, MARK_LABEL_BASELINE_PX, Alignment.CENTER, String.valueOf(mark.number));
         }
-        double[] drawn = drawn().toArray();
+    }
+
+    private void drawRates(PngCanvas canvas) {
+        double[] clipped = clippedRates().toArray();
         Path2D curve = new Path2D.Double();
-        curve.moveTo(x(0), y(drawn[0]));
-        for (int i = 1; i < drawn.length; i++) {
-            curve.lineTo(x((double) i * width), y(drawn[i]));
+        curve.moveTo(toX(0), toY(clipped[0]));
+        for (int point = 1; point < clipped.length; point++) {
+            curve.lineTo(toX((double) point * secondsPerPoint), toY(clipped[point]));
         }
-        picture.curve(curve, CURVE);
-        return picture.png(LOWER + 50);
+        canvas.drawCurve(curve, CURVE_COLOR);
     }
 
-    private double x(double second) {
-        return LEFT + (PngCanvas.WIDTH - LEFT - RIGHT) * second / seconds();
+    private long durationSeconds() {
+        return secondsPerPoint * (rates.length - 1);
     }
 
-    private double y(double value) {
-        return LOWER - (LOWER - UPPER) * value / top;
+    private DoubleStream clippedRates() {
+        return Arrays.stream(rates).map(rate -> Math.min(rate, maxRate));
+    }
+
+    private double toX(double second) {
+        return PLOT_LEFT_PX + (PLOT_RIGHT_PX - PLOT_LEFT_PX) * second / durationSeconds();
+    }
+
+    private double toY(double rate) {
+        return PLOT_BOTTOM_PX - (PLOT_BOTTOM_PX - PLOT_TOP_PX) * rate / maxRate;
     }
 }

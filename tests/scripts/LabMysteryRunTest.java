@@ -12,21 +12,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
-/** Solves each kind of mystery on a real cluster, with nothing but the commands that a student has. */
+/** Solves each kind of mystery on a real cluster, using only the commands that are available to a student. */
 @Order(91)
 @Tag("lab")
 @Tag("soak")
 class LabMysteryRunTest {
-    private final Path data = TestCluster.HOME.resolve("mystery");
-    private final StringWriter printed = new StringWriter();
+    private final Path dataDir = TestCluster.HOME.resolve("mystery");
+    private final StringWriter labOutput = new StringWriter();
 
     @TempDir
-    Path out;
+    Path outDir;
 
-    /** Why the solver found nothing; null if it did. */
-    private volatile Throwable problem;
+    /** The solver runs on another thread, so its failure is stored here for the test to report. */
+    private volatile Throwable solverFailure;
 
     @ParameterizedTest
     @CsvSource({
@@ -35,58 +36,65 @@ class LabMysteryRunTest {
         "13, A node froze, 0",
         "11, Two nodes died, 0",
         "20, A node was cut off, 0",
-        "17, A node was cut off, 13", // with acks=1
+        "17, A node was cut off, 13", // This seed uses acks=1, so records are lost.
         "32, A node no longer reaches another, 0",
         "23, The network between two nodes, 0"
     })
-    void whoLooksAroundSolvesIt(String seed, String solution, int code) throws Exception {
+    void mysteryCanBeSolvedWithStudentCommands(String seed, String solution, int expectedExitCode) throws Exception {
         TestCluster.down();
         Lab lab = new Lab();
-        lab.answers = new Answers();
-        String[] args = {"--mystery", "--seed=" + seed, "--timeouts=fast", "--out=" + out, "--data-dir=" + data};
-        int ended = lab.common.run(lab, new PrintWriter(printed, true), new PrintWriter(printed, true), args);
-        String all = printed.toString();
-        assertNull(problem, () -> all + "\n" + problem);
+        lab.answers = new SolverInput();
+        String[] args = {"--mystery", "--seed=" + seed, "--timeouts=fast", "--out=" + outDir, "--data-dir=" + dataDir};
+
+        int exitCode = lab.common.run(lab, new PrintWriter(labOutput, true), new PrintWriter(labOutput, true), args);
+
+        String output = labOutput.toString();
+        assertNull(solverFailure, () -> output + "\n" + solverFailure);
         assertEquals(
-                5, all.lines().filter(line -> line.startsWith("   Right: ")).count(), all);
-        assertTrue(all.contains("Right: What happened? " + solution), all);
-        assertEquals(code, ended, all);
-        String beforeTheAnswers = all.substring(0, all.indexOf("What happened?"));
-        assertFalse(beforeTheAnswers.matches("(?is).*\\b(kill|killed|sigkill|fault|cut)\\b.*"), beforeTheAnswers);
-        assertTrue(hasFault(), "told in the end");
-        assertTrue(Files.readString(out.resolve("notebook.md")).contains("lab --mystery --seed " + seed));
-        TestCluster.run(Grade::run, "" + out, "--out", "" + out.resolve("grades.html"))
-                .exits(0);
+                5, output.lines().filter(line -> line.startsWith("   Right: ")).count(), output);
+        assertTrue(output.contains("Right: What happened? " + solution), output);
+        assertEquals(expectedExitCode, exitCode, output);
+
+        String outputBeforeQuestions = output.substring(0, output.indexOf("What happened?"));
+        assertFalse(
+                outputBeforeQuestions.matches("(?is).*\\b(kill|killed|sigkill|fault|cut)\\b.*"), outputBeforeQuestions);
+
+        assertTrue(hasFaultEvent(), "the fault must be revealed after the answers");
+        assertTrue(Files.readString(outDir.resolve("notebook.md")).contains("lab --mystery --seed " + seed));
+        TestCluster.run(Grade::run, "" + outDir, "--out", "" + outDir.resolve("grades.html"))
+                .exits(Cli.OK);
     }
 
-    private boolean hasFault() throws IOException {
+    private boolean hasFaultEvent() throws IOException {
         return Pattern.compile("\"type\":\"(fault|link)\"")
-                .matcher(Files.readString(out.resolve("events.jsonl")))
+                .matcher(Files.readString(outDir.resolve("events.jsonl")))
                 .find();
     }
 
-    /** Looks for the answers when the first of them is read: then the evidence is there. */
-    private final class Answers extends InputStream {
-        private InputStream typed;
+    /** Runs the solver when the lab reads the first answer, because the symptoms are visible by then. */
+    private final class SolverInput extends InputStream {
+        private InputStream answers;
 
         @Override
         public int read() throws IOException {
-            if (typed == null) {
-                typed = new ByteArrayInputStream(solve().getBytes(StandardCharsets.UTF_8));
+            if (answers == null) {
+                answers = new ByteArrayInputStream(solve().getBytes(StandardCharsets.UTF_8));
             }
-            return typed.read();
+            return answers.read();
         }
 
-        /** The lab goes on without answers, and the test says why. */
+        /** Returns empty input if the solver fails, so that the lab finishes and the test reports the failure. */
         private String solve() {
             try {
-                String status = TestCluster.cluster(data, "status").exits(0).out();
+                String status =
+                        TestCluster.cluster(dataDir, "status").exits(Cli.OK).out();
                 assertEquals(
                         3, Pattern.compile("unknown").matcher(status).results().count(), status);
-                assertFalse(hasFault(), "kept back");
-                return new MysterySolver(data, printed.toString()).answers();
+                assertFalse(hasFaultEvent(), "the fault must be hidden until the questions are answered");
+
+                return new MysterySolver(dataDir, labOutput.toString()).answers();
             } catch (Exception | AssertionError e) {
-                problem = e;
+                solverFailure = e;
                 return "";
             }
         }

@@ -14,20 +14,21 @@ import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.core.events.Event;
 import support.TestCluster;
 
-/** A student who knows docs/mystery.md: reads what the lab has printed, asks the cluster, and answers. */
+/** Solves a mystery by following docs/mystery.md. It uses only the lab's output and the commands a student can run. */
 final class MysterySolver {
-    /** The choices, as the lab numbers them. */
-    private enum What {
+    /** The choices of the first question, in the order in which the lab lists them. */
+    private enum Fault {
         DEAD_BROKER,
         DEAD_CONTROLLER,
-        FROZEN,
+        PAUSED,
         TWO_DEAD,
         CUT_OFF,
         ONE_WAY,
         SLOW_LINK
     }
 
-    private enum Help {
+    /** The choices of the last question, in the order in which the lab lists them. */
+    private enum Remedy {
         SESSION,
         CLIENT,
         LAG,
@@ -36,119 +37,154 @@ final class MysterySolver {
         ACKS
     }
 
-    private record Finding(What what, Collection<Integer> nodes, LocalTime when, Help help) {}
+    private record Solution(Fault fault, Collection<Integer> nodes, LocalTime startTime, Remedy remedy) {}
 
-    /** A line of the lab. @param slowestMs -1: nothing was acknowledged */
-    private record Second(LocalTime time, long slowestMs) {}
+    /** One of the lines that the lab prints every second. */
+    private record RateLine(LocalTime time, long maxLatencyMs) {}
 
-    private static final long SLOW_MS = 250;
+    private static final String RATE_LINE_REGEX = "(?m)^ +(\\d\\d:\\d\\d:\\d\\d) (?:-|.* after ([\\d,]+) ms)$";
+    private static final String LEADER_REGEX = "critical_data-(\\d) leader (\\d)";
 
-    private final Path data;
-    private final String printed;
+    /** The latency of a second without acknowledgements. */
+    private static final long NO_WRITES = -1;
+
+    private static final long SLOW_WRITE_MS = 250;
+    private static final int NODE_COUNT = 3;
+    private static final int PARTITION_COUNT = 8;
+
+    /** The approximate time between a fault and the fencing of the broker. */
+    private static final int FENCING_DELAY_SECONDS = 3;
+
+    private final Path dataDir;
+    private final String labOutput;
     private final String bootstrap;
-    private final List<Second> seconds;
+    private final List<RateLine> rateLines;
 
-    MysterySolver(Path data, String printed) throws Exception {
-        this.data = data;
-        this.printed = printed;
-        bootstrap = new LocalCluster(data).shape().bootstrap();
-        seconds = all("(?m)^ +(\\d\\d:\\d\\d:\\d\\d) (?:-|.* after ([\\d,]+) ms)$", printed).stream()
-                .map(line -> new Second(LocalTime.parse(line.group(1)), line.group(2) == null ? -1 : number(line, 2)))
+    MysterySolver(Path dataDir, String labOutput) throws Exception {
+        this.dataDir = dataDir;
+        this.labOutput = labOutput;
+        bootstrap = new LocalCluster(dataDir).shape().bootstrap();
+        rateLines = findAll(RATE_LINE_REGEX, labOutput).stream()
+                .map(MysterySolver::parseRateLine)
                 .toList();
     }
 
-    /** Returns a line for each question. */
+    /** Returns one line of input for each question. */
     String answers() throws Exception {
-        Finding found = find();
-        String when = DateTimeFormatter.ofPattern("HH:mm:ss").format(found.when);
-        String lost = found.help == Help.ACKS ? "yes" : "no";
-        return String.join("\n", number(found.what), "" + found.nodes, when, lost, number(found.help), "");
+        Solution solution = solve();
+
+        String startTime = DateTimeFormatter.ofPattern("HH:mm:ss").format(solution.startTime);
+        String lost = solution.remedy == Remedy.ACKS ? "yes" : "no";
+        return String.join(
+                "\n",
+                choiceNumber(solution.fault),
+                solution.nodes.toString(),
+                startTime,
+                lost,
+                choiceNumber(solution.remedy),
+                "");
     }
 
-    private Finding find() throws Exception {
+    private Solution solve() throws Exception {
         Event health = new Event(
                 TestCluster.run(Health::run, "--json", "-b", bootstrap).event("health"));
         if (health.text("state").equals("no-quorum")) {
-            return new Finding(What.TWO_DEAD, health.ids("deadVoters"), firstSilence(), Help.VOTERS);
+            return new Solution(Fault.TWO_DEAD, health.ids("deadVoters"), firstSecondWithoutWrites(), Remedy.VOTERS);
         }
-        for (Event fault : health.objects("nodeFaults")) {
-            if (fault.text("fault").endsWith("-broker")) {
-                return ofNode(fault.id("node"), fault.text("fault"));
+
+        for (Event problem : health.objects("nodeFaults")) {
+            if (problem.text("fault").endsWith("-broker")) {
+                return diagnoseBroker(problem.id("node"), problem.text("fault"));
             }
         }
-        for (Event partition : health.objects("partitionFaults")) {
+
+        List<Event> partitionProblems = health.objects("partitionFaults");
+        if (!partitionProblems.isEmpty()) {
+            Event partition = partitionProblems.get(0);
             List<Integer> nodes =
                     List.of(partition.id("leader"), partition.ids("missing").get(0));
-            return new Finding(What.ONE_WAY, nodes, beginOfLongestWait(), Help.LAG);
+            return new Solution(Fault.ONE_WAY, nodes, startOfLongestStall(), Remedy.LAG);
         }
-        return new Finding(What.SLOW_LINK, leadersOfSlowPartitions(), beginOfSlowness(), Help.LINK);
+
+        return new Solution(Fault.SLOW_LINK, leadersOfSlowPartitions(), startOfSlowWrites(), Remedy.LINK);
     }
 
-    private Finding ofNode(int node, String fault) {
-        String log = TestCluster.cluster(data, "logs", "" + (node % 3 + 1), "--explain")
+    private Solution diagnoseBroker(int node, String problem) {
+        int healthyNode = node % NODE_COUNT + 1;
+        String log = TestCluster.cluster(dataDir, "logs", String.valueOf(healthyNode), "--explain")
                 .out();
-        List<MatchResult> fenced = all("(\\S{8})\\.\\d+ Broker " + node + " was fenced", log);
-        assertFalse(fenced.isEmpty(), log);
-        LocalTime when = LocalTime.parse(fenced.get(fenced.size() - 1).group(1)).minusSeconds(3);
-        if (fault.equals("silent-broker")) {
-            return new Finding(What.FROZEN, List.of(node), when, Help.CLIENT);
+        List<MatchResult> fencings = findAll("(\\S{8})\\.\\d+ Broker " + node + " was fenced", log);
+        assertFalse(fencings.isEmpty(), log);
+
+        LocalTime fencedTime = LocalTime.parse(fencings.get(fencings.size() - 1).group(1));
+        LocalTime startTime = fencedTime.minusSeconds(FENCING_DELAY_SECONDS);
+
+        if (problem.equals("silent-broker")) {
+            return new Solution(Fault.PAUSED, List.of(node), startTime, Remedy.CLIENT);
         }
-        if (fault.equals("fenced-broker")) {
-            boolean isUnsafe = printed.contains(" ms, acks=1;");
-            return new Finding(What.CUT_OFF, List.of(node), when, isUnsafe ? Help.ACKS : Help.CLIENT);
+        if (problem.equals("fenced-broker")) {
+            boolean usesAcks1 = labOutput.contains(" ms, acks=1;");
+            return new Solution(Fault.CUT_OFF, List.of(node), startTime, usesAcks1 ? Remedy.ACKS : Remedy.CLIENT);
         }
-        boolean wasActive = printed.contains("Active controller: node " + node + ",");
-        return new Finding(wasActive ? What.DEAD_CONTROLLER : What.DEAD_BROKER, List.of(node), when, Help.SESSION);
+
+        boolean wasController = labOutput.contains("Active controller: node " + node + ",");
+        Fault fault = wasController ? Fault.DEAD_CONTROLLER : Fault.DEAD_BROKER;
+        return new Solution(fault, List.of(node), startTime, Remedy.SESSION);
     }
 
-    // ---- What the lab has printed ----
-
-    private LocalTime firstSilence() {
-        return seconds.stream()
-                .filter(second -> second.slowestMs < 0)
+    private LocalTime firstSecondWithoutWrites() {
+        return rateLines.stream()
+                .filter(line -> line.maxLatencyMs == NO_WRITES)
                 .findFirst()
                 .orElseThrow()
                 .time;
     }
 
-    private LocalTime beginOfLongestWait() {
-        Second longest = Collections.max(seconds, Comparator.comparing(Second::slowestMs));
-        return longest.time.minus(longest.slowestMs, ChronoUnit.MILLIS);
+    private LocalTime startOfLongestStall() {
+        RateLine slowest = Collections.max(rateLines, Comparator.comparing(RateLine::maxLatencyMs));
+        return slowest.time.minus(slowest.maxLatencyMs, ChronoUnit.MILLIS);
     }
 
-    private LocalTime beginOfSlowness() {
-        int first = seconds.size() - 1;
-        while (seconds.get(first - 1).slowestMs >= SLOW_MS) {
-            first--;
+    private LocalTime startOfSlowWrites() {
+        int firstSlow = rateLines.size() - 1;
+        while (rateLines.get(firstSlow - 1).maxLatencyMs >= SLOW_WRITE_MS) {
+            firstSlow--;
         }
-        return seconds.get(first).time;
+        return rateLines.get(firstSlow).time;
     }
 
     private Set<Integer> leadersOfSlowPartitions() throws Exception {
-        TestCluster.Child watch = TestCluster.child(WatchLeaders.class, "--topic", "critical_data", "-b", bootstrap);
-        String leader = "critical_data-(\\d) leader (\\d)";
-        TestCluster.await("every leader", () -> all(leader, watch.text()).size() >= 8);
-        watch.interrupt();
-        String slowest = printed.substring(printed.indexOf("by partition:"));
-        Set<Long> slow = all("(\\d): ([\\d,]+) ms", slowest).stream()
-                .filter(partition -> number(partition, 2) >= SLOW_MS)
-                .map(partition -> number(partition, 1))
+        TestCluster.Child watcher = TestCluster.child(WatchLeaders.class, "--topic", "critical_data", "-b", bootstrap);
+        TestCluster.await(
+                "every leader", () -> findAll(LEADER_REGEX, watcher.text()).size() >= PARTITION_COUNT);
+        watcher.interrupt();
+
+        String latencySummary = labOutput.substring(labOutput.indexOf("by partition:"));
+        Set<Long> slowPartitions = findAll("(\\d): ([\\d,]+) ms", latencySummary).stream()
+                .filter(latency -> parseGroup(latency, 2) >= SLOW_WRITE_MS)
+                .map(latency -> parseGroup(latency, 1))
                 .collect(Collectors.toSet());
-        return all(leader, watch.text()).stream()
-                .filter(led -> slow.contains(number(led, 1)))
-                .map(led -> (int) number(led, 2))
+
+        return findAll(LEADER_REGEX, watcher.text()).stream()
+                .filter(leader -> slowPartitions.contains(parseGroup(leader, 1)))
+                .map(leader -> (int) parseGroup(leader, 2))
                 .collect(Collectors.toSet());
     }
 
-    private static List<MatchResult> all(String pattern, String text) {
-        return Pattern.compile(pattern).matcher(text).results().toList();
+    private static RateLine parseRateLine(MatchResult line) {
+        long maxLatencyMs = line.group(2) == null ? NO_WRITES : parseGroup(line, 2);
+        return new RateLine(LocalTime.parse(line.group(1)), maxLatencyMs);
     }
 
-    private static long number(MatchResult found, int group) {
-        return Long.parseLong(found.group(group).replace(",", ""));
+    private static List<MatchResult> findAll(String regex, String text) {
+        return Pattern.compile(regex).matcher(text).results().toList();
     }
 
-    private static String number(Enum<?> choice) {
-        return "" + (choice.ordinal() + 1);
+    private static long parseGroup(MatchResult match, int group) {
+        return Long.parseLong(match.group(group).replace(",", ""));
+    }
+
+    private static String choiceNumber(Enum<?> choice) {
+        return String.valueOf(choice.ordinal() + 1);
     }
 }

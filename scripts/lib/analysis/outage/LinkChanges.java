@@ -50,7 +50,7 @@ final class LinkChanges {
     /**
      * Returns the faults in chronological order.
      *
-     * @param otherNodes the nodes that are known from other events
+     * @param otherNodes the node IDs from other event types
      */
     List<LinkFault> faults(Set<Integer> otherNodes) {
         List<LinkFault> faults = new ArrayList<>();

@@ -5,7 +5,7 @@ import java.util.regex.*;
 
 /**
  * Measures a program's longest write stall and counts its out-of-order records. It combines the contents of the topic
- * with the times at which the program reported records as stored.
+ * with the timestamps of the records that the program reported as stored.
  */
 final class ProgramHistory {
     /**
@@ -56,7 +56,7 @@ final class ProgramHistory {
         }
     }
 
-    /** @param reportTimesMs the time at which the program reported each record ID as stored, in chronological order */
+    /** @param reportTimesMs when the program reported each record ID as stored, in chronological order */
     Result result(Map<String, Long> reportTimesMs, Timeline timeline) {
         if (reportTimesMs.isEmpty()) {
             return new Result(countReordered(), timeline.stopMs - timeline.faultMs, false);
@@ -64,7 +64,7 @@ final class ProgramHistory {
 
         Map<Integer, List<Long>> timesByPartition = new TreeMap<>();
         reportTimesMs.forEach((id, timeMs) -> {
-            // A record that is missing from the topic was most likely written to the faulted leader.
+            // A lost record was most likely written to the faulted leader.
             int partition = partitionById.getOrDefault(id, timeline.faultedPartition);
             timesByPartition
                     .computeIfAbsent(partition, key -> new ArrayList<>())

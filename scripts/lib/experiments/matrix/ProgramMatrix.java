@@ -18,7 +18,7 @@ public final class ProgramMatrix {
 
     private final MatrixChoice options;
     private final List<ListedProgram> programs;
-    private ProgramFolder directory;
+    private ProgramDirectory directory;
 
     /** Reads the program list, and rejects options that can't be combined with it. */
     public ProgramMatrix(MatrixChoice options) throws Exception {
@@ -43,7 +43,7 @@ public final class ProgramMatrix {
 
     /** Opens the output directory and loads its earlier results. Call this before {@link #run}. */
     public MatrixResults read(Path path) throws Exception {
-        directory = new ProgramFolder(path, programs);
+        directory = new ProgramDirectory(path, programs);
         directory.requireSameDuration(Set.copyOf(options.faultsForPrograms()), options.holdMs());
         return directory;
     }

@@ -10,7 +10,7 @@ import scripts.lib.experiments.matrix.MatrixCell.Fault;
  * The result of running one listed program under one fault. It is stored as one line of {@code programs.jsonl}.
  *
  * @param counts the counters, keyed by their JSON field name
- * @param notes the reasons why the check was incomplete, and other caveats
+ * @param notes caveats, including the reasons for an incomplete check
  */
 record ProgramResult(
         Plan plan,

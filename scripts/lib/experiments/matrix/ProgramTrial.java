@@ -36,14 +36,14 @@ final class ProgramTrial {
     }
 
     private final MatrixCluster cluster;
-    private final ProgramFolder directory;
+    private final ProgramDirectory directory;
     private final List<ProgramResult.Plan> plans;
     private final MatrixCell.Fault fault;
     private final long faultDurationMs;
     private final List<ProgramUnderTest> programs = new ArrayList<>();
 
     /** All plans must have the same fault and fault duration. */
-    ProgramTrial(MatrixCluster cluster, ProgramFolder directory, List<ProgramResult.Plan> plans) {
+    ProgramTrial(MatrixCluster cluster, ProgramDirectory directory, List<ProgramResult.Plan> plans) {
         this.cluster = cluster;
         this.directory = directory;
         this.plans = plans;

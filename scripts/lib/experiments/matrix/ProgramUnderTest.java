@@ -55,7 +55,7 @@ final class ProgramUnderTest {
         outputFollower.follow(log);
 
         responseDropper = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
-                ? Optional.of(new ResponseDropper(cluster.cluster, ProgramFolder.prepareLedger(log)))
+                ? Optional.of(new ResponseDropper(cluster.cluster, ProgramDirectory.prepareLedger(log)))
                 : Optional.empty();
         String bootstrap =
                 responseDropper.map(ResponseDropper::bootstrap).orElse(cluster.cluster.common.bootstrapServer);

@@ -7,7 +7,7 @@ import java.util.stream.*;
 
 /**
  * The questions of a mystery, in the order in which the lab asks them. The default methods handle multiple-choice
- * questions, whose answer is the number of a choice, starting at 1.
+ * questions, where the student enters the number of a choice, starting at 1.
  */
 enum Question {
     WHAT {

@@ -4,46 +4,80 @@ import java.util.*;
 import java.util.stream.*;
 
 /**
- * A run of which everything is known: three nodes, two partitions and a producer with acks=all, under the faults of its
- * steps. Any selection of steps is a run, too. Times are milliseconds.
+ * Simulates a run with three nodes, two partitions, a producer with {@code acks=all} and a consumer group. It generates
+ * the events of the run, and also records the true state so that {@link OutageOracle} can check the outage analysis.
+ *
+ * <p>Any subset of the steps is also a valid run, which lets a test shrink a failing case. All times are milliseconds.
  */
 final class OutageModel extends OutageEvents {
     static final double NEVER = Double.MAX_VALUE;
+
+    /** Shorter stalls aren't significant for the outage analysis. */
+    static final double NOTICEABLE_STALL_MS = 200;
+
+    private static final int NO_NODE = -1;
+    private static final int PERMANENT_FAULT_MS = 500_000;
+    private static final int CONTROLLER_RESIGN_DELAY_MS = 3000;
+    private static final int UNFENCE_DELAY_MS = 50;
+    private static final int REGISTRATION_RETRY_MS = 100;
+    private static final int ACK_LATENCY_MS = 5;
+    private static final int MIN_REPORTED_STALL_MS = 1000;
+    private static final int MAX_HICCUP_MS = 5000;
+
+    /** No fault starts this soon after a hiccup. The period covers the hiccup and the next send. */
+    private static final int HICCUP_GUARD_MS = 10_000;
+
+    /** A fault can still cause a stall this long after its node has rejoined the ISRs. */
+    private static final int IN_SYNC_GUARD_MS = 500;
+
+    /** If a node hasn't rejoined the ISRs, its fault can still cause a stall this long after the last change. */
+    private static final int UNRECOVERED_GUARD_MS = 31_000;
 
     enum Kind {
         KILL,
         STOP,
         PAUSE,
         DISCONNECT,
-        /** All links of a node are cut. */
+        /** Cuts all links of a node. */
         CUT,
-        /** A partition does not answer for a while, for no reason that anybody sees. */
+        /** Stalls a partition briefly, without any event that explains the stall. */
         HICCUP,
-        /** A member of the consumer group dies, and comes back later. */
+        /** Kills a member of the consumer group, and restarts it later. */
         MEMBER
     }
 
     /**
-     * Something that happens to a node or a partition.
+     * One disruption of the run.
      *
-     * @param noticed how long the controller takes to throw a node out of the ISRs
-     * @param elected how long the others take to elect another controller
-     * @param back how long a node takes to be in sync again
+     * @param target a partition for {@code HICCUP}, a group member for {@code MEMBER}, and a node otherwise
+     * @param detectionMs the time until the controller fences the node, or until the group rebalances
+     * @param electionMs the time that the remaining voters need to elect a controller
+     * @param catchUpMs the time that the restored node needs to rejoin the ISRs
      */
-    record Step(Kind kind, int at, int of, int lasts, int noticed, int elected, int back) {
-        static List<Step> draw(Random random) {
-            return Stream.generate(() -> one(random))
+    record Step(Kind kind, int startMs, int target, int durationMs, int detectionMs, int electionMs, int catchUpMs) {
+        static List<Step> randomSteps(Random random) {
+            return Stream.generate(() -> randomStep(random))
                     .limit(1 + random.nextInt(6))
                     .toList();
         }
 
-        private static Step one(Random random) {
+        private static Step randomStep(Random random) {
             Kind kind = Kind.values()[random.nextInt(Kind.values().length)];
-            int of = kind.compareTo(Kind.HICCUP) >= 0 ? random.nextInt(2) : 1 + random.nextInt(3);
-            int at = 2000 + random.nextInt(45_000);
-            int lasts = random.nextInt(10) == 0 ? 500_000 : 300 + random.nextInt(random.nextBoolean() ? 2000 : 20_000);
-            int noticed = 50 + random.nextInt(4000);
-            return new Step(kind, at, of, lasts, noticed, 100 + random.nextInt(2000), 1000 + random.nextInt(5000));
+            boolean targetsNode = kind != Kind.HICCUP && kind != Kind.MEMBER;
+            int target = targetsNode ? 1 + random.nextInt(3) : random.nextInt(2);
+            int startMs = 2000 + random.nextInt(45_000);
+            int durationMs = randomDurationMs(random);
+            int detectionMs = 50 + random.nextInt(4000);
+            int electionMs = 100 + random.nextInt(2000);
+            int catchUpMs = 1000 + random.nextInt(5000);
+            return new Step(kind, startMs, target, durationMs, detectionMs, electionMs, catchUpMs);
+        }
+
+        private static int randomDurationMs(Random random) {
+            if (random.nextInt(10) == 0) {
+                return PERMANENT_FAULT_MS;
+            }
+            return 300 + random.nextInt(random.nextBoolean() ? 2000 : 20_000);
         }
 
         boolean endsProcess() {
@@ -51,124 +85,153 @@ final class OutageModel extends OutageEvents {
         }
     }
 
-    /** A fault that was applied, and what the cluster was like then. */
+    /** A fault that was injected into a node, and the progress of its recovery. */
     static final class Fault {
         final Step step;
-        final double at;
-        final int controller;
-        double restored = NEVER;
-        double inSync = NEVER;
-        boolean left;
+        final double startMs;
 
-        Fault(Step step, double at, int controller) {
+        /** The active controller when the fault started, or -1 if there was none. */
+        final int controller;
+
+        double restoredMs = NEVER;
+        double inSyncMs = NEVER;
+        boolean hasLeftIsr;
+
+        Fault(Step step, double startMs, int controller) {
             this.step = step;
-            this.at = at;
+            this.startMs = startMs;
             this.controller = controller;
         }
+
+        int node() {
+            return step.target;
+        }
     }
 
-    /** A time in which a partition could not acknowledge, and the faults that had a part in it. */
-    static final class Closure {
-        final double from;
-        double to;
+    /** A period in which a partition was unavailable, and the faults that contributed to it. */
+    static final class Downtime {
+        final double fromMs;
+        double toMs;
         final Set<Fault> causes = new HashSet<>();
 
-        Closure(double from, double to) {
-            this.from = from;
-            this.to = to;
+        Downtime(double fromMs, double toMs) {
+            this.fromMs = fromMs;
+            this.toMs = toMs;
         }
     }
 
-    /** A time in which messages waited. */
-    record Wait(int partition, double from, double to, boolean ended) {
-        double length() {
-            return to - from;
+    /** A period in which a partition's records waited to be acknowledged or processed. */
+    record Stall(int partition, double fromMs, double toMs, boolean hasEnded) {
+        double durationMs() {
+            return toMs - fromMs;
         }
     }
 
-    private record Action(double at, Runnable what) {}
+    private record Action(double timeMs, Runnable task) {}
 
     final List<Fault> faults = new ArrayList<>();
+
+    /** Maps the time of each election to the elected controller. */
     final TreeMap<Double, Integer> elections = new TreeMap<>();
-    /** Whether there was a quorum, from when on. */
-    final TreeMap<Double, Boolean> quorum = new TreeMap<>(Map.of(0.0, true));
+
+    /** Maps the time of each change to whether the cluster had a quorum from then on. */
+    final TreeMap<Double, Boolean> quorumChanges = new TreeMap<>(Map.of(0.0, true));
 
     final List<Partition> partitions = List.of(new Partition(0), new Partition(1));
-    final List<Wait> waits = new ArrayList<>();
-    /** Those of records for the consumer group. */
-    final List<Wait> stalls = new ArrayList<>();
+    final List<Stall> writeStalls = new ArrayList<>();
+    final List<Stall> consumerStalls = new ArrayList<>();
 
-    final double end;
-    /** How late the client notices that a partition can acknowledge again. */
-    final int delay;
-    /** How late the watchers see what has changed. */
-    final int lag;
+    final double endMs;
 
-    private final PriorityQueue<Action> agenda = new PriorityQueue<>(Comparator.comparingDouble(Action::at));
-    private final Map<Integer, Fault> broken = new TreeMap<>();
-    private final Set<Integer> booting = new TreeSet<>();
-    private final Set<Integer> fenced = new TreeSet<>();
-    private final Set<Integer> lagging = new TreeSet<>();
+    /** The time that the producer needs to notice that a partition is available again. */
+    final int clientDelayMs;
+
+    /** The time that the watch scripts need to report a change. */
+    final int watcherLagMs;
+
+    private final PriorityQueue<Action> scheduled = new PriorityQueue<>(Comparator.comparingDouble(Action::timeMs));
+    private final Map<Integer, Fault> activeFaults = new TreeMap<>();
+    private final Set<Integer> startingNodes = new TreeSet<>();
+    private final Set<Integer> fencedNodes = new TreeSet<>();
+    private final Set<Integer> laggingNodes = new TreeSet<>();
     private int controller = 1;
     private int epoch = 7;
-    private double now;
-    private double changed;
-    private double hiccupUntil;
-    private double memberBackAt;
-    private int actions;
+    private double nowMs;
+    private double lastChangeMs;
+    private double hiccupGuardEndMs;
+    private double memberBackMs;
+    private int actionCount;
 
     OutageModel(List<Step> steps, Random random) {
-        end = 45_000 + random.nextInt(30_000);
-        int every = List.of(700, 2000, 5000).get(random.nextInt(3));
-        delay = List.of(1, 100, 190).get(random.nextInt(3));
-        lag = List.of(0, 0, 150).get(random.nextInt(3));
-        int timeout = random.nextBoolean() ? 5000 : 120_000;
-        event(0, "resilient-producer", "producer", "state", "start", "producer", "p", "topic", "t");
-        boolean areReported = random.nextBoolean();
-        now = -lag; // they know it from the start
-        controller(0, controller, epoch);
-        partitions.forEach(Partition::report);
-        now = 0;
-        for (int member = 0; member < 2; member++) {
-            group("member", member, "state", "start");
-            group("assignment", member, "change", "assigned", "partitions", List.of(member));
-        }
-        steps.forEach(step -> later(step.at, () -> begin(step)));
-        while (!agenda.isEmpty() && agenda.peek().at < end) {
-            Action next = agenda.poll();
-            now = next.at;
-            next.what.run();
-            partitions.forEach(Partition::note);
-            if (quorum.lastEntry().getValue() != hasQuorum()) {
-                quorum.put(now, hasQuorum());
-            }
-        }
+        endMs = 45_000 + random.nextInt(30_000);
+        int sendIntervalMs = List.of(700, 2000, 5000).get(random.nextInt(3));
+        clientDelayMs = List.of(1, 100, 190).get(random.nextInt(3));
+        watcherLagMs = List.of(0, 0, 150).get(random.nextInt(3));
+        int deliveryTimeoutMs = random.nextBoolean() ? 5000 : 120_000;
+        boolean producerReportsStalls = random.nextBoolean();
+
+        emitInitialState();
+        simulateCluster(steps);
         for (Partition partition : partitions) {
-            produce(partition, every, timeout);
+            produce(partition, sendIntervalMs, deliveryTimeoutMs);
         }
-        for (Wait wait : waits) {
-            if (!areReported || wait.length() < 1000) {
-                continue;
-            }
-            stall(wait.partition, wait.from, wait.to);
-            events.get(events.size() - 1).put("ended", wait.ended);
+        if (producerReportsStalls) {
+            emitStalls();
         }
+
         events.sort(Comparator.comparing(event -> (String) event.get("ts")));
     }
 
-    /** Plans an action; each has a time of its own. */
-    private void later(double ms, Runnable what) {
-        agenda.add(new Action(Math.floor(now + ms) + ++actions / 1000.0, what));
+    private void emitInitialState() {
+        event(0, "resilient-producer", "producer", "state", "start", "producer", "p", "topic", "t");
+
+        // Compensate for the lag, so that the watchers report the initial state at time 0.
+        nowMs = -watcherLagMs;
+        controller(0, controller, epoch);
+        partitions.forEach(Partition::emitLeader);
+        nowMs = 0;
+
+        for (int member = 0; member < 2; member++) {
+            emitGroupEvent("member", member, "state", "start");
+            emitGroupEvent("assignment", member, "change", "assigned", "partitions", List.of(member));
+        }
     }
 
-    // ---- The cluster ----
+    private void simulateCluster(List<Step> steps) {
+        steps.forEach(step -> schedule(step.startMs, () -> startStep(step)));
+
+        while (!scheduled.isEmpty() && scheduled.peek().timeMs < endMs) {
+            Action action = scheduled.poll();
+            nowMs = action.timeMs;
+            action.task.run();
+
+            partitions.forEach(Partition::recordAvailability);
+            if (quorumChanges.lastEntry().getValue() != hasQuorum()) {
+                quorumChanges.put(nowMs, hasQuorum());
+            }
+        }
+    }
+
+    /** Adds a unique number of microseconds to the time, so that no two actions coincide. */
+    private void schedule(double delayMs, Runnable task) {
+        actionCount++;
+        scheduled.add(new Action(Math.floor(nowMs + delayMs) + actionCount / 1000.0, task));
+    }
+
+    private Map<String, Object> lastEvent() {
+        return events.get(events.size() - 1);
+    }
 
     final class Partition {
         final int number;
-        final List<Closure> closures = new ArrayList<>();
-        private final List<Closure> hiccups = new ArrayList<>();
-        /** When no member of the group owns it. */
-        private final List<Closure> orphaned = new ArrayList<>();
+
+        /** The periods in which faults prevented acknowledgements. */
+        final List<Downtime> downtimes = new ArrayList<>();
+
+        private final List<Downtime> hiccups = new ArrayList<>();
+
+        /** The periods in which the partition wasn't assigned to a live member of the group. */
+        private final List<Downtime> unassignedPeriods = new ArrayList<>();
 
         private final SortedSet<Integer> isr = new TreeSet<>(List.of(1, 2, 3));
         private int leader;
@@ -179,342 +242,412 @@ final class OutageModel extends OutageEvents {
             leader = number + 1;
         }
 
-        private void report() {
-            led(now + lag, number, leader, ++leaderEpoch, isr.toArray(Integer[]::new));
+        private void emitLeader() {
+            leaderEpoch++;
+            led(nowMs + watcherLagMs, number, leader, leaderEpoch, isr.toArray(Integer[]::new));
         }
 
-        /** Does what a controller does that knows of dead nodes, and of replicas that are in sync again. */
-        private void update() {
-            int before = Objects.hash(leader, isr);
-            for (int node : fenced) {
+        /** Removes fenced nodes from the ISR, elects a leader if necessary, and adds replicas that have caught up. */
+        private void updateLeaderAndIsr() {
+            int previousState = Objects.hash(leader, isr);
+
+            for (int node : fencedNodes) {
                 if (isr.size() > 1) {
                     isr.remove(node);
                 }
             }
-            if (!isr.contains(leader) || fenced.contains(leader)) {
+            if (!isr.contains(leader) || fencedNodes.contains(leader)) {
                 leader = isr.stream()
-                        .filter(n -> !fenced.contains(n))
+                        .filter(node -> !fencedNodes.contains(node))
                         .findFirst()
-                        .orElse(-1);
+                        .orElse(NO_NODE);
             }
-            if (leader > 0 && isAlive(leader)) {
+            if (leader != NO_NODE && isAlive(leader)) {
                 IntStream.of(1, 2, 3)
-                        .filter(node -> isAlive(node) && !lagging.contains(node))
+                        .filter(node -> isAlive(node) && !laggingNodes.contains(node))
                         .forEach(isr::add);
             }
-            if (before != Objects.hash(leader, isr)) {
-                report();
+
+            if (previousState != Objects.hash(leader, isr)) {
+                emitLeader();
             }
         }
 
-        /** Notes since when it cannot acknowledge, or that it can again. */
-        private void note() {
-            boolean wasOpen = closures.isEmpty() || last().to < NEVER;
-            boolean isOpen = leader > 0 && isr.size() > 1 && isr.stream().allMatch(n -> isAlive(n));
-            if (isOpen && !wasOpen) {
-                last().to = now;
-            }
-            if (!isOpen && wasOpen) {
-                closures.add(new Closure(now, NEVER));
-            }
-            if (isOpen || !last().causes.isEmpty()) {
+        /** Starts or ends a downtime if the partition's ability to acknowledge records has changed. */
+        private void recordAvailability() {
+            boolean isAvailable =
+                    leader != NO_NODE && isr.size() > 1 && isr.stream().allMatch(node -> isAlive(node));
+            if (isAvailable) {
+                if (isDown()) {
+                    lastDowntime().toMs = nowMs;
+                }
                 return;
             }
-            faults.stream() // what is not done to a node comes from its return
-                    .filter(fault -> fault.left && fault.restored < NEVER && fault.inSync == NEVER)
-                    .forEach(last().causes::add);
+
+            startDowntimeIfUp();
+            if (lastDowntime().causes.isEmpty()) {
+                // No fault started this downtime directly, so the return of a restored node caused it.
+                faults.stream()
+                        .filter(fault -> fault.hasLeftIsr && fault.restoredMs < NEVER && fault.inSyncMs == NEVER)
+                        .forEach(lastDowntime().causes::add);
+            }
         }
 
-        private List<Closure> all() {
-            return Stream.concat(closures.stream(), hiccups.stream()).toList();
+        private void startDowntimeIfUp() {
+            if (!isDown()) {
+                downtimes.add(new Downtime(nowMs, NEVER));
+            }
         }
 
-        private Closure last() {
-            return closures.get(closures.size() - 1);
+        private boolean isDown() {
+            return !downtimes.isEmpty() && lastDowntime().toMs == NEVER;
+        }
+
+        private Downtime lastDowntime() {
+            return downtimes.get(downtimes.size() - 1);
+        }
+
+        private List<Downtime> downtimesAndHiccups() {
+            return Stream.concat(downtimes.stream(), hiccups.stream()).toList();
         }
     }
 
     private boolean isAlive(int node) {
-        return !broken.containsKey(node) && !booting.contains(node);
+        return !activeFaults.containsKey(node) && !startingNodes.contains(node);
     }
 
     private boolean hasQuorum() {
-        return broken.size() < 2;
+        return activeFaults.size() < 2;
     }
 
-    private void begin(Step step) {
-        if (now < changed + lag) {
-            return; // a watcher that sees a change after the next fault knows no better
+    /** Returns true if the watchers haven't reported the last change yet. */
+    private boolean isChangeUnreported() {
+        return nowMs < lastChangeMs + watcherLagMs;
+    }
+
+    private void startStep(Step step) {
+        // Skip the step if the events would show it before the previous change. The analysis can't correct that order.
+        if (isChangeUnreported()) {
+            return;
         }
+        if (step.kind == Kind.CUT && isAnyNodeIsolated()) {
+            return;
+        }
+
         if (step.kind == Kind.MEMBER) {
-            member(step);
+            killMember(step);
         } else if (step.kind == Kind.HICCUP) {
-            hiccup(partitions.get(step.of), step.lasts);
-        } else if (step.kind == Kind.CUT && isAnyCut()) {
-            return;
-        } else if (isAlive(step.of) && now > hiccupUntil) {
-            fault(step);
+            startHiccup(partitions.get(step.target), step.durationMs);
+        } else if (isAlive(step.target) && nowMs > hiccupGuardEndMs) {
+            injectFault(step);
         }
     }
 
-    private boolean isAnyCut() {
-        return broken.values().stream().anyMatch(fault -> fault.step.kind == Kind.CUT);
+    private boolean isAnyNodeIsolated() {
+        return activeFaults.values().stream().anyMatch(fault -> fault.step.kind == Kind.CUT);
     }
 
-    /** Stops a partition, unless it is so soon after a fault that this may be the reason. */
-    private void hiccup(Partition partition, int lasts) {
-        boolean isOver = faults.stream().allMatch(fault -> fault.inSync + 500 < now);
-        if (!broken.isEmpty() || !isOver && now < changed + 31_000) {
+    /** Stalls a partition, unless a current or recent fault would be a plausible cause of the stall. */
+    private void startHiccup(Partition partition, int durationMs) {
+        boolean hasRecovered = faults.stream().allMatch(fault -> fault.inSyncMs + IN_SYNC_GUARD_MS < nowMs);
+        boolean hasRecentFault = !hasRecovered && nowMs < lastChangeMs + UNRECOVERED_GUARD_MS;
+        if (!activeFaults.isEmpty() || hasRecentFault) {
             return;
         }
-        partition.hiccups.add(new Closure(now, now + Math.min(lasts, 5000)));
-        hiccupUntil = now + 10_000; // and until the next message is sent
+
+        partition.hiccups.add(new Downtime(nowMs, nowMs + Math.min(durationMs, MAX_HICCUP_MS)));
+        hiccupGuardEndMs = nowMs + HICCUP_GUARD_MS;
     }
 
-    private void fault(Step step) {
-        Fault fault = new Fault(step, now, controller);
+    private void injectFault(Step step) {
+        int node = step.target;
+        Fault fault = new Fault(step, nowMs, controller);
+        fault.hasLeftIsr = !isInAllIsrs(node);
         faults.add(fault);
-        fault.left = partitions.stream().anyMatch(partition -> !partition.isr.contains(step.of));
-        broken.put(step.of, fault);
-        changed = now;
+        activeFaults.put(node, fault);
+        lastChangeMs = nowMs;
+
         if (step.kind == Kind.CUT) {
-            links(now, "cut", null, links(step.of));
+            links(nowMs, "cut", null, allLinks(node));
         } else {
-            fault(now, step.of, step.kind.name().toLowerCase(Locale.ROOT));
+            fault(nowMs, node, step.kind.name().toLowerCase(Locale.ROOT));
         }
-        if (controller == step.of) {
-            controller = -1;
-            controller(now + 1 + lag, -1, epoch);
+        if (controller == node) {
+            controller = NO_NODE;
+            controller(nowMs + 1 + watcherLagMs, NO_NODE, epoch);
         }
+
         for (Partition partition : partitions) {
-            if (!partition.isr.contains(step.of)) {
-                continue;
+            if (partition.isr.contains(node)) {
+                partition.startDowntimeIfUp();
+                partition.lastDowntime().causes.add(fault);
             }
-            if (partition.closures.isEmpty() || partition.last().to < NEVER) {
-                partition.closures.add(new Closure(now, NEVER));
-            }
-            partition.last().causes.add(fault);
         }
-        later(step.noticed, () -> {
-            if (broken.get(step.of) == fault) {
-                fence(step.of);
+
+        schedule(step.detectionMs, () -> {
+            if (activeFaults.get(node) == fault) {
+                fence(node);
             }
         });
-        later(3000, this::resign);
-        later(step.elected, () -> elect(step));
-        later(step.lasts, () -> restore(fault));
+        schedule(CONTROLLER_RESIGN_DELAY_MS, this::resignWithoutQuorum);
+        schedule(step.electionMs, () -> electController(step));
+        schedule(step.durationMs, () -> restore(fault));
     }
 
-    private static String[] links(int node) {
-        return IntStream.of(1, 2, 3)
-                .filter(n -> n != node)
-                .boxed()
-                .flatMap(n -> Stream.of(n + "->" + node, node + "->" + n))
+    private boolean isInAllIsrs(int node) {
+        return partitions.stream().allMatch(partition -> partition.isr.contains(node));
+    }
+
+    private static String[] allLinks(int node) {
+        return Stream.of(1, 2, 3)
+                .filter(other -> other != node)
+                .flatMap(other -> Stream.of(other + "->" + node, node + "->" + other))
                 .toArray(String[]::new);
     }
 
     private void fence(int node) {
-        fenced.add(node);
-        lagging.add(node);
-        update();
+        fencedNodes.add(node);
+        laggingNodes.add(node);
+        updatePartitions();
     }
 
-    /** Ends the work of a controller that the majority of the voters no longer answers. */
-    private void resign() {
-        if (controller < 0 || hasQuorum()) {
+    private void resignWithoutQuorum() {
+        if (controller == NO_NODE || hasQuorum()) {
             return;
         }
-        controller = -1;
-        controller(now + lag, -1, epoch);
-        changed = now;
+
+        controller = NO_NODE;
+        controller(nowMs + watcherLagMs, NO_NODE, epoch);
+        lastChangeMs = nowMs;
     }
 
-    private void elect(Step step) {
-        if (controller > 0 || !hasQuorum()) {
+    private void electController(Step step) {
+        if (controller != NO_NODE || !hasQuorum()) {
             return;
         }
+
         controller = IntStream.of(3, 2, 1)
-                .filter(node -> !broken.containsKey(node))
+                .filter(node -> !activeFaults.containsKey(node))
                 .findFirst()
                 .orElseThrow();
-        controller(now + lag, controller, ++epoch);
-        elections.put(now, controller);
-        changed = now;
-        later(1 + step.noticed / 10.0, this::update);
+        epoch++;
+        controller(nowMs + watcherLagMs, controller, epoch);
+        elections.put(nowMs, controller);
+        lastChangeMs = nowMs;
+
+        schedule(1 + step.detectionMs / 10.0, this::updatePartitions);
     }
 
     private void restore(Fault fault) {
-        if (now < changed + lag) {
-            later(lag, () -> restore(fault));
+        if (isChangeUnreported()) {
+            schedule(watcherLagMs, () -> restore(fault));
             return;
         }
+
         Step step = fault.step;
-        broken.remove(step.of);
-        fault.restored = now;
-        changed = now;
+        int node = fault.node();
+        activeFaults.remove(node);
+        fault.restoredMs = nowMs;
+        lastChangeMs = nowMs;
+
         if (step.kind == Kind.CUT) {
-            links(now - 3, "up", null, links(step.of)); // one after the other
+            // The four events are 1 ms apart, and the last one must have the current time.
+            links(nowMs - 3, "up", null, allLinks(node));
         } else {
-            restored(now, step.of);
+            restored(nowMs, node);
         }
-        later(step.elected, () -> elect(step));
+        schedule(step.electionMs, () -> electController(step));
+
         if (step.endsProcess()) {
-            booting.add(step.of);
-            later(step.back / 3.0, () -> register(fault));
-        } else if (fault.controller == step.of
-                && controller < 0
-                && elections.tailMap(fault.at).isEmpty()) {
-            controller = step.of; // nobody has noticed
-            controller(now + lag, controller, epoch);
+            startingNodes.add(node);
+            schedule(step.catchUpMs / 3.0, () -> register(fault));
+            return;
         }
-        if (!step.endsProcess() && fenced.contains(step.of)) {
-            later(50, () -> unfence(fault));
+
+        boolean wasNotReplaced =
+                controller == NO_NODE && elections.tailMap(fault.startMs).isEmpty();
+        if (fault.controller == node && wasNotReplaced) {
+            controller = node;
+            controller(nowMs + watcherLagMs, controller, epoch);
+        }
+        if (fencedNodes.contains(node)) {
+            schedule(UNFENCE_DELAY_MS, () -> unfence(fault));
         }
     }
 
-    /** Makes a process known that was started: the one before it is dead, also where nobody had noticed. */
+    /** Registers a restarted broker. This fences its previous process, even if that session hadn't expired yet. */
     private void register(Fault fault) {
-        int node = fault.step.of;
-        if (broken.containsKey(node)) {
+        int node = fault.node();
+        if (activeFaults.containsKey(node)) {
             return;
         }
-        if (controller < 0) {
-            later(100, () -> register(fault));
+        if (controller == NO_NODE) {
+            schedule(REGISTRATION_RETRY_MS, () -> register(fault));
             return;
         }
-        booting.remove(node);
+
+        startingNodes.remove(node);
         fence(node);
-        later(50, () -> unfence(fault));
+        schedule(UNFENCE_DELAY_MS, () -> unfence(fault));
     }
 
     private void unfence(Fault fault) {
-        int node = fault.step.of;
-        if (broken.containsKey(node)) {
+        int node = fault.node();
+        if (activeFaults.containsKey(node)) {
             return;
         }
-        fenced.remove(node);
-        update();
-        later(fault.step.back, () -> {
-            if (!broken.containsKey(node) && !fenced.contains(node)) {
-                lagging.remove(node);
+
+        fencedNodes.remove(node);
+        updatePartitions();
+
+        schedule(fault.step.catchUpMs, () -> {
+            if (!activeFaults.containsKey(node) && !fencedNodes.contains(node)) {
+                laggingNodes.remove(node);
             }
-            update();
+            updatePartitions();
         });
     }
 
-    private void update() {
-        if (controller < 0) {
+    private void updatePartitions() {
+        if (controller == NO_NODE) {
             return;
         }
-        partitions.forEach(Partition::update);
-        changed = now;
+
+        partitions.forEach(Partition::updateLeaderAndIsr);
+        lastChangeMs = nowMs;
+
         for (Fault fault : faults) {
-            boolean isIn = partitions.stream().allMatch(partition -> partition.isr.contains(fault.step.of));
-            boolean isLast = faults.stream().noneMatch(next -> next.step.of == fault.step.of && next.at > fault.at);
-            if (isLast && fault.left && isIn) {
-                fault.inSync = Math.min(fault.inSync, now);
+            boolean isInSync = isInAllIsrs(fault.node());
+            boolean isLatestOnNode =
+                    faults.stream().noneMatch(other -> other.node() == fault.node() && other.startMs > fault.startMs);
+            if (isLatestOnNode && fault.hasLeftIsr && isInSync) {
+                fault.inSyncMs = Math.min(fault.inSyncMs, nowMs);
             }
-            fault.left |= !isIn;
+            fault.hasLeftIsr |= !isInSync;
         }
     }
 
-    // ---- The consumer group: each of two members has a partition, or one has both ----
-
-    private void group(String type, int member, Object... fields) {
-        event(now, "resilient-consumer", type, fields);
-        events.get(events.size() - 1).putAll(Map.of("group", "g", "member", "m-" + member));
+    private void emitGroupEvent(String type, int member, Object... fields) {
+        event(nowMs, "resilient-consumer", type, fields);
+        lastEvent().putAll(Map.of("group", "g", "member", "m-" + member));
     }
 
-    private void member(Step step) {
-        if (now < memberBackAt) {
+    /** Each of the two members normally owns the partition with its number. While one is dead, the other owns both. */
+    private void killMember(Step step) {
+        if (nowMs < memberBackMs) {
             return;
         }
-        memberBackAt = now + step.noticed + step.lasts + 1;
-        partitions.get(step.of).orphaned.add(new Closure(now, now + step.noticed));
-        int other = 1 - step.of;
-        group("member", step.of, "state", "killed");
-        later(step.noticed, () -> group("assignment", other, "change", "assigned", "partitions", List.of(0, 1)));
-        later(step.noticed + step.lasts, () -> {
-            group("assignment", other, "change", "revoked", "partitions", List.of(other));
-            group("member", step.of, "state", "start");
-            group("assignment", step.of, "change", "assigned", "partitions", List.of(step.of));
+
+        int member = step.target;
+        int survivor = 1 - member;
+        memberBackMs = nowMs + step.detectionMs + step.durationMs + 1;
+        partitions.get(member).unassignedPeriods.add(new Downtime(nowMs, nowMs + step.detectionMs));
+        emitGroupEvent("member", member, "state", "killed");
+
+        schedule(
+                step.detectionMs,
+                () -> emitGroupEvent("assignment", survivor, "change", "assigned", "partitions", List.of(0, 1)));
+        schedule(step.detectionMs + step.durationMs, () -> {
+            emitGroupEvent("assignment", survivor, "change", "revoked", "partitions", List.of(survivor));
+            emitGroupEvent("member", member, "state", "start");
+            emitGroupEvent("assignment", member, "change", "assigned", "partitions", List.of(member));
         });
     }
 
-    /** Processes the record that was acknowledged last; returns when that was done. */
-    private double process(Partition partition, double sent, double acked, double last) {
-        int number = partition.number;
-        double from = Math.max(answered(partition.orphaned, acked + 2, 20), last + 0.01);
-        stalls.add(new Wait(number, Math.max(sent, last), Math.min(from, end), from < end));
-        if (from >= end) {
-            return end; // what comes later waits for no longer than this one
+    /** Processes the record whose acknowledgement is the last event, and returns the time when processing finished. */
+    private double consume(Partition partition, double sentMs, double ackMs, double lastProcessedMs) {
+        double fetchedMs = nextAvailableMs(partition.unassignedPeriods, ackMs + 2, 20);
+        double startMs = Math.max(fetchedMs, lastProcessedMs + 0.01);
+        consumerStalls.add(new Stall(
+                partition.number, Math.max(sentMs, lastProcessedMs), Math.min(startMs, endMs), startMs < endMs));
+        if (startMs >= endMs) {
+            // The stall lasts until the end of the run, so later records can't extend it.
+            return endMs;
         }
-        now = from + 0.01;
-        Object offset = events.get(events.size() - 1).get("offset");
-        group("processed", number, "topic", "t", "partition", number, "offset", offset);
-        events.get(events.size() - 1).putAll(Map.of("records", 1, "from", time(from), "sent", time(sent)));
-        return now;
+
+        nowMs = startMs + 0.01;
+        Object offset = lastEvent().get("offset");
+        emitGroupEvent("processed", partition.number, "topic", "t", "partition", partition.number, "offset", offset);
+        lastEvent().putAll(Map.of("records", 1, "from", time(startMs), "sent", time(sentMs)));
+        return nowMs;
     }
 
-    // ---- The producer ----
+    /** Sends records at a fixed interval until the end of the run, and records the resulting write stalls. */
+    private void produce(Partition partition, int sendIntervalMs, int deliveryTimeoutMs) {
+        double lastAckMs = 0;
+        double firstExpiredSendMs = NEVER;
+        double lastProcessedMs = 0;
 
-    /** Sends a message every so often until the end, and notes when some waited. */
-    private void produce(Partition partition, int every, int timeout) {
-        double last = 0;
-        double since = NEVER;
-        double processed = 0;
-        for (double sent = 100 + partition.number * 7; sent < end; sent += every) {
-            double acked = answered(partition.all(), sent + 5, delay);
-            if (acked > Math.min(end, sent + timeout)) {
-                expired(partition.number, sent, Math.min(end, sent + timeout));
-                since = Math.min(since, sent);
+        for (double sentMs = 100 + partition.number * 7; sentMs < endMs; sentMs += sendIntervalMs) {
+            double ackMs = nextAvailableMs(partition.downtimesAndHiccups(), sentMs + ACK_LATENCY_MS, clientDelayMs);
+            double deadlineMs = Math.min(endMs, sentMs + deliveryTimeoutMs);
+            if (ackMs > deadlineMs) {
+                expired(partition.number, sentMs, deadlineMs);
+                firstExpiredSendMs = Math.min(firstExpiredSendMs, sentMs);
                 continue;
             }
-            ack(partition.number, sent, acked);
-            if (acked > last) {
-                waits.add(new Wait(partition.number, Math.max(last, Math.min(since, sent)), acked, true));
+
+            ack(partition.number, sentMs, ackMs);
+            if (ackMs > lastAckMs) {
+                double stallStartMs = Math.max(lastAckMs, Math.min(firstExpiredSendMs, sentMs));
+                writeStalls.add(new Stall(partition.number, stallStartMs, ackMs, true));
             }
-            last = acked;
-            since = NEVER;
-            processed = process(partition, sent, acked, processed);
+            lastAckMs = ackMs;
+            firstExpiredSendMs = NEVER;
+            lastProcessedMs = consume(partition, sentMs, ackMs, lastProcessedMs);
         }
-        if (since < NEVER) {
-            waits.add(new Wait(partition.number, Math.max(last, since), end, false));
+
+        if (firstExpiredSendMs < NEVER) {
+            writeStalls.add(new Stall(partition.number, Math.max(lastAckMs, firstExpiredSendMs), endMs, false));
         }
     }
 
-    /** Returns when a message is acknowledged: the client is a little late to notice that it can be. */
-    private static double answered(List<Closure> closures, double at, int delay) {
-        for (boolean isOpen = false; !isOpen; ) {
-            isOpen = true;
-            for (Closure closure : closures) {
-                if (closure.from > at || at >= closure.to + delay) {
+    private void emitStalls() {
+        for (Stall stall : writeStalls) {
+            if (stall.durationMs() >= MIN_REPORTED_STALL_MS) {
+                stall(stall.partition, stall.fromMs, stall.toMs);
+                lastEvent().put("ended", stall.hasEnded);
+            }
+        }
+    }
+
+    /** Postpones {@code earliestMs} until it is outside all downtimes. Each downtime is extended by the delay. */
+    private static double nextAvailableMs(List<Downtime> downtimes, double earliestMs, int delayMs) {
+        double timeMs = earliestMs;
+        boolean wasPostponed;
+        do {
+            wasPostponed = false;
+            for (Downtime downtime : downtimes) {
+                if (downtime.fromMs > timeMs || timeMs >= downtime.toMs + delayMs) {
                     continue;
                 }
-                if (closure.to == NEVER) {
+                if (downtime.toMs == NEVER) {
                     return NEVER;
                 }
-                at = closure.to + delay;
-                isOpen = false;
+                timeMs = downtime.toMs + delayMs;
+                wasPostponed = true;
             }
-        }
-        return at;
+        } while (wasPostponed);
+        return timeMs;
     }
 
-    /** Returns what happened, without the messages. */
+    /** Returns a timeline of the cluster events and noticeable stalls, without the events for individual records. */
     @Override
     public String toString() {
-        Set<String> left = Set.of("ts", "source", "type", "at", "topic", "replicas", "leaderEpoch");
-        Stream<String> seen = events.stream()
-                .filter(event -> !Set.of("ack", "send-error", "processed").contains(event.get("type")))
-                .map(event -> {
-                    Map<String, Object> fields = new TreeMap<>(event);
-                    fields.keySet().removeAll(left);
-                    return event.getOrDefault("at", event.get("ts")) + " " + event.get("type") + " " + fields;
-                });
-        Stream<String> waited = waits.stream()
-                .filter(wait -> wait.length() >= 200)
-                .map(wait -> time(wait.from) + " wait of " + wait.partition + " until " + time(wait.to));
-        return Stream.concat(seen, waited).sorted().collect(Collectors.joining("\n"));
+        Set<String> recordEventTypes = Set.of("ack", "send-error", "processed");
+        Stream<String> eventLines = events.stream()
+                .filter(event -> !recordEventTypes.contains(event.get("type")))
+                .map(OutageModel::formatEvent);
+        Stream<String> stallLines = writeStalls.stream()
+                .filter(stall -> stall.durationMs() >= NOTICEABLE_STALL_MS)
+                .map(stall ->
+                        time(stall.fromMs) + " stall on partition " + stall.partition + " until " + time(stall.toMs));
+        return Stream.concat(eventLines, stallLines).sorted().collect(Collectors.joining("\n"));
+    }
+
+    private static String formatEvent(Map<String, Object> event) {
+        Map<String, Object> fields = new TreeMap<>(event);
+        fields.keySet().removeAll(Set.of("ts", "source", "type", "at", "topic", "replicas", "leaderEpoch"));
+        return event.getOrDefault("at", event.get("ts")) + " " + event.get("type") + " " + fields;
     }
 }

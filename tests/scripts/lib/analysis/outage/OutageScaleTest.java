@@ -10,13 +10,16 @@ import org.junit.jupiter.api.*;
 import scripts.lib.core.events.Event;
 import support.CpuTime;
 
-/** Finds an outage among 600,000 acknowledgements with 64 MB of heap: five million take half a gigabyte. */
+/** Tests the memory use and running time of the outage analysis on large event streams. */
 @Order(13)
 class OutageScaleTest {
-    private static final int MESSAGES = 600_000;
+    private static final int RECORD_COUNT = 600_000;
+    private static final int ACK_LATENCY_MS = 5;
+    private static final int OUTAGE_MS = 3000;
 
+    /** At this memory use per acknowledgement, five million acknowledgements need about half a gigabyte. */
     @Test
-    void anAcknowledgementTakesSomeBytes() throws Exception {
+    void analyzes600000AcksWith64MbOfHeap() throws Exception {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx64m",
@@ -25,51 +28,67 @@ class OutageScaleTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         OutageScaleTest.class.getName(),
-                        "" + MESSAGES)
+                        String.valueOf(RECORD_COUNT))
                 .redirectErrorStream(true)
                 .start();
-        String out = new String(child.getInputStream().readAllBytes(), UTF_8);
-        assertEquals("0 " + out, child.waitFor() + " 2998.0 of 3 partitions, 0 unattributed\n");
+
+        String output = new String(child.getInputStream().readAllBytes(), UTF_8);
+
+        assertEquals(0, child.waitFor(), output);
+        assertEquals("2998.0 of 3 partitions, 0 unattributed\n", output);
     }
 
-    /** A day of failovers: each fault looks at the waits near it, and not at those of all others. */
+    /** A day of failovers has hundreds of faults, so the analysis must examine only the stalls near each fault. */
     @Test
-    void manyFaultsTakeAsLongAsTheyAreMany() {
+    void runningTimeGrowsLinearlyWithFaultCount() {
         OutageStream stream = new OutageStream();
-        for (int sent = 0; sent < 300_000; sent++) {
-            if (sent % 1000 == 500) {
-                stream.add(event(sent, "fault", Map.of("node", 1, "mode", "kill")));
+        for (int sentMs = 0; sentMs < 300_000; sentMs++) {
+            if (sentMs % 1000 == 500) {
+                stream.add(killEvent(sentMs));
             }
-            if (sent % 1000 == 900) {
-                stream.add(event(sent, "restored", Map.of("node", 1)));
+            if (sentMs % 1000 == 900) {
+                stream.add(event(sentMs, "restored", Map.of("node", 1)));
             }
-            stream.add(event(sent + 5, "ack", Map.of("topic", "t", "partition", sent % 3, "latencyUs", 5000)));
+            stream.add(ackEvent(sentMs, sentMs + ACK_LATENCY_MS));
         }
-        OutageFindings found = CpuTime.assertWithin(Duration.ofSeconds(15), () -> OutageAnalysis.of(stream));
-        assertEquals(300, found.outages().size());
+
+        OutageFindings findings = CpuTime.assertWithin(Duration.ofSeconds(15), () -> OutageAnalysis.of(stream));
+
+        assertEquals(300, findings.outages().size());
     }
 
-    /** Sends a message each millisecond, which takes five; a node dies in the middle, for three seconds. */
+    /** Runs in the child JVM. It analyzes a run with one record per millisecond and one outage halfway through. */
     public static void main(String... args) {
+        int recordCount = Integer.parseInt(args[0]);
+        int faultMs = recordCount / 2;
+
         OutageStream stream = new OutageStream();
-        int messages = Integer.parseInt(args[0]);
-        int fault = messages / 2;
-        for (int sent = 0; sent < messages; sent++) {
-            if (sent == fault) {
-                stream.add(event(sent, "fault", Map.of("node", 1, "mode", "kill")));
+        for (int sentMs = 0; sentMs < recordCount; sentMs++) {
+            if (sentMs == faultMs) {
+                stream.add(killEvent(sentMs));
             }
-            int at = sent < fault ? sent + 5 : Math.max(sent + 5, fault + 3000);
-            stream.add(event(at, "ack", Map.of("topic", "t", "partition", sent % 3, "latencyUs", (at - sent) * 1000)));
+            int normalAckMs = sentMs + ACK_LATENCY_MS;
+            int ackMs = sentMs < faultMs ? normalAckMs : Math.max(normalAckMs, faultMs + OUTAGE_MS);
+            stream.add(ackEvent(sentMs, ackMs));
         }
-        OutageFindings found = OutageAnalysis.of(stream);
-        Outage outage = found.outages().get(0);
+
+        OutageFindings findings = OutageAnalysis.of(stream);
+        Outage outage = findings.outages().get(0);
         System.out.println(outage.worst().ms() + " of " + outage.partitions().size() + " partitions, "
-                + found.unattributed().size() + " unattributed");
+                + findings.unattributed().size() + " unattributed");
     }
 
-    private static Event event(int ms, String type, Map<String, Object> fields) {
+    private static Event killEvent(int timeMs) {
+        return event(timeMs, "fault", Map.of("node", 1, "mode", "kill"));
+    }
+
+    private static Event ackEvent(int sentMs, int ackMs) {
+        return event(ackMs, "ack", Map.of("topic", "t", "partition", sentMs % 3, "latencyUs", (ackMs - sentMs) * 1000));
+    }
+
+    private static Event event(int timeMs, String type, Map<String, Object> fields) {
         Map<String, Object> event = new HashMap<>(fields);
-        event.putAll(Map.of("ts", OutageEvents.time(ms), "source", "test", "type", type));
+        event.putAll(Map.of("ts", OutageEvents.time(timeMs), "source", "test", "type", type));
         return new Event(event);
     }
 }

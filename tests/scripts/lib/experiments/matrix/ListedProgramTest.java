@@ -10,19 +10,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 
-/** Lists of programs as people write them, and what is said of those that cannot be read. */
+/** Tests the parsing of the {@code --programs} file, and the error messages for invalid files. */
 class ListedProgramTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private List<ListedProgram> read(String text) throws Exception {
         return ListedProgram.read(
-                Files.writeString(folder.resolve("programs"), text).toFile());
+                Files.writeString(directory.resolve("programs"), text).toFile());
     }
 
     @Test
-    void namesAndCommandsAreRead() throws Exception {
+    void readsNamesAndCommands() throws Exception {
         String list = "# two shapes\n\nkcat, acks=1: cat {topic}\r\n  kcat, all:  cat {topic} -X a=b: c  \n";
+
         assertEquals(
                 List.of(
                         new ListedProgram("kcat, acks=1", "cat {topic}"),
@@ -39,16 +40,19 @@ class ListedProgramTest {
         a: cat {topic};a: cat {topic} -n | Line 2 of LIST has the name 'a' again: give each program its own.
         # nothing                        | LIST names no program: write 'NAME: COMMAND' for each.
         """)
-    void aBadLineIsNamed(String lines, String error) {
+    void reportsInvalidLine(String lines, String expectedMessage) {
         Cli.Exit exit = assertThrows(Cli.Exit.class, () -> read(lines.replace(';', '\n')));
-        assertEquals(2, exit.code);
-        assertEquals(error.replace("LIST", "" + folder.resolve("programs")), exit.getMessage());
+
+        assertEquals(Cli.USAGE, exit.code);
+        assertEquals(expectedMessage.replace("LIST", "" + directory.resolve("programs")), exit.getMessage());
     }
 
     @Test
-    void aListThatIsNotThereIsNamed() {
-        Path list = folder.resolve("none");
+    void reportsMissingFile() {
+        Path list = directory.resolve("none");
+
         Cli.Exit exit = assertThrows(Cli.Exit.class, () -> ListedProgram.read(list.toFile()));
+
         assertEquals("Cannot read " + list + ": No such file or directory.", exit.getMessage());
     }
 }

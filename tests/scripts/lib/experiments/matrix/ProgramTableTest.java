@@ -11,22 +11,24 @@ import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 import support.Repository;
 
-/** The runs of a list of programs: their table, and which of them are missing in a folder. */
+/** Tests the result tables of {@code --programs}, and the loading of earlier results from the output directory. */
 class ProgramTableTest {
     private static final ListedProgram SAFE = new ListedProgram("safe", "cat {topic}");
-    private static final ListedProgram HASTY = new ListedProgram("hasty | 1", "cat {topic} -1");
+    private static final ListedProgram LOSSY = new ListedProgram("hasty | 1", "cat {topic} -1");
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private static ProgramResult run(ListedProgram program, int number, long lost, ProgramHistory.Result history) {
+    private static ProgramResult result(
+            ListedProgram program, int runNumber, long lost, ProgramHistory.Result history) {
         Map<String, Long> counts = new LinkedHashMap<>();
-        counts.put(ProgramResult.BEFORE, 150L);
-        counts.put(ProgramResult.SAID, 1000L);
+        counts.put(ProgramResult.REPORTED_BEFORE_FAULT, 150L);
+        counts.put(ProgramResult.REPORTED, 1000L);
         counts.put(ProgramResult.LOST, lost);
-        counts.put(ProgramResult.TWICE, 0L);
+        counts.put(ProgramResult.DUPLICATED, 0L);
+
         return new ProgramResult(
-                new ProgramResult.Plan(program, Fault.ISOLATE_LEADER, number, 60_000),
+                new ProgramResult.Plan(program, Fault.ISOLATE_LEADER, runNumber, 60_000),
                 counts,
                 history,
                 lost == 0 ? "pass" : "fail",
@@ -35,12 +37,12 @@ class ProgramTableTest {
     }
 
     private static final List<ProgramResult> RUNS = List.of(
-            run(HASTY, 1, 245, new ProgramHistory.Result(3L, 500, true)),
-            run(SAFE, 1, 0, new ProgramHistory.Result(0L, 30_100, true)),
-            run(HASTY, 2, 277, new ProgramHistory.Result(0L, 900, false)));
+            result(LOSSY, 1, 245, new ProgramHistory.Result(3L, 500, true)),
+            result(SAFE, 1, 0, new ProgramHistory.Result(0L, 30_100, true)),
+            result(LOSSY, 2, 277, new ProgramHistory.Result(0L, 900, false)));
 
     @Test
-    void aRowHasTheRangeOverItsRuns() {
+    void rowShowsRangeAcrossRuns() {
         String expected = """
             ## isolate-leader, for 60 s
 
@@ -49,38 +51,50 @@ class ProgramTableTest {
             | hasty \\| 1 | 2 | 1000 | 245 to 277 | 0 | yes | 0.5 to 0.9 | in 1 of 2 |
             | safe | 1 | 1000 | 0 | 0 | no | 30.1 | yes |
             """;
+
         assertEquals(expected, new ProgramTable(RUNS).markdown());
     }
 
     @Test
-    void thePageHasTheTablesOfItsRuns() throws Exception {
-        String page = Files.readString(Repository.ROOT.resolve("docs/clients.md"))
+    void documentedTablesMatchStoredResults() throws Exception {
+        String docs = Files.readString(Repository.ROOT.resolve("docs/clients.md"))
                 + Files.readString(Repository.ROOT.resolve("docs/clients/more-faults.md"));
         List<ProgramResult> runs = new ArrayList<>();
         for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/clients/runs.jsonl"))) {
             runs.add(ProgramResult.parse(JSON.std.mapFrom(line)));
         }
+
         List<String> tables = Stream.of(new ProgramTable(runs).markdown().split("\n\n"))
-                .filter(part -> part.startsWith("|"))
+                .filter(paragraph -> paragraph.startsWith("|"))
                 .toList();
+
         assertEquals(3, tables.size());
         for (String table : tables) {
-            assertTrue(page.contains(table.strip()), table);
+            assertTrue(docs.contains(table.strip()), table);
         }
     }
 
     @Test
-    void aFolderKnowsWhatIsMissing() throws Exception {
-        List<ListedProgram> list = List.of(SAFE, HASTY);
-        new ProgramFolder(folder.resolve("m"), list).add(RUNS);
-        Path lines = folder.resolve("m/programs.jsonl");
-        Files.writeString(lines, "{\"name\":\"saf", StandardOpenOption.APPEND); // as a killed process leaves it
-        ProgramFolder read = new ProgramFolder(folder.resolve("m"), list);
-        assertEquals(List.of(RUNS.get(1), RUNS.get(0), RUNS.get(2)), read.runs(), "in the order of the list");
-        assertTrue(read.has(RUNS.get(0).plan()));
-        assertFalse(read.has(new ProgramResult.Plan(SAFE, Fault.ISOLATE_LEADER, 2, 60_000)));
-        assertFalse(read.has(new ProgramResult.Plan(SAFE, Fault.KILL_LEADER, 1, 60_000)));
+    void reloadsResultsAndDetectsMissingRuns() throws Exception {
+        List<ListedProgram> programs = List.of(SAFE, LOSSY);
+        new ProgramDirectory(directory.resolve("m"), programs).add(RUNS);
+        Path resultFile = directory.resolve("m/programs.jsonl");
+        // A killed process can leave a partial line.
+        Files.writeString(resultFile, "{\"name\":\"saf", StandardOpenOption.APPEND);
+
+        ProgramDirectory reloaded = new ProgramDirectory(directory.resolve("m"), programs);
+
+        assertEquals(
+                List.of(RUNS.get(1), RUNS.get(0), RUNS.get(2)),
+                reloaded.runs(),
+                "results must follow the order of the program list");
+        assertTrue(reloaded.hasCompleteResult(RUNS.get(0).plan()));
+        assertFalse(reloaded.hasCompleteResult(new ProgramResult.Plan(SAFE, Fault.ISOLATE_LEADER, 2, 60_000)));
+        assertFalse(reloaded.hasCompleteResult(new ProgramResult.Plan(SAFE, Fault.KILL_LEADER, 1, 60_000)));
+
         ListedProgram changed = new ListedProgram("safe", "cat {topic} -2");
-        assertFalse(read.has(new ProgramResult.Plan(changed, Fault.ISOLATE_LEADER, 1, 60_000)), "another command");
+        assertFalse(
+                reloaded.hasCompleteResult(new ProgramResult.Plan(changed, Fault.ISOLATE_LEADER, 1, 60_000)),
+                "a changed command needs a new run");
     }
 }

@@ -16,16 +16,14 @@ import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
-/** Tests which mystery is drawn, and that answers are judged by what happened. */
+/** Tests how a mystery's fault is chosen, and how the student's answers are graded. */
 class MysteryTest {
-    private static final Messages EN = Messages.of("en", "mystery-messages");
+    private static final Messages ENGLISH = Messages.of("en", "mystery-messages");
     private static final KillNode.RuntimeKind EMBEDDED = KillNode.RuntimeKind.EMBEDDED;
-    private static final Instant BEGAN = Instant.parse("2026-12-21T23:59:57.300Z");
-
-    // ---- The draw ----
+    private static final Instant FAULT_TIME = Instant.parse("2026-12-21T23:59:57.300Z");
 
     @Test
-    void aSeedAndANameDrawTheSameAgain() {
+    void sameSeedAndStudentDrawSameMystery() {
         for (long seed = 0; seed < 50; seed++) {
             assertEquals(
                     MysteryFault.draw(seed, "Ann", EMBEDDED, null), MysteryFault.draw(seed, " ann ", EMBEDDED, null));
@@ -33,47 +31,53 @@ class MysteryTest {
     }
 
     @Test
-    void levelsHaveRiddlesOfTheirOwn() {
-        List<Set<MysteryFault>> levels = IntStream.rangeClosed(1, 3)
+    void drawsOnlyFaultsOfRequestedLevel() {
+        List<Set<MysteryFault>> faultsByLevel = IntStream.rangeClosed(1, 3)
                 .mapToObj(level -> LongStream.range(0, 100)
                         .mapToObj(seed ->
                                 MysteryFault.draw(seed, "", EMBEDDED, level).riddle())
                         .collect(Collectors.toSet()))
                 .toList();
+
         assertEquals(
-                Set.of(MysteryFault.DEAD_BROKER, MysteryFault.DEAD_CONTROLLER, MysteryFault.TWO_DEAD), levels.get(0));
-        assertEquals(Set.of(MysteryFault.PAUSED, MysteryFault.CUT_OFF), levels.get(1));
-        assertEquals(Set.of(MysteryFault.ONE_WAY, MysteryFault.SLOW_LINK), levels.get(2));
+                Set.of(MysteryFault.DEAD_BROKER, MysteryFault.DEAD_CONTROLLER, MysteryFault.TWO_DEAD),
+                faultsByLevel.get(0));
+        assertEquals(Set.of(MysteryFault.PAUSED, MysteryFault.CUT_OFF), faultsByLevel.get(1));
+        assertEquals(Set.of(MysteryFault.ONE_WAY, MysteryFault.SLOW_LINK), faultsByLevel.get(2));
+
         for (int level : new int[] {0, 3, 4}) {
             assertThrows(Cli.Exit.class, () -> MysteryFault.draw(7, "", KillNode.RuntimeKind.DOCKER, level));
         }
     }
 
     @Test
-    void everyRiddleIsDrawnAboutAsOften() {
-        Map<MysteryFault, Long> drawn = LongStream.range(0, 700)
+    void drawsAllFaultsAboutEquallyOften() {
+        Map<MysteryFault, Long> counts = LongStream.range(0, 700)
                 .mapToObj(seed -> MysteryFault.draw(seed, "", EMBEDDED, null).riddle())
-                .collect(Collectors.groupingBy(riddle -> riddle, Collectors.counting()));
-        assertEquals(Set.of(MysteryFault.values()), drawn.keySet());
-        assertTrue(drawn.values().stream().allMatch(times -> times > 60 && times < 140), drawn.toString());
+                .collect(Collectors.groupingBy(fault -> fault, Collectors.counting()));
+
+        assertEquals(Set.of(MysteryFault.values()), counts.keySet());
+        assertTrue(counts.values().stream().allMatch(count -> count > 60 && count < 140), counts.toString());
     }
 
-    /** Else the question for a loss would always have the same answer. */
+    /** Without acks=1, the question about lost records would always have the same answer. */
     @Test
-    void someAreSureToLoseRecords() {
+    void onlyIsolatedLeaderMysteriesUseAcks1() {
         Set<MysteryFault> withAcks1 = LongStream.range(0, 200)
                 .mapToObj(seed -> MysteryFault.draw(seed, "", EMBEDDED, null))
                 .filter(drawn -> drawn.acks().equals("1"))
                 .map(MysteryFault.Drawn::riddle)
                 .collect(Collectors.toSet());
+
         assertEquals(Set.of(MysteryFault.CUT_OFF), withAcks1);
     }
 
     @Test
-    void studentsWithOneSeedHaveDifferentOnes() {
+    void studentsWithSameSeedGetDifferentMysteries() {
         Set<MysteryFault.Drawn> drawn = Stream.of("Ann", "Ben", "Cleo", "Dan", "Eve", "Finn", "Gus", "Hal")
                 .map(name -> MysteryFault.draw(7, name, EMBEDDED, null))
                 .collect(Collectors.toSet());
+
         assertTrue(drawn.size() >= 5, drawn.toString());
     }
 
@@ -81,40 +85,38 @@ class MysteryTest {
     @EnumSource(
             value = KillNode.RuntimeKind.class,
             names = {"DOCKER", "EXTERNAL"})
-    void nodesOfOtherKindsHaveNoLinksToBreak(KillNode.RuntimeKind runtime) {
+    void drawsNoLinkFaultsForDockerOrExternalClusters(KillNode.RuntimeKind runtime) {
         for (long seed = 0; seed < 100; seed++) {
             List<String> scenario = MysteryFault.draw(seed, "", runtime, null).scenario();
             assertTrue(scenario.stream().noneMatch(line -> line.matches("(cut|slow) .*")), scenario.toString());
         }
     }
 
-    // ---- The answers ----
-
-    private static Map<String, Object> fault(int node) {
-        return Map.of("type", "fault", "node", node, "at", BEGAN.toString());
+    private static Map<String, Object> faultEvent(int node) {
+        return Map.of("type", "fault", "node", node, "at", FAULT_TIME.toString());
     }
 
-    private static Map<String, Object> link(int from, int to, String state) {
-        return Map.of("type", "link", "ts", BEGAN.toString(), "from", from, "to", to, "state", state);
+    private static Map<String, Object> linkEvent(int from, int to, String state) {
+        return Map.of("type", "link", "ts", FAULT_TIME.toString(), "from", from, "to", to, "state", state);
     }
 
-    private static MysteryFacts facts(MysteryFault riddle, List<Map<String, Object>> events) {
-        MysteryFacts facts = new MysteryFacts(riddle);
+    private static MysteryFacts facts(MysteryFault fault, List<Map<String, Object>> events) {
+        MysteryFacts facts = new MysteryFacts(fault);
         events.forEach(facts::accept);
         return facts;
     }
 
-    private static List<MysteryAnswers.GradedAnswer> judge(MysteryFacts facts, long lost, String typed)
+    private static List<MysteryAnswers.GradedAnswer> answerAndGrade(MysteryFacts facts, long lostRecords, String input)
             throws Exception {
-        MysteryAnswers answers = new MysteryAnswers(EN);
-        InputStream in = new ByteArrayInputStream(typed.getBytes(StandardCharsets.UTF_8));
+        MysteryAnswers answers = new MysteryAnswers(ENGLISH);
+        InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         answers.ask(in, new PrintWriter(Writer.nullWriter()), List.of(1, 2, 3));
-        return answers.judge(facts, lost);
+        return answers.judge(facts, lostRecords);
     }
 
-    private static String outcomes(List<MysteryAnswers.GradedAnswer> judged) {
-        return judged.stream()
-                .map(answer -> answer.line(EN).split(":")[0].toLowerCase(Locale.ROOT))
+    private static String outcomes(List<MysteryAnswers.GradedAnswer> answers) {
+        return answers.stream()
+                .map(answer -> answer.line(ENGLISH).split(":")[0].toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(" "));
     }
 
@@ -130,30 +132,37 @@ class MysteryTest {
         "'', 0, open open open open open",
         "'9,what?,2,nobody,7,3,noon,23:59:57,maybe,2,0,1', 0, right right right right right"
     })
-    void eachAnswerIsJudgedByWhatHappened(String typed, long lost, String expected) throws Exception {
-        MysteryFacts facts = facts(MysteryFault.DEAD_CONTROLLER, List.of(fault(3)));
-        assertEquals(expected, outcomes(judge(facts, lost, typed.replace(',', '\n'))));
+    void gradesAnswersAgainstTheEvents(String input, long lostRecords, String expected) throws Exception {
+        MysteryFacts facts = facts(MysteryFault.DEAD_CONTROLLER, List.of(faultEvent(3)));
+
+        assertEquals(expected, outcomes(answerAndGrade(facts, lostRecords, input.replace(',', '\n'))));
     }
 
     @Test
-    void ofLinksItIsWhoTheyHaveInCommon() throws Exception {
-        List<Map<String, Object>> around2 =
-                List.of(link(1, 2, "cut"), link(2, 1, "cut"), link(2, 3, "cut"), link(3, 2, "cut"), link(1, 3, "up"));
-        assertEquals(Set.of(2), facts(MysteryFault.CUT_OFF, around2).nodes());
-        MysteryFacts oneWay = facts(MysteryFault.ONE_WAY, List.of(link(3, 1, "cut")));
-        assertEquals(Set.of(1, 3), oneWay.nodes());
-        assertEquals("right right", outcomes(judge(oneWay, 0, "6\n1->3")).substring(0, 11));
+    void linkFaultAffectsNodesThatAllLinksShare() throws Exception {
+        List<Map<String, Object>> node2Isolated = List.of(
+                linkEvent(1, 2, "cut"),
+                linkEvent(2, 1, "cut"),
+                linkEvent(2, 3, "cut"),
+                linkEvent(3, 2, "cut"),
+                linkEvent(1, 3, "up"));
+        assertEquals(Set.of(2), facts(MysteryFault.CUT_OFF, node2Isolated).affectedNodes());
+
+        MysteryFacts oneWay = facts(MysteryFault.ONE_WAY, List.of(linkEvent(3, 1, "cut")));
+        assertEquals(Set.of(1, 3), oneWay.affectedNodes());
+        assertEquals(
+                "right right", outcomes(answerAndGrade(oneWay, 0, "6\n1->3")).substring(0, 11));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"en", "ru"})
-    void whatIsRightIsSaidInASentence(String language) throws Exception {
-        Messages words = Messages.of(language, "mystery-messages");
-        for (MysteryFault riddle : MysteryFault.values()) {
-            MysteryAnswers answers = new MysteryAnswers(words);
-            for (MysteryAnswers.GradedAnswer judged : answers.judge(facts(riddle, List.of(fault(1))), 0)) {
-                String line = judged.line(words);
-                assertTrue(line.contains(judged.solution()) && line.endsWith("."), line);
+    void statesEachSolutionInASentence(String language) throws Exception {
+        Messages messages = Messages.of(language, "mystery-messages");
+        for (MysteryFault fault : MysteryFault.values()) {
+            MysteryAnswers answers = new MysteryAnswers(messages);
+            for (MysteryAnswers.GradedAnswer graded : answers.judge(facts(fault, List.of(faultEvent(1))), 0)) {
+                String line = graded.line(messages);
+                assertTrue(line.contains(graded.solution()) && line.endsWith("."), line);
             }
         }
     }

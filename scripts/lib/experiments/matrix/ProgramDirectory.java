@@ -11,7 +11,7 @@ import scripts.lib.core.os.OwnFiles;
  * The output directory of {@code failover-matrix --programs}. It contains one line per run in {@code programs.jsonl},
  * the result tables in {@code programs.md}, and a log file for each run.
  */
-public final class ProgramFolder implements MatrixResults {
+public final class ProgramDirectory implements MatrixResults {
     private static final int MAX_PROGRAM_NAME_LENGTH = 80;
 
     /** Identifies a run. The key includes the command, so a program runs again if its command changes. */
@@ -31,7 +31,7 @@ public final class ProgramFolder implements MatrixResults {
      *
      * @param programs the programs whose results are reported
      */
-    ProgramFolder(Path directory, List<ListedProgram> programs) throws IOException {
+    ProgramDirectory(Path directory, List<ListedProgram> programs) throws IOException {
         this.directory = directory;
         this.programs = programs;
         resultFile = directory.resolve("programs.jsonl");

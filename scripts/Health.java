@@ -27,8 +27,8 @@ import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
 
 /**
- * Answers on one screen what is wrong with a cluster, what cannot be written, and whether a node may restart. It reads
- * metadata only, and changes nothing.
+ * Shows a cluster's problems and unwritable partitions on one screen, and predicts whether a node can restart safely.
+ * The command only reads metadata and never changes the cluster.
  *
  * <pre>health
  * health --restart 2 && ssh broker2 sudo systemctl restart kafka</pre>
@@ -53,7 +53,7 @@ public class Health implements Callable<Integer> {
         System.exit(run(Terminal.OUT, Terminal.ERR, args));
     }
 
-    /** Runs the script without a process. @return the exit code */
+    /** Runs the command in the current JVM and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Health script = new Health();
         return script.common.run(script, out, err, args);
@@ -61,9 +61,10 @@ public class Health implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        Integer node = restart == null ? null : nodeId();
-        ClusterHealth health = new HealthQuery(common, Optional.ofNullable(node)).ask();
-        Optional<RestartForecast> forecast = Optional.ofNullable(node).map(id -> RestartForecast.of(health, id));
+        Optional<Integer> nodeToRestart = Optional.ofNullable(restart).map(Health::parseNodeId);
+        ClusterHealth health = new HealthQuery(common, nodeToRestart).run();
+        Optional<RestartForecast> forecast = nodeToRestart.map(id -> RestartForecast.of(health, id));
+
         common.emit("health", HealthEvent.fields(health, forecast));
         if (!common.json) {
             print(new HealthScreen(health).lines(forecast));
@@ -71,12 +72,12 @@ public class Health implements Callable<Integer> {
         return forecast.map(RestartForecast::exitCode).orElseGet(health::exitCode);
     }
 
-    private int nodeId() {
-        String id = NodeName.id(restart);
+    private static int parseNodeId(String argument) {
+        String id = NodeName.id(argument);
         if (id.matches("\\d{1,9}")) {
             return Integer.parseInt(id);
         }
-        throw new Cli.Exit(Cli.USAGE, "'" + restart + "' is not a node: give its id, as in --restart 2.");
+        throw new Cli.Exit(Cli.USAGE, "'" + argument + "' is not a node: give its id, as in --restart 2.");
     }
 
     private void print(List<String> lines) {

@@ -18,20 +18,20 @@ import support.Repository;
 import support.TestCluster;
 
 /**
- * Breaks a cluster with dedicated controllers and logins in ten ways, and compares what health prints first with the
- * table in docs/your-cluster.md.
+ * Injects faults into a cluster with dedicated controllers and SASL authentication, and compares the first line that
+ * health prints with the table in docs/your-cluster.md. The tests share the cluster and depend on their order.
  */
 @Tag("shapes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HealthTest {
-    private static final Path PAGE = Repository.ROOT.resolve("docs/your-cluster.md");
-    private static final String ADDRESS = "[\\w.]+:\\d+";
+    private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/your-cluster.md");
+    private static final String ADDRESS_REGEX = "[\\w.]+:\\d+";
 
-    private final Path data = TestCluster.HOME.resolve("healthy");
-    private final Path settings = data.resolve("kafka02/server.properties");
+    private final Path dataDir = TestCluster.HOME.resolve("healthy");
+    private final Path broker2Config = dataDir.resolve("kafka02/server.properties");
 
     @BeforeAll
-    void start() throws Exception {
+    void startCluster() throws Exception {
         TestCluster.down();
         assertSucceeds(
                 Cluster::run,
@@ -40,9 +40,10 @@ class HealthTest {
                 "--brokers=3",
                 "--controllers=3",
                 "--security=sasl",
-                "--data-dir=" + data);
-        assertSucceeds(CreateTopic::run, as("client", "orders", "--partitions=6"));
-        Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of(as("client")));
+                "--data-dir=" + dataDir);
+
+        assertSucceeds(CreateTopic::run, asUser("client", "orders", "--partitions=6"));
+        Cli.Common common = Connection.of("health", TestCluster.quiet(), event -> {}, List.of(asUser("client")));
         try (Admin admin = common.admin()) {
             admin.createTopics(List.of(new NewTopic("audit", Map.of(0, List.of(3)))))
                     .all()
@@ -51,148 +52,169 @@ class HealthTest {
     }
 
     @AfterAll
-    void end() {
-        TestCluster.run(Cluster::run, "down", "--data-dir=" + data);
+    void stopCluster() {
+        TestCluster.run(Cluster::run, "down", "--data-dir=" + dataDir);
     }
 
     private static TestCluster.Run assertSucceeds(TestCluster.Script script, String... args) {
         TestCluster.Run run = TestCluster.run(script, args);
-        assertEquals(0, run.code(), run.toString());
+        assertEquals(Cli.OK, run.code(), run.toString());
         return run;
     }
 
-    /** Returns the arguments of a script that a user runs, whose client properties are in the data directory. */
-    private String[] as(String user, String... args) {
-        String config = data.resolve(user + ".properties").toString();
+    /** Adds the options that connect as the given user, using that user's properties from the data directory. */
+    private String[] asUser(String user, String... args) {
+        String config = dataDir.resolve(user + ".properties").toString();
         return TestCluster.with(args, "-b", Cli.Common.LAB_NODES, "--command-config", config);
     }
 
     private void kill(String... args) {
-        assertSucceeds(KillNode::run, TestCluster.with(args, "--force", "--data-dir=" + data));
+        assertSucceeds(KillNode::run, TestCluster.with(args, "--force", "--data-dir=" + dataDir));
     }
 
-    private void startAgain(String... nodes) {
-        assertSucceeds(KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + data));
+    private void restore(String... nodes) {
+        assertSucceeds(
+                KillNode::run, TestCluster.with(nodes, "--restore", TestCluster.PATIENT, "--data-dir=" + dataDir));
     }
 
-    /** Waits until health prints the first line that the table has for a fault, and ends with its exit code. */
-    private TestCluster.Run assertFirstLine(String fault, String user, String... options) throws Exception {
-        String[] row = Files.readAllLines(PAGE).stream()
+    /** Waits until the first line and the exit code of health match the documented row for the fault. */
+    private TestCluster.Run awaitDocumentedOutput(String fault, String user, String... options) throws Exception {
+        String[] row = Files.readAllLines(DOCUMENTATION).stream()
                 .filter(line -> line.startsWith("| " + fault))
                 .map(line -> line.split(" *\\| *"))
                 .findFirst()
                 .orElseThrow();
-        String expected = row[3] + " " + row[2].replaceAll(ADDRESS, "HOST:PORT");
-        AtomicReference<TestCluster.Run> last = new AtomicReference<>();
+        String documentedLine = row[2];
+        String documentedExitCode = row[3];
+        String expected = documentedExitCode + " " + documentedLine.replaceAll(ADDRESS_REGEX, "HOST:PORT");
+
+        AtomicReference<TestCluster.Run> lastRun = new AtomicReference<>();
         try {
             TestCluster.await(fault, () -> {
-                last.set(TestCluster.run(Health::run, as(user, options)));
-                String first = last.get().out().lines().findFirst().orElse("");
-                return expected.equals(last.get().code() + " " + first.replaceAll(ADDRESS, "HOST:PORT"));
+                lastRun.set(TestCluster.run(Health::run, asUser(user, options)));
+                String firstLine = lastRun.get().out().lines().findFirst().orElse("");
+                return expected.equals(lastRun.get().code() + " " + firstLine.replaceAll(ADDRESS_REGEX, "HOST:PORT"));
             });
         } catch (AssertionError e) {
-            fail("expected: " + expected + "\nbut was: " + last, e);
+            fail("expected: " + expected + "\nbut was: " + lastRun, e);
         }
-        return last.get();
+        return lastRun.get();
     }
 
     @Test
     @Order(1)
-    void allIsWellIsSaidToWhoMaySeeAll() throws Exception {
-        assertEquals(1, assertFirstLine("nothing", "client").out().lines().count());
-        assertFirstLine("permissions", "consumer");
+    void reportsHealthyClusterOnlyWithFullPermissions() throws Exception {
+        assertEquals(1, awaitDocumentedOutput("nothing", "client").out().lines().count());
+        awaitDocumentedOutput("permissions", "consumer");
     }
 
     @Test
     @Order(2)
-    void aDeadVoterIsNamed() throws Exception {
+    void reportsDeadAndPausedVoters() throws Exception {
         kill("13");
-        assertFirstLine("a voter", "client");
+        awaitDocumentedOutput("a voter", "client");
         assertEquals(
-                12, TestCluster.run(Health::run, as("client", "--restart=12")).code());
-        String ports = TestCluster.run(WatchIsr::run, as("client", "--once")).out();
-        assertTrue(ports.contains("ports: answers 1,2,3,11,12, refuses 13\n"), ports);
-        startAgain("13");
+                Cli.REFUSED,
+                TestCluster.run(Health::run, asUser("client", "--restart=12")).code());
+
+        String watchOutput =
+                TestCluster.run(WatchIsr::run, asUser("client", "--once")).out();
+        assertTrue(watchOutput.contains("ports: answers 1,2,3,11,12, refuses 13\n"), watchOutput);
+        restore("13");
+
         kill("13", "--mode=pause");
-        assertFirstLine("a frozen voter", "client");
-        startAgain("13");
+        awaitDocumentedOutput("a frozen voter", "client");
+        restore("13");
     }
 
     @Test
     @Order(3)
-    void aDeadBrokerIsNamedAndWhatMayNotFollowIt() throws Exception {
+    void reportsDeadBrokersAndUnsafeRestart() throws Exception {
         kill("2", "--mode=stop");
-        String screen = assertFirstLine("a broker", "client").out();
-        assertTrue(screen.contains("start node 2") && screen.endsWith("\n1 partition is healthy.\n"), screen);
-        assertFirstLine("a rolling restart", "client", "--restart=1");
-        TestCluster.Run run = TestCluster.run(Health::run, as("client", "--json"));
+        String output = awaitDocumentedOutput("a broker", "client").out();
+        assertTrue(output.contains("start node 2") && output.endsWith("\n1 partition is healthy.\n"), output);
+
+        awaitDocumentedOutput("a rolling restart", "client", "--restart=1");
+
+        TestCluster.Run run = TestCluster.run(Health::run, asUser("client", "--json"));
         Map<String, Object> event = run.events().get(0);
         assertEquals(6, ((List<?>) event.get("partitionFaults")).size(), run.toString());
+
         kill("1");
-        assertFirstLine("two brokers", "client");
+        awaitDocumentedOutput("two brokers", "client");
     }
 
-    /** The broker has its partitions on a second disk, of which it notices within seconds that it is gone. */
+    /** The broker's partitions are on a second log directory. The broker notices its removal within seconds. */
     @Test
     @Order(4)
-    void aDiskThatFailsIsNamed() throws Exception {
-        Path disk = addDisk();
-        startAgain("1", "2");
-        assertFirstLine("nothing", "client");
-        Path gone = Files.move(disk, data.resolve("gone"));
-        String screen = assertFirstLine("a disk of several", "client").out();
-        assertTrue(screen.contains(disk + "  see to the disk, then restart node 2"), screen);
+    void reportsOfflineLogDirectory() throws Exception {
+        Path disk = addLogDir();
+        restore("1", "2");
+        awaitDocumentedOutput("nothing", "client");
+
+        Path movedDisk = Files.move(disk, dataDir.resolve("gone"));
+        String output = awaitDocumentedOutput("a disk of several", "client").out();
+        assertTrue(output.contains(disk + "  see to the disk, then restart node 2"), output);
+
         kill("2", "--mode=stop");
-        Files.move(gone, disk);
+        Files.move(movedDisk, disk);
     }
 
-    private Path addDisk() throws IOException {
-        Path first = data.resolve("kafka02/data");
-        Path second = Files.createDirectories(data.resolve("second"));
-        String identity = Files.readString(first.resolve("meta.properties"));
-        String other = identity.replaceFirst("directory.id=.*", "directory.id=" + Uuid.randomUuid());
-        Files.writeString(second.resolve("meta.properties"), other);
-        try (Stream<Path> files = Files.list(first)) {
-            for (Path file : files.filter(each -> each.getFileName().toString().startsWith("orders-"))
-                    .toList()) {
-                Files.move(file, second.resolve(file.getFileName()));
+    /** Gives the stopped broker 2 a second log directory, and moves its partitions of the orders topic there. */
+    private Path addLogDir() throws IOException {
+        Path firstLogDir = dataDir.resolve("kafka02/data");
+        Path secondLogDir = Files.createDirectories(dataDir.resolve("second"));
+        String metaProperties = Files.readString(firstLogDir.resolve("meta.properties"));
+        String withNewDirectoryId = metaProperties.replaceFirst("directory.id=.*", "directory.id=" + Uuid.randomUuid());
+        Files.writeString(secondLogDir.resolve("meta.properties"), withNewDirectoryId);
+
+        try (Stream<Path> files = Files.list(firstLogDir)) {
+            List<Path> partitions = files.filter(
+                            file -> file.getFileName().toString().startsWith("orders-"))
+                    .toList();
+            for (Path partition : partitions) {
+                Files.move(partition, secondLogDir.resolve(partition.getFileName()));
             }
         }
-        edit("(?m)^log.dirs=.*", "$0," + second);
-        return second;
+
+        editBroker2Config("(?m)^log.dirs=.*", "$0," + secondLogDir);
+        return secondLogDir;
     }
 
-    private void edit(String pattern, String replacement) throws IOException {
-        Files.writeString(settings, Files.readString(settings).replaceFirst(pattern, replacement));
+    private void editBroker2Config(String pattern, String replacement) throws IOException {
+        Files.writeString(broker2Config, Files.readString(broker2Config).replaceFirst(pattern, replacement));
     }
 
     @Test
     @Order(5)
-    void aWrongAddressIsToldFromADeadBroker() throws Exception {
-        edit("(?m)^(advertised.listeners=.*):\\d+$", "$1:1");
-        startAgain("2", "--no-wait");
-        assertFirstLine("`advertised.listeners`", "client");
+    void distinguishesWrongAdvertisedAddressFromDeadBroker() throws Exception {
+        editBroker2Config("(?m)^(advertised.listeners=.*):\\d+$", "$1:1");
+        restore("2", "--no-wait");
+        awaitDocumentedOutput("`advertised.listeners`", "client");
+
         kill("2", "--mode=stop");
-        edit("(?m)^(advertised.listeners=.*):1$", "$1:" + NodeSpec.clientPort(2));
-        startAgain("2");
+        editBroker2Config("(?m)^(advertised.listeners=.*):1$", "$1:" + NodeSpec.clientPort(2));
+        restore("2");
     }
 
     @Test
     @Order(6)
-    void aPartitionWithoutALeaderIsTheWorst() throws Exception {
+    void reportsLeaderlessPartitionAsMostSevere() throws Exception {
         kill("3");
-        String screen = assertFirstLine("the only replica", "client").out();
-        assertTrue(screen.contains("\naudit   0 "), screen);
-        startAgain("3");
-        assertFirstLine("nothing", "client");
+        String output = awaitDocumentedOutput("the only replica", "client").out();
+        assertTrue(output.contains("\naudit   0 "), output);
+
+        restore("3");
+        awaitDocumentedOutput("nothing", "client");
     }
 
     @Test
     @Order(7)
-    void aLostQuorumSaysWhichControllersToStart() throws Exception {
+    void namesControllersToStartWhenQuorumIsLost() throws Exception {
         kill("12", "13");
-        assertFirstLine("two of three voters", "client");
+        awaitDocumentedOutput("two of three voters", "client");
         assertEquals(
-                12, TestCluster.run(Health::run, as("client", "--restart=1")).code());
+                Cli.REFUSED,
+                TestCluster.run(Health::run, asUser("client", "--restart=1")).code());
     }
 }

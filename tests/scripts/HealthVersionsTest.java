@@ -6,40 +6,45 @@ import java.util.*;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import scripts.lib.core.cli.Cli;
 import support.OddCluster;
 import support.PlantedBrokers;
 import support.TestCluster;
 
-/** Tests what health makes of brokers of other versions. */
+/** Tests health against mock brokers that behave like different Kafka versions. */
 class HealthVersionsTest {
-    private static TestCluster.Run ask(PlantedBrokers brokers, String... options) {
+    private static TestCluster.Run runHealth(PlantedBrokers brokers, String... options) {
         return TestCluster.run(Health::run, TestCluster.with(options, "-b", brokers.address()));
     }
 
     @ParameterizedTest
     @EnumSource
-    void aHealthyClusterOfAnyVersionIsWell(PlantedBrokers.Kind kind) throws Exception {
+    void reportsHealthyClusterForEveryVersion(PlantedBrokers.Kind kind) throws Exception {
         boolean hasQuorum = kind != PlantedBrokers.Kind.ZOOKEEPER;
         try (PlantedBrokers brokers = new PlantedBrokers(kind, 0)) {
-            TestCluster.Run run = ask(brokers);
+            TestCluster.Run run = runHealth(brokers);
+
             String voters = hasQuorum ? ", 3 voters, of which 1 may go" : "";
             String expected = "All is well: 3 partitions of 1 topic, 3 brokers" + voters + ".\n";
-            assertEquals("0 " + expected, run.code() + " " + run.out(), run.toString());
-            assertEquals(0, ask(brokers, "--restart", "kafka02").code());
-            assertEquals(2, ask(brokers, "--restart", "4").code());
-            assertEquals(2, ask(brokers, "--restart", "broker").code());
+            assertEquals(Cli.OK + " " + expected, run.code() + " " + run.out(), run.toString());
+
+            assertEquals(Cli.OK, runHealth(brokers, "--restart", "kafka02").code());
+            assertEquals(Cli.USAGE, runHealth(brokers, "--restart", "4").code());
+            assertEquals(Cli.USAGE, runHealth(brokers, "--restart", "broker").code());
         }
     }
 
-    /** The planted quorum says that all nodes go on fetching metadata. */
+    /** The mock quorum reports that every node still fetches metadata, so broker 3 must be alive. */
     @Test
-    void aBrokerThatIsAliveElsewhereHasAWrongAddress() throws Exception {
+    void reportsWrongAddressForUnreachableLiveBroker() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
             brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
-            TestCluster.Run run = ask(brokers);
-            String first = "Broker 3 advertises an address that cannot be reached from here.\n";
-            assertEquals(15, run.code(), run.toString());
-            assertTrue(run.out().startsWith(first), run.toString());
+
+            TestCluster.Run run = runHealth(brokers);
+
+            String firstLine = "Broker 3 advertises an address that cannot be reached from here.\n";
+            assertEquals(Cli.MISSED, run.code(), run.toString());
+            assertTrue(run.out().startsWith(firstLine), run.toString());
         }
     }
 }

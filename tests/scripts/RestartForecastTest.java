@@ -15,55 +15,72 @@ import scripts.lib.cluster.health.PartitionReplicas;
 import scripts.lib.cluster.health.QuorumHealth;
 import scripts.lib.cluster.health.RestartForecast;
 
-/** Proves that health --restart and kill-node --dry-run forecast the same, on clusters drawn from seeds. */
+/** Checks that health --restart and kill-node --dry-run predict the same impact on seeded random clusters. */
 class RestartForecastTest {
     private static final int BROKERS = 5;
     private static final int VOTERS = 3;
+    private static final int PARTITIONS = 5;
+    private static final int REPLICAS = 3;
+    private static final int TRIALS = 2_000;
 
     private final Random random = new Random(37);
 
     @Test
-    void theForecastIsThatOfKillNode() {
-        for (int trial = 0; trial < 2_000; trial++) {
-            int minIsr = 1 + random.nextInt(3);
-            List<PartitionReplicas> partitions = IntStream.range(0, 5)
-                    .mapToObj(number -> draw(number, minIsr))
+    void matchesForecastOfKillNode() {
+        for (int trial = 0; trial < TRIALS; trial++) {
+            int minIsr = 1 + random.nextInt(REPLICAS);
+            List<PartitionReplicas> partitions = IntStream.range(0, PARTITIONS)
+                    .mapToObj(number -> randomPartition(number, minIsr))
                     .toList();
             List<Integer> voters = List.of(1, 2, 3);
-            List<Integer> alive = random.nextBoolean() ? voters : List.of(1, 2);
-            QuorumHealth quorum = new QuorumHealth(1, voters, alive, "");
+            List<Integer> liveVoters = random.nextBoolean() ? voters : List.of(1, 2);
+            QuorumHealth quorum = new QuorumHealth(1, voters, liveVoters, "");
             List<Integer> brokers = IntStream.rangeClosed(1, BROKERS).boxed().toList();
             ClusterHealth health = new ClusterHealth(quorum, brokers, List.of(), partitions, List.of());
             int node = 1 + random.nextInt(VOTERS - 1);
-            int stops = RestartForecast.of(health, node).stops().size();
-            assertEquals(killed(partitions, minIsr, alive, node), stops, health + " without " + node);
+
+            int unwritable = RestartForecast.of(health, node).unwritable().size();
+
+            assertEquals(
+                    unwritableAccordingToKillNode(partitions, minIsr, liveVoters, node),
+                    unwritable,
+                    health + " without " + node);
         }
     }
 
-    /** Returns a partition that takes writes: what has stopped already is not in kill-node's numbers. */
-    private PartitionReplicas draw(int number, int minIsr) {
+    /** Returns a writable partition, because kill-node doesn't count partitions that are already unwritable. */
+    private PartitionReplicas randomPartition(int number, int minIsr) {
         List<Integer> nodes =
                 new ArrayList<>(IntStream.rangeClosed(1, BROKERS).boxed().toList());
         Collections.shuffle(nodes, random);
-        List<Integer> replicas = List.copyOf(nodes.subList(0, 3));
-        List<Integer> isr = replicas.subList(0, minIsr + random.nextInt(4 - minIsr));
+
+        List<Integer> replicas = List.copyOf(nodes.subList(0, REPLICAS));
+        List<Integer> isr = replicas.subList(0, minIsr + random.nextInt(REPLICAS - minIsr + 1));
         return new PartitionReplicas(new TopicPartition("t", number), isr.get(0), isr, replicas, isr, minIsr);
     }
 
-    private static int killed(List<PartitionReplicas> partitions, int minIsr, List<Integer> alive, int node) {
+    private static int unwritableAccordingToKillNode(
+            List<PartitionReplicas> partitions, int minIsr, List<Integer> liveVoters, int node) {
         List<TopicPartitionInfo> infos = partitions.stream()
-                .map(each -> new TopicPartitionInfo(
-                        each.partition().partition(), node(each.leader()), nodes(each.replicas()), nodes(each.isr())))
+                .map(partition -> new TopicPartitionInfo(
+                        partition.partition().partition(),
+                        node(partition.leader()),
+                        nodes(partition.replicas()),
+                        nodes(partition.isr())))
                 .toList();
         List<KillNode.Target> voters = IntStream.rangeClosed(1, VOTERS)
                 .mapToObj(id -> KillNode.External.target(id, "", -1, "controller"))
                 .toList();
+
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
         Config config = new Config(List.of(new ConfigEntry("min.insync.replicas", "" + minIsr)));
-        KillNode.Effect effect = new KillNode.Topics(
-                        List.of(new TopicDescription("t", false, infos)), Map.of(topic, config))
-                .effect(new KillNode.Quorum(voters, alive, 1), Set.of(), Set.of(node));
-        return (int) effect.arguments().get(1) + (int) effect.arguments().get(2);
+        var topics = new KillNode.Topics(List.of(new TopicDescription("t", false, infos)), Map.of(topic, config));
+
+        KillNode.Effect effect = topics.effect(new KillNode.Quorum(voters, liveVoters, 1), Set.of(), Set.of(node));
+
+        int underMinIsr = (int) effect.arguments().get(1);
+        int offline = (int) effect.arguments().get(2);
+        return underMinIsr + offline;
     }
 
     private static Node node(int id) {

@@ -4,24 +4,31 @@ import java.util.List;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 
 /**
- * A voter that does not follow the active controller. Where it is a broker, too, one thing is said of both.
+ * A voter that doesn't follow the active controller. If the node is also a broker, this class keeps the problems
+ * reported for its two roles consistent.
  *
- * @param address of the controller; empty: unknown
- * @param broker its address as a broker; empty if it is none
+ * @param controllerAddress the node's controller address, or an empty string if it is unknown
+ * @param brokerAddress the node's broker address, or an empty string if it isn't a broker
  */
-record AbsentVoter(int id, String address, String broker) {
-    /** @param isOutOfSync whether it has replicas, and none is in sync */
-    void addTo(List<NodeProblem> faults, boolean isOutOfSync) {
-        // A controller's own port may not be reachable from here, as in Docker.
-        boolean isAlive = PortCheck.listens(broker.isEmpty() ? address : broker);
-        boolean isKnown = faults.stream().anyMatch(fault -> fault.node() == id);
-        // The metadata does not say so without a quorum, nor if this very node was asked for it.
-        if (!isAlive && faults.remove(new NodeProblem(Kind.SILENT_BROKER, id, broker))) {
-            faults.add(new NodeProblem(Kind.DEAD_BROKER, id, broker));
+record AbsentVoter(int id, String controllerAddress, String brokerAddress) {
+    /**
+     * Adds the voter's problem to the list, and corrects the problem of its broker role if necessary.
+     *
+     * @param isOutOfSync whether the node hosts replicas and none of them is in sync
+     */
+    void addTo(List<NodeProblem> problems, boolean isOutOfSync) {
+        // Prefer the broker port, because the controller port may be unreachable from here, as it is in Docker.
+        boolean isAlive = PortCheck.isOpen(brokerAddress.isEmpty() ? controllerAddress : brokerAddress);
+        boolean isAlreadyReported = problems.stream().anyMatch(problem -> problem.node() == id);
+
+        // The metadata doesn't show the broker as fenced if the quorum is lost, or if this node served the metadata.
+        if (!isAlive && problems.remove(new NodeProblem(Kind.SILENT_BROKER, id, brokerAddress))) {
+            problems.add(new NodeProblem(Kind.DEAD_BROKER, id, brokerAddress));
         }
-        if (isAlive && isOutOfSync && !isKnown) {
-            faults.add(new NodeProblem(Kind.FENCED_BROKER, id, broker));
+        if (isAlive && isOutOfSync && !isAlreadyReported) {
+            problems.add(new NodeProblem(Kind.FENCED_BROKER, id, brokerAddress));
         }
-        faults.add(new NodeProblem(isAlive ? Kind.ABSENT_VOTER : Kind.DEAD_VOTER, id, address));
+
+        problems.add(new NodeProblem(isAlive ? Kind.ABSENT_VOTER : Kind.DEAD_VOTER, id, controllerAddress));
     }
 }

@@ -1,108 +1,115 @@
 package scripts.lib.cluster.health;
 
 import java.util.*;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
 
 /**
- * What was seen of a cluster, and what follows from it.
+ * A snapshot of a cluster's state. It derives the partition problems and the exit code from that state.
  *
- * @param brokers all that are registered, by id
- * @param notShown what the principal may not see, a sentence each
+ * @param brokers the IDs of all brokers that are registered or host a replica, in ascending order
+ * @param notShown one description for each kind of information that the principal isn't allowed to see
  */
 public record ClusterHealth(
         QuorumHealth quorum,
         List<Integer> brokers,
-        List<NodeProblem> nodeFaults,
+        List<NodeProblem> nodeProblems,
         List<PartitionReplicas> partitions,
         List<String> notShown) {
-    /** Returns the brokers whose replicas are gone. */
-    Set<Integer> dead() {
-        return NodeProblem.deadBrokers(nodeFaults);
+    /** Returns the brokers whose replicas are unavailable. */
+    Set<Integer> downBrokers() {
+        return NodeProblem.downBrokers(nodeProblems);
     }
 
-    /** Returns the ids of all brokers and voters that are known. */
+    /** Returns the IDs of all known brokers and voters. */
     Set<Integer> nodes() {
-        Set<Integer> nodes = nodes(nodeFaults.stream());
+        Set<Integer> nodes = nodesWithProblem(kind -> true);
         nodes.addAll(brokers);
         nodes.addAll(quorum.voters());
         return nodes;
     }
 
-    private static Set<Integer> nodes(Stream<NodeProblem> faults) {
-        return faults.map(NodeProblem::node).collect(Collectors.toCollection(TreeSet::new));
+    long topicCount() {
+        return partitions.stream().map(PartitionReplicas::topic).distinct().count();
     }
 
-    long topics() {
-        return partitions.stream()
-                .map(each -> each.partition().topic())
-                .distinct()
-                .count();
-    }
+    /** Returns the unhealthy partitions, with the most severe first. */
+    List<PartitionProblem> partitionProblems() {
+        Set<Integer> down = downBrokers();
+        Set<Integer> withDiskProblem = nodesWithProblem(Kind::isDiskProblem);
 
-    /** Returns the partitions that are not healthy, the worst first. */
-    List<PartitionProblem> partitionFaults() {
-        Set<Integer> dead = dead();
-        Set<Integer> withoutDisk =
-                nodes(nodeFaults.stream().filter(fault -> fault.kind().isOfDisk()));
-        List<PartitionProblem> faults = new ArrayList<>();
-        for (PartitionReplicas each : partitions) {
-            PartitionState state = each.state(dead, !quorum.isLost());
-            if (state == PartitionState.HEALTHY) {
-                continue;
+        List<PartitionProblem> problems = new ArrayList<>();
+        for (PartitionReplicas partition : partitions) {
+            PartitionState state = partition.state(down, !quorum.isLost());
+            if (state != PartitionState.HEALTHY) {
+                String advice = advice(partition, state, down, withDiskProblem);
+                problems.add(new PartitionProblem(
+                        partition, state, partition.liveIsr(down), partition.missing(down), advice));
             }
-            String help = help(each, state, dead, withoutDisk);
-            faults.add(new PartitionProblem(each, state, each.inSync(dead), each.missing(dead), help));
         }
-        faults.sort(Comparator.comparing(PartitionProblem::state)
+
+        problems.sort(Comparator.comparing(PartitionProblem::state)
                 .thenComparing(PartitionProblem::topic)
-                .thenComparing(PartitionProblem::number));
-        return faults;
+                .thenComparing(PartitionProblem::partition));
+        return problems;
     }
 
-    private String help(
-            PartitionReplicas partition, PartitionState state, Set<Integer> dead, Set<Integer> withoutDisk) {
-        boolean isLed = state != PartitionState.NO_LEADER;
-        List<Integer> wanted = isLed || partition.eligible().isEmpty() ? partition.missing(dead) : partition.eligible();
-        List<Integer> down = wanted.stream().filter(dead::contains).toList();
-        if (!down.isEmpty()) {
-            return (areGone(down) ? "start node " : "bring back node ") + commas(down);
-        }
-        if (quorum.isLost()) {
-            return "start a voter";
-        }
-        List<Integer> broken = wanted.stream().filter(withoutDisk::contains).toList();
-        if (!broken.isEmpty()) {
-            return "see to the disk of node " + commas(broken);
-        }
-        // From here, a replica that catches up looks like one that does not reach its leader.
-        return isLed
-                ? "wait for node " + commas(wanted) + ", or check its link to the leader"
-                : "wait for the election";
+    /** Returns true if there is a problem in the part of the cluster that the principal can see. */
+    boolean hasProblems() {
+        return quorum.isLost()
+                || !nodeProblems.isEmpty()
+                || !partitionProblems().isEmpty();
     }
 
-    private boolean areGone(List<Integer> brokers) {
-        return nodes(nodeFaults.stream().filter(fault -> fault.kind() == NodeProblem.Kind.DEAD_BROKER))
-                .containsAll(brokers);
-    }
-
-    static String commas(Collection<Integer> ids) {
-        return ids.isEmpty() ? "none" : ids.stream().map(String::valueOf).collect(Collectors.joining(","));
-    }
-
-    /** Returns whether anything is wrong, as far as the principal may see it. */
-    boolean isWrong() {
-        return quorum.isLost() || !nodeFaults.isEmpty() || !partitionFaults().isEmpty();
+    /** Returns true if missing permissions didn't hide any part of the cluster. */
+    boolean isFullyVisible() {
+        return notShown.isEmpty();
     }
 
     public int exitCode() {
         if (quorum.isLost()) {
             return Cli.NO_CONTROLLER;
         }
-        if (isWrong()) {
+        if (hasProblems()) {
             return Cli.MISSED;
         }
-        return notShown.isEmpty() ? Cli.OK : Cli.INCOMPLETE;
+        return isFullyVisible() ? Cli.OK : Cli.INCOMPLETE;
+    }
+
+    private String advice(
+            PartitionReplicas partition, PartitionState state, Set<Integer> down, Set<Integer> withDiskProblem) {
+        boolean hasLeader = state != PartitionState.NO_LEADER;
+        boolean needsEligibleLeader = !hasLeader && !partition.eligibleLeaders().isEmpty();
+        List<Integer> needed = needsEligibleLeader ? partition.eligibleLeaders() : partition.missing(down);
+
+        List<Integer> neededButDown = needed.stream().filter(down::contains).toList();
+        if (!neededButDown.isEmpty()) {
+            boolean areAllDead =
+                    nodesWithProblem(kind -> kind == Kind.DEAD_BROKER).containsAll(neededButDown);
+            return (areAllDead ? "start node " : "bring back node ") + HealthText.joinIds(neededButDown);
+        }
+        if (quorum.isLost()) {
+            return "start a voter";
+        }
+
+        List<Integer> neededWithDiskProblem =
+                needed.stream().filter(withDiskProblem::contains).toList();
+        if (!neededWithDiskProblem.isEmpty()) {
+            return "see to the disk of node " + HealthText.joinIds(neededWithDiskProblem);
+        }
+
+        // A client can't distinguish a replica that is catching up from one that can't reach its leader.
+        return hasLeader
+                ? "wait for node " + HealthText.joinIds(needed) + ", or check its link to the leader"
+                : "wait for the election";
+    }
+
+    private Set<Integer> nodesWithProblem(Predicate<Kind> matches) {
+        return nodeProblems.stream()
+                .filter(problem -> matches.test(problem.kind()))
+                .map(NodeProblem::node)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

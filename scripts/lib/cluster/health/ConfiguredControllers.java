@@ -4,6 +4,7 @@ import java.util.*;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.Node;
@@ -14,12 +15,13 @@ import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Endpoint;
 
 /**
- * The controllers whose addresses a broker has in its configuration. Where controllers want a login, nobody names the
- * voters of a dynamic quorum that is lost, but these addresses can be tried.
+ * Checks the controller addresses in a broker's configuration. This is the fallback for a lost dynamic quorum whose
+ * controllers require authentication, because no node reports the voters in that case.
  */
 final class ConfiguredControllers {
-    private static final String ADDRESSES = "controller.quorum.bootstrap.servers";
-    private static final int PATIENCE_MS = 1_000;
+    private static final String BOOTSTRAP_SERVERS_CONFIG = "controller.quorum.bootstrap.servers";
+    private static final int RESPONSE_TIMEOUT_MS = 1_000;
+    private static final int DESCRIBE_CONFIGS_TIMEOUT_MS = 2_000;
 
     private final Admin admin;
 
@@ -27,44 +29,54 @@ final class ConfiguredControllers {
         this.admin = admin;
     }
 
-    /** Returns a sentence on those that do not answer, if the addresses are known. */
-    Optional<String> missing() throws InterruptedException {
-        List<Node> controllers = addresses().map(Cli.Common::nodes).orElse(List.of());
+    /** Describes the lost quorum and its unresponsive controllers. The result is empty if no addresses are known. */
+    Optional<String> describeLoss() throws InterruptedException {
+        List<Node> controllers = fetchAddresses().map(Cli.Common::nodes).orElse(List.of());
         if (controllers.isEmpty()) {
             return Optional.empty();
         }
-        List<Node> silent = controllers.stream()
-                .filter(node -> !Endpoint.answers(node.host(), node.port(), PATIENCE_MS))
-                .toList();
-        String answering = (controllers.size() - silent.size()) + " of " + controllers.size() + " controllers answer";
-        String start = silent.isEmpty() ? "look at their logs" : "start those at " + names(silent);
-        return Optional.of("No active controller: " + answering + "; " + start);
+
+        List<Node> unresponsive =
+                controllers.stream().filter(node -> !responds(node)).toList();
+        int responsiveCount = controllers.size() - unresponsive.size();
+
+        String status = responsiveCount + " of " + controllers.size() + " controllers answer";
+        String advice = unresponsive.isEmpty() ? "look at their logs" : "start those at " + joinAddresses(unresponsive);
+        return Optional.of("No active controller: " + status + "; " + advice);
     }
 
-    private static String names(List<Node> nodes) {
+    /** Reads the controller addresses from the first broker that responds. */
+    private Optional<String> fetchAddresses() throws InterruptedException {
+        try {
+            for (Node broker : ClusterNodes.brokers(admin, RESPONSE_TIMEOUT_MS)) {
+                if (responds(broker)) {
+                    return fetchAddressesFrom(broker);
+                }
+            }
+        } catch (ExecutionException e) {
+            // The configuration is unavailable, so the voters remain unknown.
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> fetchAddressesFrom(Node broker) throws ExecutionException, InterruptedException {
+        var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
+        var options = new DescribeConfigsOptions().timeoutMs(DESCRIBE_CONFIGS_TIMEOUT_MS);
+        Config config =
+                admin.describeConfigs(List.of(resource), options).all().get().get(resource);
+
+        return Optional.ofNullable(config.get(BOOTSTRAP_SERVERS_CONFIG))
+                .map(ConfigEntry::value)
+                .filter(value -> !value.isBlank());
+    }
+
+    private static boolean responds(Node node) {
+        return Endpoint.answers(node.host(), node.port(), RESPONSE_TIMEOUT_MS);
+    }
+
+    private static String joinAddresses(List<Node> nodes) {
         return nodes.stream()
                 .map(node -> Utils.formatAddress(node.host(), node.port()))
                 .collect(Collectors.joining(", "));
-    }
-
-    private Optional<String> addresses() throws InterruptedException {
-        try {
-            for (Node broker : ClusterNodes.brokers(admin, PATIENCE_MS)) {
-                if (!Endpoint.answers(broker.host(), broker.port(), PATIENCE_MS)) {
-                    continue;
-                }
-                var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
-                var options = new DescribeConfigsOptions().timeoutMs(2 * PATIENCE_MS);
-                ConfigEntry addresses = admin.describeConfigs(List.of(resource), options)
-                        .all()
-                        .get()
-                        .get(resource)
-                        .get(ADDRESSES);
-                return Optional.ofNullable(addresses).map(ConfigEntry::value).filter(value -> !value.isBlank());
-            }
-        } catch (ExecutionException notShown) {
-            // then the voters stay unknown
-        }
-        return Optional.empty();
     }
 }

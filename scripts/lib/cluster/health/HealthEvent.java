@@ -3,69 +3,70 @@ package scripts.lib.cluster.health;
 import java.util.*;
 import scripts.lib.core.events.EventFields;
 
-/** The answer for programs: one event with every partition that is not healthy. */
+/** Builds the {@code health} event. Unlike the text output, the event lists every unhealthy node and partition. */
 public final class HealthEvent {
     private HealthEvent() {}
 
-    /** Returns the fields of the event {@code health}. */
     public static Map<String, Object> fields(ClusterHealth health, Optional<RestartForecast> restart) {
-        List<PartitionProblem> partitions = health.partitionFaults();
         QuorumHealth quorum = health.quorum();
+        List<PartitionProblem> partitionProblems = health.partitionProblems();
+        List<EventFields> nodeEntries =
+                health.nodeProblems().stream().map(HealthEvent::nodeFields).toList();
+        List<EventFields> partitionEntries =
+                partitionProblems.stream().map(HealthEvent::partitionFields).toList();
+
         EventFields fields = new EventFields()
-                .with("state", state(health))
-                .with("summary", new HealthSummary(health, partitions).sentence())
+                .with("state", overallState(health))
+                .with("summary", new HealthSummary(health, partitionProblems).describe())
                 .with("controller", quorum.controller())
                 .with("voters", quorum.voters())
-                .with("deadVoters", quorum.dead())
+                .with("deadVoters", quorum.absentVoters())
                 .with("brokers", health.brokers())
-                .with("topics", health.topics())
+                .with("topics", health.topicCount())
                 .with("partitions", health.partitions().size())
-                .with(
-                        "nodeFaults",
-                        health.nodeFaults().stream().map(HealthEvent::node).toList())
-                .with(
-                        "partitionFaults",
-                        partitions.stream().map(HealthEvent::partition).toList())
+                .with("nodeFaults", nodeEntries)
+                .with("partitionFaults", partitionEntries)
                 .with("notShown", health.notShown());
-        restart.ifPresent(forecast -> fields.with("restart", restart(forecast)));
+        restart.ifPresent(forecast -> fields.with("restart", restartFields(forecast)));
         return fields.asMap();
     }
 
-    private static String state(ClusterHealth health) {
+    private static String overallState(ClusterHealth health) {
         if (health.quorum().isLost()) {
             return "no-quorum";
         }
-        if (health.isWrong()) {
+        if (health.hasProblems()) {
             return "wrong";
         }
-        return health.notShown().isEmpty() ? "well" : "incomplete";
+        return health.isFullyVisible() ? "well" : "incomplete";
     }
 
-    private static EventFields node(NodeProblem fault) {
+    private static EventFields nodeFields(NodeProblem problem) {
         return new EventFields()
-                .with("node", fault.node())
-                .with("fault", fault.kind().toString())
-                .with("where", fault.where())
-                .with("help", fault.help());
+                .with("node", problem.node())
+                .with("fault", problem.kind().toString())
+                .with("where", problem.location())
+                .with("help", problem.advice());
     }
 
-    private static EventFields partition(PartitionProblem fault) {
+    private static EventFields partitionFields(PartitionProblem problem) {
         return new EventFields()
-                .with("topic", fault.topic())
-                .with("partition", fault.number())
-                .with("state", fault.state().toString())
-                .with("leader", fault.replicas().leader())
-                .with("isr", fault.inSync())
-                .with("missing", fault.missing())
-                .with("minIsr", fault.replicas().minIsr())
-                .with("help", fault.help());
+                .with("topic", problem.topic())
+                .with("partition", problem.partition())
+                .with("state", problem.state().toString())
+                .with("leader", problem.replicas().leader())
+                .with("isr", problem.liveIsr())
+                .with("missing", problem.missing())
+                .with("minIsr", problem.replicas().minIsr())
+                .with("help", problem.advice());
     }
 
-    private static EventFields restart(RestartForecast forecast) {
+    private static EventFields restartFields(RestartForecast forecast) {
         List<EventFields> topics = new ArrayList<>();
-        forecast.byTopic()
-                .forEach((topic, partitions) ->
-                        topics.add(new EventFields().with("topic", topic).with("partitions", partitions)));
+        for (var topic : forecast.unwritableCountsByTopic().entrySet()) {
+            topics.add(new EventFields().with("topic", topic.getKey()).with("partitions", topic.getValue()));
+        }
+
         return new EventFields()
                 .with("node", forecast.node())
                 .with("harmless", forecast.isHarmless())

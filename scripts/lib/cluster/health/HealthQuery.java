@@ -7,10 +7,10 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;
 
-/** Asks a cluster for all that its health depends on, at the same time. */
+/** Queries a cluster's quorum, brokers and partitions in parallel, and combines the results. */
 public final class HealthQuery {
-    /** A broker that does not answer is left alone for a while, and the next one asked. */
-    private static final Object[] IMPATIENT = {
+    /** With these settings, the client soon gives up on an unresponsive broker and tries another one. */
+    private static final Object[] FAIL_FAST_CONFIG = {
         "request.timeout.ms", 3000,
         "socket.connection.setup.timeout.ms", 1000,
         "reconnect.backoff.ms", 3000,
@@ -18,87 +18,102 @@ public final class HealthQuery {
     };
 
     private final Cli.Common common;
-    private final Optional<Integer> restart;
+    private final Optional<Integer> nodeToRestart;
 
-    /** @param restart the node whose restart is in question */
-    public HealthQuery(Cli.Common common, Optional<Integer> restart) {
+    public HealthQuery(Cli.Common common, Optional<Integer> nodeToRestart) {
         this.common = common;
-        this.restart = restart;
+        this.nodeToRestart = nodeToRestart;
     }
 
-    public ClusterHealth ask() throws Exception {
-        ExecutorService pool = Executors.newCachedThreadPool();
-        Admin admin = common.admin(IMPATIENT);
-        try (QuorumQuery quorumQuery = new QuorumQuery(common, IMPATIENT)) {
-            Future<QuorumHealth> quorum = pool.submit(quorumQuery::ask);
+    public ClusterHealth run() throws Exception {
+        ExecutorService executor = Executors.newCachedThreadPool();
+        Admin admin = common.admin(FAIL_FAST_CONFIG);
+        try (QuorumQuery quorumQuery = new QuorumQuery(common, FAIL_FAST_CONFIG)) {
+            Future<QuorumHealth> quorum = executor.submit(quorumQuery::run);
+
             PartitionQuery partitionQuery = new PartitionQuery(admin);
-            Future<?> partitions = pool.submit(partitionQuery::ask);
-            BrokerQuery brokerQuery = new BrokerQuery(admin, pool);
+            Future<?> partitionsFetched = executor.submit(() -> {
+                partitionQuery.run();
+                return null;
+            });
+
+            BrokerQuery brokerQuery = new BrokerQuery(admin, executor);
             try {
-                brokerQuery.ask(() -> {
+                brokerQuery.run(() -> {
                     quorum.get();
                     return quorumQuery;
                 });
             } catch (ExecutionException e) {
-                quorum.get(); // which may know more, such as that the login was refused
+                // The quorum query may throw a more specific error, such as an authentication failure.
+                quorum.get();
                 throw e;
             }
-            partitions.get();
 
-            Map<Integer, Boolean> holders = partitionQuery.replicaNodes();
-            List<NodeProblem> faults = new ArrayList<>(brokerQuery.faults());
-            faults.addAll(unlisted(brokerQuery.ids(), holders));
-            for (int voter : quorum.get().dead()) {
-                boolean isOutOfSync = !holders.getOrDefault(voter, true);
-                AbsentVoter absent = new AbsentVoter(voter, quorumQuery.address(voter), brokerQuery.address(voter));
-                absent.addTo(faults, isOutOfSync);
-            }
-            faults.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
-            Set<Integer> brokers = new TreeSet<>(brokerQuery.ids());
-            brokers.addAll(holders.keySet());
-            List<PartitionReplicas> replicas = partitionQuery.partitions(needsMinIsr(NodeProblem.deadBrokers(faults)));
-            List<String> notShown = notShown(quorumQuery, brokerQuery, partitionQuery);
-            return new ClusterHealth(quorum.get(), List.copyOf(brokers), faults, replicas, notShown);
+            partitionsFetched.get();
+            return combine(quorum.get(), quorumQuery, brokerQuery, partitionQuery);
         } finally {
-            pool.shutdownNow();
+            executor.shutdownNow();
             admin.close(Duration.ZERO);
         }
     }
 
-    /** A partition whose replicas are all in sync has min ISR, whatever that is. */
-    private Predicate<PartitionReplicas> needsMinIsr(Set<Integer> dead) {
-        return partition -> partition.inSync(dead).size() < partition.replicas().size()
-                || restart.filter(partition.replicas()::contains).isPresent();
+    private ClusterHealth combine(
+            QuorumHealth quorum, QuorumQuery quorumQuery, BrokerQuery brokerQuery, PartitionQuery partitionQuery)
+            throws Exception {
+        Set<Integer> outOfSync = partitionQuery.outOfSyncBrokers();
+        List<NodeProblem> problems = new ArrayList<>(brokerQuery.problems());
+        problems.addAll(findUnlistedDeadBrokers(brokerQuery.brokerIds(), outOfSync));
+        for (int id : quorum.absentVoters()) {
+            AbsentVoter voter = new AbsentVoter(id, quorumQuery.addressOf(id), brokerQuery.addressOf(id));
+            voter.addTo(problems, outOfSync.contains(id));
+        }
+        problems.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
+
+        Set<Integer> brokers = new TreeSet<>(brokerQuery.brokerIds());
+        brokers.addAll(partitionQuery.brokersWithReplicas());
+
+        Set<Integer> down = NodeProblem.downBrokers(problems);
+        List<PartitionReplicas> partitions = partitionQuery.partitionsWithMinIsr(needsMinIsr(down));
+        List<String> notShown = describeMissingPermissions(quorumQuery, brokerQuery, partitionQuery);
+        return new ClusterHealth(quorum, List.copyOf(brokers), problems, partitions, notShown);
+    }
+
+    /** A fully replicated partition always meets its min ISR, so the value matters only if it loses a replica. */
+    private Predicate<PartitionReplicas> needsMinIsr(Set<Integer> down) {
+        return partition ->
+                partition.liveIsr(down).size() < partition.replicas().size()
+                        || nodeToRestart.filter(partition.replicas()::contains).isPresent();
     }
 
     /**
-     * Returns the dead among the brokers that are not listed. Kafka before 4.0 lists none that is dead; no version
-     * lists one without the listener that was asked.
+     * Finds the dead brokers that the cluster doesn't list. Before version 4.0, Kafka doesn't list dead brokers. All
+     * versions also omit live brokers that lack the client's listener, so an unlisted broker counts as dead only if it
+     * is out of sync.
      */
-    private static List<NodeProblem> unlisted(List<Integer> listed, Map<Integer, Boolean> holders) {
-        List<NodeProblem> dead = new ArrayList<>();
-        holders.forEach((id, isInSync) -> {
-            if (!isInSync && !listed.contains(id)) {
-                dead.add(new NodeProblem(NodeProblem.Kind.DEAD_BROKER, id, ""));
-            }
-        });
-        return dead;
+    private static List<NodeProblem> findUnlistedDeadBrokers(List<Integer> listed, Set<Integer> outOfSync) {
+        return outOfSync.stream()
+                .filter(id -> !listed.contains(id))
+                .map(id -> new NodeProblem(NodeProblem.Kind.DEAD_BROKER, id, ""))
+                .toList();
     }
 
-    private static List<String> notShown(QuorumQuery quorum, BrokerQuery brokers, PartitionQuery partitions) {
+    private static List<String> describeMissingPermissions(
+            QuorumQuery quorumQuery, BrokerQuery brokerQuery, PartitionQuery partitionQuery) {
         List<String> notShown = new ArrayList<>();
-        if (quorum.isHidden() || brokers.isHidden()) {
+        if (quorumQuery.isAccessDenied() || brokerQuery.isAccessDenied()) {
             notShown.add("the quorum, the disks and further topics (the principal needs DESCRIBE on the cluster)");
         }
-        Set<String> hidden = new TreeSet<>(brokers.topicsOnDisk());
-        hidden.removeAll(partitions.topics());
-        if (!hidden.isEmpty()) {
-            notShown.add(hidden.size() + " of "
-                    + (hidden.size() + partitions.topics().size()) + " topics (the principal needs DESCRIBE on them)");
+
+        Set<String> hiddenTopics = new TreeSet<>(brokerQuery.topicsOnDisk());
+        hiddenTopics.removeAll(partitionQuery.topics());
+        if (!hiddenTopics.isEmpty()) {
+            int total = hiddenTopics.size() + partitionQuery.topics().size();
+            notShown.add(hiddenTopics.size() + " of " + total + " topics (the principal needs DESCRIBE on them)");
         }
-        if (partitions.topicsWithoutMinIsr() > 0) {
-            notShown.add("min ISR of " + partitions.topicsWithoutMinIsr()
-                    + " topics (the principal needs DESCRIBE_CONFIGS on them)");
+
+        int hiddenConfigs = partitionQuery.hiddenConfigCount();
+        if (hiddenConfigs > 0) {
+            notShown.add("min ISR of " + hiddenConfigs + " topics (the principal needs DESCRIBE_CONFIGS on them)");
         }
         return notShown;
     }

@@ -4,66 +4,73 @@ import java.util.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextTable;
 
-/** The answer for people, which fits on a screen whatever the size of the cluster. */
+/** Formats a cluster's health as text that fits on one screen, regardless of the cluster's size. */
 public final class HealthScreen {
-    private static final int MOST_NODES = 6;
+    private static final int MAX_NODE_ROWS = 6;
+    private static final List<String> NODE_HEADER = List.of("NODE", "STATE", "WHERE", "WHAT HELPS");
 
     private final ClusterHealth health;
-    private final List<PartitionProblem> partitions;
+    private final List<PartitionProblem> partitionProblems;
 
     public HealthScreen(ClusterHealth health) {
         this.health = health;
-        partitions = health.partitionFaults();
+        partitionProblems = health.partitionProblems();
     }
 
-    /** Returns what is printed; the first line says what is wrong, or whether a node may restart. */
+    /** Returns the lines to print. The first is the restart forecast if there is one, and otherwise the summary. */
     public List<String> lines(Optional<RestartForecast> restart) {
         List<String> lines = new ArrayList<>();
-        restart.ifPresent(forecast -> lines.add(forecast.sentence()));
-        lines.add(new HealthSummary(health, partitions).sentence());
-        if (!health.isWrong()) {
-            return lines;
+        restart.ifPresent(forecast -> lines.add(forecast.describe()));
+        lines.add(new HealthSummary(health, partitionProblems).describe());
+
+        if (health.hasProblems()) {
+            addSection(lines, nodeTable());
+            addSection(lines, new PartitionTable(partitionProblems).lines());
+            addSection(lines, footer());
         }
-        addPart(lines, nodes());
-        addPart(lines, new PartitionTable(partitions).lines());
-        addPart(lines, rest());
         return lines;
     }
 
-    private static void addPart(List<String> lines, List<String> part) {
-        if (part.isEmpty()) {
-            return;
+    private static void addSection(List<String> lines, List<String> section) {
+        if (!section.isEmpty()) {
+            lines.add("");
+            lines.addAll(section);
         }
-        lines.add("");
-        lines.addAll(part);
     }
 
-    private List<String> nodes() {
-        List<NodeProblem> faults = health.nodeFaults();
-        if (faults.isEmpty()) {
+    private List<String> nodeTable() {
+        List<NodeProblem> problems = health.nodeProblems();
+        if (problems.isEmpty()) {
             return List.of();
         }
+
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("NODE", "STATE", "WHERE", "WHAT HELPS"));
-        for (NodeProblem fault : faults.subList(0, Math.min(faults.size(), MOST_NODES))) {
-            String state = fault.kind().toString().replace('-', ' ');
-            rows.add(List.of("" + fault.node(), state, Cli.printable(fault.where()), fault.help()));
+        rows.add(NODE_HEADER);
+        for (NodeProblem problem : problems.subList(0, Math.min(problems.size(), MAX_NODE_ROWS))) {
+            String state = problem.kind().toString().replace('-', ' ');
+            String location = Cli.printable(problem.location());
+            rows.add(List.of(String.valueOf(problem.node()), state, location, problem.advice()));
         }
-        List<String> lines = new ArrayList<>(TextTable.of(rows, 4).lines().toList());
-        if (faults.size() > MOST_NODES) {
-            lines.add("... and " + (faults.size() - MOST_NODES) + " more (--json has all)");
+
+        List<String> lines =
+                new ArrayList<>(TextTable.of(rows, NODE_HEADER.size()).lines().toList());
+        if (problems.size() > MAX_NODE_ROWS) {
+            lines.add("... and " + (problems.size() - MAX_NODE_ROWS) + " more (--json has all)");
         }
         return lines;
     }
 
-    /** Returns what is well, in numbers, and what the principal may not see. */
-    private List<String> rest() {
+    /** Returns lines that count the healthy partitions and list the information hidden from the principal. */
+    private List<String> footer() {
         List<String> lines = new ArrayList<>();
-        int healthy = health.partitions().size() - partitions.size();
-        if (healthy > 0 && !partitions.isEmpty()) {
-            lines.add(PartitionState.HEALTHY.clause(healthy) + ".");
+        int healthyCount = health.partitions().size() - partitionProblems.size();
+        if (healthyCount > 0 && !partitionProblems.isEmpty()) {
+            lines.add(PartitionState.HEALTHY.describe(healthyCount) + ".");
         }
-        health.notShown().forEach(each -> lines.add("Not shown: " + each + "."));
+
+        for (String hidden : health.notShown()) {
+            lines.add("Not shown: " + hidden + ".");
+        }
         return lines;
     }
 }

@@ -1,92 +1,98 @@
 package scripts.lib.cluster.health;
 
 import java.util.*;
-import java.util.stream.Collectors;
 
-/** Says in one sentence what is wrong: first what clients notice, then the cause, then what is at risk. */
+/**
+ * Summarizes a cluster's health in one sentence. Problems that affect clients come first, then their causes, and then
+ * the partitions that are only at risk.
+ */
 final class HealthSummary {
-    private static final Set<PartitionState> NOTICED =
+    private static final EnumSet<PartitionState> AFFECTING_CLIENTS =
             EnumSet.of(PartitionState.NO_LEADER, PartitionState.UNDER_MIN_ISR);
 
     private final ClusterHealth health;
-    private final Map<PartitionState, Integer> counts = new EnumMap<>(PartitionState.class);
+    private final Map<PartitionState, Integer> partitionCounts = new EnumMap<>(PartitionState.class);
 
-    HealthSummary(ClusterHealth health, List<PartitionProblem> partitions) {
+    HealthSummary(ClusterHealth health, List<PartitionProblem> partitionProblems) {
         this.health = health;
-        for (PartitionProblem fault : partitions) {
-            counts.merge(fault.state(), 1, Integer::sum);
+        for (PartitionProblem problem : partitionProblems) {
+            partitionCounts.merge(problem.state(), 1, Integer::sum);
         }
     }
 
-    String sentence() {
-        if (!health.isWrong()) {
-            return health.notShown().isEmpty() ? allIsWell() : notAllIsShown();
+    String describe() {
+        if (health.hasProblems()) {
+            return describeProblems();
         }
+        return health.isFullyVisible() ? describeHealthy() : describePartlyVisible();
+    }
+
+    private String describeProblems() {
         List<String> clauses = new ArrayList<>();
         if (health.quorum().isLost()) {
-            clauses.add(health.quorum().loss());
+            clauses.add(health.quorum().lossMessage());
         }
-        counts.forEach((state, n) -> {
-            if (NOTICED.contains(state)) {
-                clauses.add(asOfNow() + state.clause(n));
-            }
-        });
+        clauses.addAll(partitionClauses(AFFECTING_CLIENTS));
         for (NodeProblem.Kind kind : NodeProblem.Kind.values()) {
-            clause(kind).ifPresent(clauses::add);
+            nodeClause(kind).ifPresent(clauses::add);
         }
-        counts.forEach((state, n) -> {
-            if (!NOTICED.contains(state)) {
-                clauses.add(asOfNow() + state.clause(n));
-            }
-        });
+        clauses.addAll(partitionClauses(EnumSet.complementOf(AFFECTING_CLIENTS)));
+
         String sentence = String.join("; ", clauses);
         return sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1) + ".";
     }
 
-    /** Without a quorum, the metadata no longer changes. */
-    private String asOfNow() {
-        return health.quorum().isLost() ? "by the last metadata, " : "";
+    private List<String> partitionClauses(Set<PartitionState> states) {
+        // The metadata stops changing when the quorum is lost, so the partition states may be stale.
+        String caveat = health.quorum().isLost() ? "by the last metadata, " : "";
+        return states.stream()
+                .filter(partitionCounts::containsKey)
+                .map(state -> caveat + state.describe(partitionCounts.get(state)))
+                .toList();
     }
 
-    private Optional<String> clause(NodeProblem.Kind kind) {
-        List<Integer> nodes = health.nodeFaults().stream()
-                .filter(fault -> fault.kind() == kind)
+    private Optional<String> nodeClause(NodeProblem.Kind kind) {
+        List<Integer> nodes = health.nodeProblems().stream()
+                .filter(problem -> problem.kind() == kind)
                 .map(NodeProblem::node)
                 .distinct()
                 .toList();
-        boolean isSaid = kind.isOfVoter() && health.quorum().isLost();
-        if (nodes.isEmpty() || isSaid) {
+        boolean isCoveredByLossMessage =
+                kind.isVoterProblem() && health.quorum().isLost();
+        if (nodes.isEmpty() || isCoveredByLossMessage) {
             return Optional.empty();
         }
-        return Optional.of(kind.clause(nodes) + (kind.isOfVoter() ? spareVoters() : ""));
+        return Optional.of(kind.describe(nodes) + (kind.isVoterProblem() ? spareVotersClause() : ""));
     }
 
-    private String spareVoters() {
-        int spare = health.quorum().spare();
+    private String spareVotersClause() {
+        int spare = health.quorum().spareVoters();
         return spare == 0 ? ", and one more loss ends the quorum" : ", " + spare + " more may go";
     }
 
-    private String allIsWell() {
-        return "All is well: " + partitions() + ", " + counted(health.brokers().size(), "broker") + voters() + ".";
+    private String describeHealthy() {
+        String brokers = HealthText.count(health.brokers().size(), "broker");
+        return "All is well: " + partitionTotals() + ", " + brokers + voterTotals() + ".";
     }
 
-    private String partitions() {
-        return counted(health.partitions().size(), "partition") + " of " + counted(health.topics(), "topic");
+    private String describePartlyVisible() {
+        String visible =
+                health.partitions().isEmpty() ? "No topic is shown" : "Nothing wrong is seen in " + partitionTotals();
+        return visible + ", but not all is shown: " + String.join("; ", health.notShown()) + ".";
     }
 
-    private String voters() {
+    private String partitionTotals() {
+        String partitions = HealthText.count(health.partitions().size(), "partition");
+        return partitions + " of " + HealthText.count(health.topicCount(), "topic");
+    }
+
+    private String voterTotals() {
         QuorumHealth quorum = health.quorum();
-        return quorum.isKnown()
-                ? ", " + counted(quorum.voters().size(), "voter") + ", of which " + quorum.spare() + " may go"
-                : "";
-    }
+        if (!quorum.isKnown()) {
+            return "";
+        }
 
-    private String notAllIsShown() {
-        String seen = health.partitions().isEmpty() ? "No topic is shown" : "Nothing wrong is seen in " + partitions();
-        return seen + ", but not all is shown: " + health.notShown().stream().collect(Collectors.joining("; ")) + ".";
-    }
-
-    static String counted(long number, String noun) {
-        return String.format(Locale.ROOT, "%,d %s%s", number, noun, number == 1 ? "" : "s");
+        String voters = HealthText.count(quorum.voters().size(), "voter");
+        return ", " + voters + ", of which " + quorum.spareVoters() + " may go";
     }
 }

@@ -4,12 +4,12 @@ import java.util.*;
 import java.util.stream.Collectors;
 
 /**
- * What is wrong with a node.
+ * A problem that the health check found on a node.
  *
- * @param where its address, or the log directory
+ * @param location the node's address or, for a disk problem, the path of the log directory
  */
-public record NodeProblem(Kind kind, int node, String where) {
-    /** The kinds of faults, the worst first. */
+public record NodeProblem(Kind kind, int node, String location) {
+    /** The kinds of problems, with the most severe first. Their names appear in the output and in events. */
     public enum Kind {
         UNREACHABLE(
                 "broker",
@@ -37,53 +37,53 @@ public record NodeProblem(Kind kind, int node, String where) {
         FULL_DISK("broker", "has a full disk", "have full disks", "make room there");
 
         private final String role;
-        private final String one;
-        private final String several;
-        private final String help;
+        private final String singular;
+        private final String plural;
+        private final String adviceFormat;
 
-        Kind(String role, String one, String several, String help) {
+        Kind(String role, String singular, String plural, String adviceFormat) {
             this.role = role;
-            this.one = one;
-            this.several = several;
-            this.help = help;
+            this.singular = singular;
+            this.plural = plural;
+            this.adviceFormat = adviceFormat;
         }
 
-        /** Returns whether the broker's replicas are gone as long as this lasts. */
-        boolean isDead() {
+        /** Returns true if this problem makes all of the broker's replicas unavailable. */
+        boolean isBrokerDown() {
             return this == DEAD_BROKER || this == SILENT_BROKER || this == FENCED_BROKER;
         }
 
-        boolean isOfVoter() {
+        boolean isVoterProblem() {
             return this == DEAD_VOTER || this == ABSENT_VOTER;
         }
 
-        boolean isOfDisk() {
+        boolean isDiskProblem() {
             return this == OFFLINE_DIRECTORY || this == FULL_DISK;
         }
 
-        /** Returns a clause on some nodes, such as "brokers 2, 3 are dead". */
-        String clause(List<Integer> nodes) {
+        /** Returns a clause about the given nodes, such as "brokers 2, 3 are dead". */
+        String describe(List<Integer> nodes) {
             String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
-            return nodes.size() == 1 ? role + " " + ids + " " + one : role + "s " + ids + " " + several;
+            return nodes.size() == 1 ? role + " " + ids + " " + singular : role + "s " + ids + " " + plural;
         }
 
-        /** Returns the kind as events have it, such as "dead-broker". */
+        /** Returns the name used in events, such as "dead-broker". */
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
-    /** Returns the brokers whose replicas are gone. */
-    static Set<Integer> deadBrokers(List<NodeProblem> faults) {
-        return faults.stream()
-                .filter(fault -> fault.kind.isDead())
+    /** Returns the brokers whose replicas are unavailable. */
+    static Set<Integer> downBrokers(List<NodeProblem> problems) {
+        return problems.stream()
+                .filter(problem -> problem.kind.isBrokerDown())
                 .map(NodeProblem::node)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Returns what would help. */
-    String help() {
-        return String.format(Locale.ROOT, kind.help, node);
+    /** Returns the suggested fix, such as "start node 2". */
+    String advice() {
+        return String.format(Locale.ROOT, kind.adviceFormat, node);
     }
 }

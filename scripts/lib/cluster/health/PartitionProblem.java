@@ -3,18 +3,19 @@ package scripts.lib.cluster.health;
 import java.util.List;
 
 /**
- * A partition that is not healthy.
+ * An unhealthy partition.
  *
- * @param inSync the in-sync replicas on live brokers
- * @param help what would help, such as "start node 2"
+ * @param liveIsr the in-sync replicas on live brokers
+ * @param missing the replicas that are out of sync or down
+ * @param advice the suggested fix, such as "start node 2"
  */
 public record PartitionProblem(
-        PartitionReplicas replicas, PartitionState state, List<Integer> inSync, List<Integer> missing, String help) {
+        PartitionReplicas replicas, PartitionState state, List<Integer> liveIsr, List<Integer> missing, String advice) {
     String topic() {
-        return replicas.partition().topic();
+        return replicas.topic();
     }
 
-    int number() {
+    int partition() {
         return replicas.partition().partition();
     }
 }

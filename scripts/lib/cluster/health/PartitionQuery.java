@@ -12,110 +12,134 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
-/** Asks for all partitions that the principal may see, and for min ISR where it matters. */
+/** Fetches every partition that the principal is allowed to describe, and the min ISR of selected topics. */
 final class PartitionQuery {
     private final Admin admin;
-    private final Map<String, List<TopicPartitionInfo>> topics = new TreeMap<>();
-    private int topicsWithoutMinIsr;
+    private final Map<String, List<TopicPartitionInfo>> partitionsByTopic = new TreeMap<>();
+    private int hiddenConfigCount;
 
     PartitionQuery(Admin admin) {
         this.admin = admin;
     }
 
-    /** Asks for the partitions, of internal topics, too. */
-    Void ask() throws Exception {
-        Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
-                .names()
-                .get();
-        for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
+    /** Fetches the partitions of all topics, including internal topics. Call this before the other methods. */
+    void run() throws Exception {
+        ListTopicsOptions options = new ListTopicsOptions().listInternal(true);
+        Set<String> topics = admin.listTopics(options).names().get();
+
+        for (var response : admin.describeTopics(topics).topicNameValues().entrySet()) {
             try {
-                topics.put(topic.getKey(), topic.getValue().get().partitions());
+                partitionsByTopic.put(
+                        response.getKey(), response.getValue().get().partitions());
             } catch (ExecutionException e) {
-                boolean isDeleted = e.getCause() instanceof UnknownTopicOrPartitionException;
-                if (!isDeleted) {
+                if (!isTopicDeleted(e)) {
                     throw e;
                 }
             }
         }
-        return null;
     }
 
     Set<String> topics() {
-        return topics.keySet();
+        return partitionsByTopic.keySet();
     }
 
-    /** Returns how many topics do not show their min ISR to this principal. */
-    int topicsWithoutMinIsr() {
-        return topicsWithoutMinIsr;
+    /** Returns the number of topics whose min ISR {@link #partitionsWithMinIsr} wasn't allowed to read. */
+    int hiddenConfigCount() {
+        return hiddenConfigCount;
     }
 
-    /** Returns the brokers that hold replicas, and whether another listed broker takes each for alive. */
-    Map<Integer, Boolean> replicaNodes() {
-        Map<Integer, Boolean> nodes = new TreeMap<>();
-        topics.values().stream().flatMap(List::stream).forEach(partition -> {
+    Set<Integer> brokersWithReplicas() {
+        Set<Integer> brokers = new TreeSet<>();
+        for (TopicPartitionInfo partition : allPartitions()) {
+            brokers.addAll(sortedIds(partition.replicas()));
+        }
+        return brokers;
+    }
+
+    /**
+     * Returns the brokers that host replicas but don't share an ISR with another broker. An ISR with a single member
+     * doesn't count, because no other broker confirms that the member is alive.
+     */
+    Set<Integer> outOfSyncBrokers() {
+        Set<Integer> outOfSync = brokersWithReplicas();
+        for (TopicPartitionInfo partition : allPartitions()) {
             for (Node replica : partition.replicas()) {
-                boolean isInSync = partition.isr().size() > 1 && partition.isr().contains(replica);
-                nodes.merge(replica.id(), isInSync, Boolean::logicalOr);
+                if (partition.isr().size() > 1 && partition.isr().contains(replica)) {
+                    outOfSync.remove(replica.id());
+                }
             }
-        });
-        return nodes;
+        }
+        return outOfSync;
     }
 
-    /** Returns the partitions, with the min ISR of those topics that have one for which it matters. */
-    List<PartitionReplicas> partitions(Predicate<PartitionReplicas> needsMinIsr) throws Exception {
-        Map<String, List<PartitionReplicas>> replicas = new TreeMap<>();
-        topics.forEach((topic, partitions) -> replicas.put(
-                topic, partitions.stream().map(each -> of(topic, each)).toList()));
-        List<String> wanted = replicas.keySet().stream()
-                .filter(topic -> replicas.get(topic).stream().anyMatch(needsMinIsr))
+    /** Returns all partitions. Fetches a topic's min ISR only if one of its partitions matches the predicate. */
+    List<PartitionReplicas> partitionsWithMinIsr(Predicate<PartitionReplicas> needsMinIsr) throws Exception {
+        List<PartitionReplicas> partitions = new ArrayList<>();
+        for (var topic : partitionsByTopic.entrySet()) {
+            for (TopicPartitionInfo partition : topic.getValue()) {
+                partitions.add(toReplicas(topic.getKey(), partition));
+            }
+        }
+
+        List<String> selectedTopics = partitions.stream()
+                .filter(needsMinIsr)
+                .map(PartitionReplicas::topic)
+                .distinct()
                 .toList();
-        Map<String, Integer> minIsrs = minIsrs(wanted);
-        List<PartitionReplicas> all = new ArrayList<>();
-        replicas.forEach((topic, partitions) -> {
-            for (PartitionReplicas each : partitions) {
-                all.add(each.withMinIsr(minIsrs.getOrDefault(topic, 0)));
-            }
-        });
-        return all;
+        Map<String, Integer> minIsrs = fetchMinIsrs(selectedTopics);
+
+        partitions.replaceAll(partition ->
+                partition.withMinIsr(minIsrs.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR)));
+        return partitions;
     }
 
-    private static PartitionReplicas of(String topic, TopicPartitionInfo partition) {
-        boolean isLed = partition.leader() != null && !partition.leader().isEmpty();
-        List<Integer> isr = ids(partition.isr());
-        List<Integer> eligible = isr.isEmpty() ? ids(partition.elr()) : isr;
-        return new PartitionReplicas(
-                new TopicPartition(topic, partition.partition()),
-                isLed ? partition.leader().id() : -1,
-                isr,
-                ids(partition.replicas()),
-                eligible,
-                0);
-    }
-
-    private static List<Integer> ids(List<Node> nodes) {
-        return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
-    }
-
-    private Map<String, Integer> minIsrs(List<String> names) throws Exception {
+    private Map<String, Integer> fetchMinIsrs(List<String> topics) throws Exception {
         Map<String, Integer> minIsrs = new TreeMap<>();
-        if (names.isEmpty()) {
+        if (topics.isEmpty()) {
             return minIsrs;
         }
-        var resources = names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name));
-        for (var topic : admin.describeConfigs(resources.toList()).values().entrySet()) {
+
+        List<ConfigResource> resources = topics.stream()
+                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .toList();
+        for (var response : admin.describeConfigs(resources).values().entrySet()) {
             try {
-                ConfigEntry minIsr = topic.getValue().get().get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-                minIsrs.put(topic.getKey().name(), Integer.valueOf(minIsr.value()));
+                ConfigEntry minIsr = response.getValue().get().get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+                minIsrs.put(response.getKey().name(), Integer.valueOf(minIsr.value()));
             } catch (ExecutionException e) {
-                boolean isHidden = e.getCause() instanceof AuthorizationException;
-                if (!isHidden && !(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+                if (e.getCause() instanceof AuthorizationException) {
+                    hiddenConfigCount++;
+                } else if (!isTopicDeleted(e)) {
                     throw e;
-                }
-                if (isHidden) {
-                    topicsWithoutMinIsr++;
                 }
             }
         }
         return minIsrs;
+    }
+
+    private List<TopicPartitionInfo> allPartitions() {
+        return partitionsByTopic.values().stream().flatMap(List::stream).toList();
+    }
+
+    private static PartitionReplicas toReplicas(String topic, TopicPartitionInfo partition) {
+        boolean hasLeader = partition.leader() != null && !partition.leader().isEmpty();
+        List<Integer> isr = sortedIds(partition.isr());
+        List<Integer> eligibleLeaders = isr.isEmpty() ? sortedIds(partition.elr()) : isr;
+
+        return new PartitionReplicas(
+                new TopicPartition(topic, partition.partition()),
+                hasLeader ? partition.leader().id() : PartitionReplicas.NO_LEADER_ID,
+                isr,
+                sortedIds(partition.replicas()),
+                eligibleLeaders,
+                PartitionReplicas.UNKNOWN_MIN_ISR);
+    }
+
+    private static List<Integer> sortedIds(List<Node> nodes) {
+        return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
+    }
+
+    private static boolean isTopicDeleted(ExecutionException e) {
+        return e.getCause() instanceof UnknownTopicOrPartitionException;
     }
 }

@@ -6,64 +6,76 @@ import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * A partition as the metadata has it.
+ * A partition's leader and replicas, according to the cluster metadata.
  *
- * @param leader -1: none is named
- * @param eligible dead replicas that may lead without a loss: the ISR, or since Kafka 4.0 the ELR
- * @param minIsr the one that applies, which is never above the number of replicas; 0: the principal may not see it
+ * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+ * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
+ *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
+ * @param minIsr the effective min ISR, which never exceeds the number of replicas, or {@link #UNKNOWN_MIN_ISR}
  */
 public record PartitionReplicas(
         TopicPartition partition,
         int leader,
         List<Integer> isr,
         List<Integer> replicas,
-        List<Integer> eligible,
+        List<Integer> eligibleLeaders,
         int minIsr) {
-    /** Returns the same with the topic's min ISR, of which a broker asks no more than there are replicas. */
-    PartitionReplicas withMinIsr(int minIsr) {
-        int applied = Math.min(minIsr, replicas.size());
-        return new PartitionReplicas(partition, leader, isr, replicas, eligible, applied);
+    static final int NO_LEADER_ID = -1;
+
+    /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
+    static final int UNKNOWN_MIN_ISR = 0;
+
+    String topic() {
+        return partition.topic();
     }
 
-    /** Returns the in-sync replicas without those on dead brokers, which stay in the ISR until they are fenced. */
-    List<Integer> inSync(Set<Integer> dead) {
-        return isr.stream().filter(id -> !dead.contains(id)).toList();
+    /** Returns a copy with the topic's min ISR. Like a broker, this caps the value at the number of replicas. */
+    PartitionReplicas withMinIsr(int configuredMinIsr) {
+        int effectiveMinIsr = Math.min(configuredMinIsr, replicas.size());
+        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr);
     }
 
-    /** Returns the replicas that are not in sync, or dead. */
-    List<Integer> missing(Set<Integer> dead) {
-        List<Integer> inSync = inSync(dead);
-        return replicas.stream().filter(id -> !inSync.contains(id)).toList();
+    /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
+    List<Integer> liveIsr(Set<Integer> downBrokers) {
+        return isr.stream().filter(id -> !downBrokers.contains(id)).toList();
+    }
+
+    /** Returns the replicas that are out of sync or down. */
+    List<Integer> missing(Set<Integer> downBrokers) {
+        List<Integer> liveIsr = liveIsr(downBrokers);
+        return replicas.stream().filter(id -> !liveIsr.contains(id)).toList();
     }
 
     /**
-     * Returns the state while some brokers are dead.
+     * Returns the partition's state while the given brokers are down.
      *
-     * @param canElect whether a quorum elects another leader in place of a dead one
+     * @param canElectLeader whether an active controller is available to replace a dead leader
      */
-    PartitionState state(Set<Integer> dead, boolean canElect) {
-        int live = inSync(dead).size();
-        if (!hasLeader(dead, canElect)) {
+    PartitionState state(Set<Integer> downBrokers, boolean canElectLeader) {
+        if (!hasLeader(downBrokers, canElectLeader)) {
             return PartitionState.NO_LEADER;
         }
-        if (live < minIsr) {
+
+        int liveCount = liveIsr(downBrokers).size();
+        if (liveCount < minIsr) {
             return PartitionState.UNDER_MIN_ISR;
         }
-        if (live == replicas.size()) {
+        if (liveCount == replicas.size()) {
             return PartitionState.HEALTHY;
         }
-        if (live == 1) {
+        if (liveCount == 1) {
             return PartitionState.ONE_COPY_LEFT;
         }
-        return live == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
+        return liveCount == minIsr ? PartitionState.AT_MIN_ISR : PartitionState.UNDER_REPLICATED;
     }
 
-    private boolean hasLeader(Set<Integer> dead, boolean canElect) {
-        boolean isNamed = leader >= 0;
-        // Of several replicas in sync one leads, also where none is named: it lacks the listener that was asked.
-        if (canElect) {
-            return (isNamed || isr.size() > 1) && !inSync(dead).isEmpty();
+    private boolean hasLeader(Set<Integer> downBrokers, boolean canElectLeader) {
+        boolean isLeaderNamed = leader >= 0;
+        if (!canElectLeader) {
+            return isLeaderNamed && !downBrokers.contains(leader);
         }
-        return isNamed && !dead.contains(leader);
+
+        // An ISR with several members has a leader. The metadata omits that leader if it lacks the client's listener.
+        return (isLeaderNamed || isr.size() > 1) && !liveIsr(downBrokers).isEmpty();
     }
 }

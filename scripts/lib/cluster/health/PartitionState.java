@@ -2,7 +2,7 @@ package scripts.lib.cluster.health;
 
 import java.util.Locale;
 
-/** How a partition's replicas are, the worst state first. */
+/** The replication states of a partition, with the most severe first. Their names appear in the output and events. */
 public enum PartitionState {
     NO_LEADER("has no leader", "have no leader"),
     UNDER_MIN_ISR("is under min ISR, so writes with acks=all fail", "are under min ISR, so writes with acks=all fail"),
@@ -11,32 +11,32 @@ public enum PartitionState {
     UNDER_REPLICATED("is under-replicated", "are under-replicated"),
     HEALTHY("is healthy", "are healthy");
 
-    private final String one;
-    private final String several;
+    private final String singular;
+    private final String plural;
 
-    PartitionState(String one, String several) {
-        this.one = one;
-        this.several = several;
+    PartitionState(String singular, String plural) {
+        this.singular = singular;
+        this.plural = plural;
     }
 
-    /** Returns whether the partition takes writes with acks=all. */
+    /** Returns true if the partition accepts writes with acks=all. */
     boolean isWritable() {
         return compareTo(UNDER_MIN_ISR) > 0;
     }
 
-    /** Returns a clause on so many partitions, such as "1 partition has no leader". */
-    String clause(int partitions) {
-        return partitions == 1
-                ? "1 partition " + one
-                : String.format(Locale.ROOT, "%,d partitions %s", partitions, several);
+    /** Returns a clause about the given number of partitions, such as "1 partition has no leader". */
+    String describe(int partitionCount) {
+        return partitionCount == 1
+                ? "1 partition " + singular
+                : String.format(Locale.ROOT, "%,d partitions %s", partitionCount, plural);
     }
 
-    /** Returns the state as the screen has it, such as "no leader". */
-    String words() {
+    /** Returns the name used in the table, such as "no leader". */
+    String label() {
         return toString().replace('-', ' ').replace("isr", "ISR");
     }
 
-    /** Returns the state as events have it, such as "no-leader". */
+    /** Returns the name used in events, such as "no-leader". */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

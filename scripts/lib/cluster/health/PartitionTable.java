@@ -6,78 +6,90 @@ import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextTable;
 
-/** The worst partitions in a few rows: those that are alike have one, and of many topics each has one. */
+/**
+ * Formats the most severe partition problems as a short table. Partitions with identical columns share a row. If that
+ * produces too many rows, the table has one row per topic and state.
+ */
 final class PartitionTable {
-    private static final int MOST_ROWS = 10;
-    private static final int MOST_NUMBERS = 4;
+    private static final int MAX_ROWS = 10;
+    private static final int MAX_PARTITION_NUMBERS_PER_ROW = 4;
+    private static final List<String> HEADER =
+            List.of("TOPIC", "PARTITIONS", "STATE", "LEADER", "ISR", "MISSING", "WHAT HELPS");
 
-    private final List<PartitionProblem> faults;
+    private final List<PartitionProblem> problems;
 
-    PartitionTable(List<PartitionProblem> faults) {
-        this.faults = faults;
+    PartitionTable(List<PartitionProblem> problems) {
+        this.problems = problems;
     }
 
     List<String> lines() {
-        if (faults.isEmpty()) {
+        if (problems.isEmpty()) {
             return List.of();
         }
-        List<List<PartitionProblem>> groups = grouped(PartitionTable::cells);
-        if (groups.size() > MOST_ROWS) {
-            groups = grouped(fault -> List.of(fault.topic(), fault.state()));
+
+        List<List<PartitionProblem>> groups = groupBy(PartitionTable::sharedColumns);
+        if (groups.size() > MAX_ROWS) {
+            groups = groupBy(problem -> List.of(problem.topic(), problem.state()));
         }
-        List<List<PartitionProblem>> shown = groups.subList(0, Math.min(groups.size(), MOST_ROWS));
+        int shownCount = Math.min(groups.size(), MAX_ROWS);
+
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("TOPIC", "PARTITIONS", "STATE", "LEADER", "ISR", "MISSING", "WHAT HELPS"));
-        for (List<PartitionProblem> group : shown) {
+        rows.add(HEADER);
+        for (List<PartitionProblem> group : groups.subList(0, shownCount)) {
             rows.add(row(group));
         }
+
         List<String> lines =
-                new ArrayList<>(TextTable.of(rows, rows.get(0).size()).lines().toList());
-        if (shown.size() < groups.size()) {
-            lines.add(rest(groups.subList(shown.size(), groups.size())));
+                new ArrayList<>(TextTable.of(rows, HEADER.size()).lines().toList());
+        if (shownCount < groups.size()) {
+            lines.add(describeOmitted(groups.subList(shownCount, groups.size())));
         }
         return lines;
     }
 
-    /** Returns what partitions in one row have in common. */
-    private static List<Object> cells(PartitionProblem fault) {
-        return List.of(fault.topic(), fault.state(), fault.replicas().leader(), fault.inSync(), fault.missing());
+    private static List<Object> sharedColumns(PartitionProblem problem) {
+        return List.of(
+                problem.topic(), problem.state(), problem.replicas().leader(), problem.liveIsr(), problem.missing());
     }
 
-    /** Returns groups of the same key, the worst state first, and of one state the largest. */
-    private List<List<PartitionProblem>> grouped(Function<PartitionProblem, List<Object>> key) {
+    /** Groups the problems by a key. The most severe state comes first and, within a state, the largest group. */
+    private List<List<PartitionProblem>> groupBy(Function<PartitionProblem, List<Object>> key) {
         Map<List<Object>, List<PartitionProblem>> groups =
-                faults.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
-        List<List<PartitionProblem>> sorted = new ArrayList<>(groups.values());
-        sorted.sort(Comparator.<List<PartitionProblem>, PartitionState>comparing(
-                        group -> group.get(0).state())
-                .thenComparing(group -> -group.size()));
-        return sorted;
+                problems.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
+
+        Comparator<List<PartitionProblem>> bySeverity =
+                Comparator.comparing(group -> group.get(0).state());
+        return groups.values().stream()
+                .sorted(bySeverity.thenComparing(group -> -group.size()))
+                .toList();
     }
 
+    /** The row shows the columns of the group's first partition, so it names only the partitions that match them. */
     private static List<String> row(List<PartitionProblem> group) {
         PartitionProblem first = group.get(0);
         List<String> numbers = group.stream()
-                .filter(fault -> cells(fault).equals(cells(first)))
-                .limit(MOST_NUMBERS)
-                .map(fault -> "" + fault.number())
+                .filter(problem -> sharedColumns(problem).equals(sharedColumns(first)))
+                .limit(MAX_PARTITION_NUMBERS_PER_ROW)
+                .map(problem -> String.valueOf(problem.partition()))
                 .toList();
-        int others = group.size() - numbers.size();
+        int omittedCount = group.size() - numbers.size();
         int leader = first.replicas().leader();
+
         return List.of(
                 Cli.printable(first.topic()),
-                String.join(",", numbers) + (others == 0 ? "" : " and " + others + " more"),
-                first.state().words(),
-                leader < 0 ? "none" : "" + leader,
-                ClusterHealth.commas(first.inSync()),
-                ClusterHealth.commas(first.missing()),
-                first.help());
+                String.join(",", numbers) + (omittedCount == 0 ? "" : " and " + omittedCount + " more"),
+                first.state().label(),
+                leader < 0 ? "none" : String.valueOf(leader),
+                HealthText.joinIds(first.liveIsr()),
+                HealthText.joinIds(first.missing()),
+                first.advice());
     }
 
-    private static String rest(List<List<PartitionProblem>> groups) {
-        List<PartitionProblem> rest = groups.stream().flatMap(List::stream).toList();
-        long topics = rest.stream().map(PartitionProblem::topic).distinct().count();
-        return "... and " + HealthSummary.counted(rest.size(), "partition") + " of "
-                + HealthSummary.counted(topics, "topic") + " (--json has all)";
+    private static String describeOmitted(List<List<PartitionProblem>> groups) {
+        List<PartitionProblem> omitted = groups.stream().flatMap(List::stream).toList();
+        long topicCount =
+                omitted.stream().map(PartitionProblem::topic).distinct().count();
+        return "... and " + HealthText.count(omitted.size(), "partition") + " of "
+                + HealthText.count(topicCount, "topic") + " (--json has all)";
     }
 }

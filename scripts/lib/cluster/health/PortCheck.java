@@ -5,22 +5,23 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.core.cli.Endpoint;
 
-/** Tells a node that is gone from one that is frozen or cut off, whose process still has its port. */
+/** Tests whether a TCP port is open. Unlike a dead node, a paused or isolated node still accepts connections. */
 final class PortCheck {
-    static final int PORT_MS = 1_000;
+    static final int TIMEOUT_MS = 1_000;
 
     private PortCheck() {}
 
-    /** Returns whether a connection is accepted. @param address empty: unknown */
-    static boolean listens(String address) {
+    /** Returns true if the address accepts a connection. An unknown (empty) address counts as closed. */
+    static boolean isOpen(String address) {
         if (address.isEmpty()) {
             return false;
         }
+
+        Node node = new Node(-1, Utils.getHost(address), Utils.getPort(address));
         try {
-            Endpoint.connect(new Node(-1, Utils.getHost(address), Utils.getPort(address)), PORT_MS)
-                    .close();
+            Endpoint.connect(node, TIMEOUT_MS).close();
             return true;
-        } catch (IOException gone) {
+        } catch (IOException e) {
             return false;
         }
     }

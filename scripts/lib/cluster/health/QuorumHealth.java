@@ -3,37 +3,39 @@ package scripts.lib.cluster.health;
 import java.util.List;
 
 /**
- * The metadata quorum.
+ * The state of the metadata quorum.
  *
- * @param controller the active one, or -1
- * @param voters all, by id
- * @param alive those that follow the active controller, or without one those that answer
- * @param loss what find-controller says of a lost quorum; empty while there is an active controller, or where the
- *     quorum is not known
+ * @param controller the active controller's ID, or {@link #NO_CONTROLLER_ID}
+ * @param voters the IDs of all voters
+ * @param liveVoters the active controller and its followers or, if the quorum is lost, the voters that respond
+ * @param lossMessage a description of the lost quorum, or an empty string if the quorum is healthy or unknown
  */
-public record QuorumHealth(int controller, List<Integer> voters, List<Integer> alive, String loss) {
-    /** Of a cluster with ZooKeeper, or a principal that may not see the quorum: it is taken to be well. */
-    static final QuorumHealth UNKNOWN = new QuorumHealth(-1, List.of(), List.of(), "");
+public record QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, String lossMessage) {
+    static final int NO_CONTROLLER_ID = -1;
+
+    /** The cluster uses ZooKeeper, or the principal can't describe the quorum. An unknown quorum counts as healthy. */
+    static final QuorumHealth UNKNOWN = new QuorumHealth(NO_CONTROLLER_ID, List.of(), List.of(), "");
 
     boolean isLost() {
-        return !loss.isEmpty();
+        return !lossMessage.isEmpty();
     }
 
     boolean isKnown() {
         return !voters.isEmpty();
     }
 
-    List<Integer> dead() {
-        return voters.stream().filter(id -> !alive.contains(id)).toList();
+    List<Integer> absentVoters() {
+        return voters.stream().filter(id -> !liveVoters.contains(id)).toList();
     }
 
-    /** Returns how many more voters may die before the quorum is lost. */
-    int spare() {
-        return alive.size() - voters.size() / 2 - 1;
+    /** Returns how many more voters can fail without losing the quorum. */
+    int spareVoters() {
+        int majority = voters.size() / 2 + 1;
+        return liveVoters.size() - majority;
     }
 
-    /** Returns whether leaders are elected while a node is down. */
+    /** Returns true if the cluster can still elect partition leaders while the given node is down. */
     boolean holdsWithout(int node) {
-        return !isLost() && (!alive.contains(node) || spare() > 0);
+        return !isLost() && (!liveVoters.contains(node) || spareVoters() > 0);
     }
 }

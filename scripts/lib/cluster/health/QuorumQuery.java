@@ -10,38 +10,41 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.cli.Voters;
 
-/** Asks for the metadata quorum. Where nobody answers for it, find-controller finds out who is missing. */
+/** Describes the metadata quorum. If no active controller responds, find-controller identifies the missing voters. */
 final class QuorumQuery implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration DESCRIBE_QUORUM_TIMEOUT = Duration.ofSeconds(1);
+    private static final long NEVER_FETCHED = -1;
 
     private final Cli.Common common;
-    private final Object[] settings;
+    private final Object[] clientConfig;
+
     /**
-     * A client for this question alone: it avoids a broker that cannot answer for a lost quorum, and other questions
-     * need that broker.
+     * This query has a separate client. Without a quorum, the request times out and the client then avoids the broker,
+     * but the other queries still need that broker.
      */
     private Admin admin;
 
-    private QuorumInfo answer;
-    private boolean isHidden;
+    /** The latest description of a working quorum, or null if there is none. */
+    private QuorumInfo quorumInfo;
 
-    /** @param settings of its client, in pairs */
-    QuorumQuery(Cli.Common common, Object... settings) {
+    private boolean accessDenied;
+
+    /** @param clientConfig alternating names and values of Admin client properties */
+    QuorumQuery(Cli.Common common, Object... clientConfig) {
         this.common = common;
-        this.settings = settings;
+        this.clientConfig = clientConfig;
     }
 
-    QuorumHealth ask() throws Exception {
-        admin = common.admin(settings);
+    /** Queries the quorum. Call this before the other methods. */
+    QuorumHealth run() throws Exception {
+        admin = common.admin(clientConfig);
         try {
-            if (isFollowed(admin)) {
-                return health();
-            }
-            return findController();
-        } catch (UnsupportedVersionException withZooKeeper) {
+            return refreshQuorumInfo() ? toQuorumHealth() : runFindController();
+        } catch (UnsupportedVersionException e) {
+            // A cluster that uses ZooKeeper has no metadata quorum.
             return QuorumHealth.UNKNOWN;
         } catch (ClusterAuthorizationException e) {
-            isHidden = true;
+            accessDenied = true;
             return QuorumHealth.UNKNOWN;
         }
     }
@@ -53,84 +56,98 @@ final class QuorumQuery implements AutoCloseable {
         }
     }
 
-    /** Returns whether the principal may not see the quorum. */
-    boolean isHidden() {
-        return isHidden;
+    /** Returns true if the principal isn't allowed to describe the quorum. */
+    boolean isAccessDenied() {
+        return accessDenied;
     }
 
-    /** Returns the address of a voter, empty where the quorum does not name it, as before Kafka 3.9. */
-    String address(int voter) {
-        if (answer == null || !answer.nodes().containsKey(voter)) {
+    /** Returns the voter's address, or an empty string if it is unknown. Kafka reports addresses since version 3.9. */
+    String addressOf(int voterId) {
+        if (quorumInfo == null || !quorumInfo.nodes().containsKey(voterId)) {
             return "";
         }
-        return answer.nodes().get(voter).endpoints().stream()
-                .map(at -> Utils.formatAddress(at.host(), at.port()))
+        return quorumInfo.nodes().get(voterId).endpoints().stream()
+                .map(endpoint -> Utils.formatAddress(endpoint.host(), endpoint.port()))
                 .findFirst()
                 .orElse("");
     }
 
-    /** Returns when each node last fetched metadata, by the clock of the active controller. */
-    Map<Integer, Long> fetches() throws InterruptedException {
-        Map<Integer, Long> fetches = new TreeMap<>();
-        if (!isFollowed(admin)) {
-            return fetches;
+    /**
+     * Queries the time of each node's last metadata fetch, in milliseconds on the active controller's clock. The result
+     * is empty if there is no active controller.
+     */
+    Map<Integer, Long> lastFetchTimes() throws InterruptedException {
+        Map<Integer, Long> fetchTimes = new TreeMap<>();
+        if (!refreshQuorumInfo()) {
+            return fetchTimes;
         }
-        for (var replicas : List.of(answer.observers(), answer.voters())) {
+
+        for (var replicas : List.of(quorumInfo.observers(), quorumInfo.voters())) {
             for (var replica : replicas) {
-                fetches.merge(replica.replicaId(), replica.lastFetchTimestamp().orElse(-1), Math::max);
+                fetchTimes.merge(
+                        replica.replicaId(), replica.lastFetchTimestamp().orElse(NEVER_FETCHED), Math::max);
             }
         }
-        return fetches;
+        return fetchTimes;
     }
 
-    private boolean isFollowed(Admin admin) throws InterruptedException {
-        Optional<QuorumInfo> quorum = FindController.followedQuorum(admin, PATIENCE);
-        quorum.ifPresent(followed -> answer = followed);
-        return quorum.isPresent();
+    /** Describes the quorum again, and returns true if a majority of the voters follows its leader. */
+    private boolean refreshQuorumInfo() throws InterruptedException {
+        Optional<QuorumInfo> response = FindController.followedQuorum(admin, DESCRIBE_QUORUM_TIMEOUT);
+        response.ifPresent(info -> quorumInfo = info);
+        return response.isPresent();
     }
 
-    private QuorumHealth health() {
-        List<Integer> voters = answer.voters().stream()
+    private QuorumHealth toQuorumHealth() {
+        List<Integer> voters = quorumInfo.voters().stream()
                 .map(QuorumInfo.ReplicaState::replicaId)
                 .sorted()
                 .toList();
-        return new QuorumHealth(answer.leaderId(), voters, List.copyOf(Voters.followers(answer)), "");
+        return new QuorumHealth(quorumInfo.leaderId(), voters, List.copyOf(Voters.followers(quorumInfo)), "");
     }
 
-    /** Returns the quorum as find-controller sees it, which asks others, and finds out who is missing. */
-    private QuorumHealth findController() throws Exception {
-        List<Map<String, Object>> events = new ArrayList<>();
+    /** Runs find-controller, which also tries the other nodes and reports the voters that don't respond. */
+    private QuorumHealth runFindController() throws Exception {
         List<String> options = new ArrayList<>(List.of("-b", common.bootstrapServer, "--timeout", "3s"));
         if (common.commandConfig != null) {
-            options.addAll(List.of("--command-config", "" + common.commandConfig));
+            options.addAll(List.of("--command-config", common.commandConfig.toString()));
         }
+
+        List<Map<String, Object>> events = new ArrayList<>();
         FindController script = new FindController();
         script.common.configure(script, common.err, events::add, options);
+
         try {
             Standalone.call(script::call);
-            answer = script.found.orElse(null);
-            return answer == null ? QuorumHealth.UNKNOWN : health();
+            quorumInfo = script.found.orElse(null);
+            return quorumInfo == null ? QuorumHealth.UNKNOWN : toQuorumHealth();
         } catch (Cli.Exit exit) {
             if (exit.code != Cli.NO_CONTROLLER) {
                 throw exit;
             }
-            List<Integer> answering = ids(events, "answering");
-            List<Integer> voters = new ArrayList<>(answering);
-            voters.addAll(ids(events, "silent"));
-            Collections.sort(voters);
-            String sentence = exit.getMessage().replaceFirst("\\.$", "");
-            if (voters.isEmpty()) {
-                sentence = new ConfiguredControllers(admin).missing().orElse(sentence);
-            }
-            return new QuorumHealth(-1, voters, answering, sentence);
+            return lostQuorum(events, exit.getMessage());
         }
     }
 
-    private static List<Integer> ids(List<Map<String, Object>> events, String field) {
+    /** Builds the result from the events and the error message of find-controller. */
+    private QuorumHealth lostQuorum(List<Map<String, Object>> events, String error) throws InterruptedException {
+        List<Integer> responsive = collectIds(events, "answering");
+        List<Integer> voters = new ArrayList<>(responsive);
+        voters.addAll(collectIds(events, "silent"));
+        Collections.sort(voters);
+
+        String message = error.replaceFirst("\\.$", "");
+        if (voters.isEmpty()) {
+            message = new ConfiguredControllers(admin).describeLoss().orElse(message);
+        }
+        return new QuorumHealth(QuorumHealth.NO_CONTROLLER_ID, voters, responsive, message);
+    }
+
+    private static List<Integer> collectIds(List<Map<String, Object>> events, String field) {
         return events.stream()
                 .filter(event -> event.get(field) != null)
                 .flatMap(event -> ((List<?>) event.get(field)).stream())
-                .map(id -> (Integer) id)
+                .map(Integer.class::cast)
                 .toList();
     }
 }

@@ -5,32 +5,36 @@ import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 
 /**
- * What stops while a node restarts, by the same rules as kill-node's impact. Partitions of that node which take no
- * writes already are among them: they would go on waiting for it.
+ * Predicts the impact of restarting a node, using the same rules as kill-node. The forecast also counts the node's
+ * partitions that are already unwritable, because their recovery would have to wait for the node.
  *
- * @param stops the partitions that take no writes with acks=all then
+ * @param isDown whether the node is already down
+ * @param unwritable the partitions that would reject writes with acks=all during the restart
  */
-public record RestartForecast(int node, boolean isDown, ClusterHealth health, List<PartitionReplicas> stops) {
-    private static final int MOST_TOPICS = 8;
+public record RestartForecast(int node, boolean isDown, ClusterHealth health, List<PartitionReplicas> unwritable) {
+    private static final int MAX_LISTED_TOPICS = 8;
 
-    /** Returns the forecast. Throws an Exit if there is no such node. */
+    /** @throws Cli.Exit if the cluster doesn't have the node */
     public static RestartForecast of(ClusterHealth health, int node) {
         if (!health.nodes().contains(node)) {
-            throw new Cli.Exit(
-                    Cli.USAGE,
-                    "There is no node " + node + "; there are " + ClusterHealth.commas(health.nodes()) + ".");
+            String knownNodes = HealthText.joinIds(health.nodes());
+            throw new Cli.Exit(Cli.USAGE, "There is no node " + node + "; there are " + knownNodes + ".");
         }
+
         QuorumHealth quorum = health.quorum();
-        Set<Integer> dead = health.dead();
-        boolean isDown = dead.contains(node) || quorum.dead().contains(node);
-        Set<Integer> without = new TreeSet<>(dead);
-        without.add(node);
-        List<PartitionReplicas> stops = health.partitions().stream()
-                .filter(partition -> !isDown && partition.replicas().contains(node))
+        if (health.downBrokers().contains(node) || quorum.absentVoters().contains(node)) {
+            return new RestartForecast(node, true, health, List.of());
+        }
+
+        Set<Integer> downDuringRestart = new TreeSet<>(health.downBrokers());
+        downDuringRestart.add(node);
+        boolean canElectLeader = quorum.holdsWithout(node);
+        List<PartitionReplicas> unwritable = health.partitions().stream()
+                .filter(partition -> partition.replicas().contains(node))
                 .filter(partition ->
-                        !partition.state(without, quorum.holdsWithout(node)).isWritable())
+                        !partition.state(downDuringRestart, canElectLeader).isWritable())
                 .toList();
-        return new RestartForecast(node, isDown, health, stops);
+        return new RestartForecast(node, false, health, unwritable);
     }
 
     boolean quorumHolds() {
@@ -38,13 +42,14 @@ public record RestartForecast(int node, boolean isDown, ClusterHealth health, Li
     }
 
     boolean isHarmless() {
-        return stops.isEmpty() && quorumHolds();
+        return unwritable.isEmpty() && quorumHolds();
     }
 
-    /** Returns how many partitions stop, by topic, the most first. */
-    Map<String, Long> byTopic() {
-        Map<String, Long> counts = stops.stream()
-                .collect(Collectors.groupingBy(each -> each.partition().topic(), TreeMap::new, Collectors.counting()));
+    /** Counts the unwritable partitions of each topic. The topic with the highest count comes first. */
+    Map<String, Long> unwritableCountsByTopic() {
+        Map<String, Long> counts = unwritable.stream()
+                .collect(Collectors.groupingBy(PartitionReplicas::topic, TreeMap::new, Collectors.counting()));
+
         Map<String, Long> sorted = new LinkedHashMap<>();
         counts.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
@@ -59,51 +64,59 @@ public record RestartForecast(int node, boolean isDown, ClusterHealth health, Li
         if (health.quorum().isLost() || !isHarmless()) {
             return Cli.REFUSED;
         }
-        return health.notShown().isEmpty() ? Cli.OK : Cli.INCOMPLETE;
+        return health.isFullyVisible() ? Cli.OK : Cli.INCOMPLETE;
     }
 
-    String sentence() {
+    /** Returns a sentence that says whether the restart is safe, and why. */
+    String describe() {
+        QuorumHealth quorum = health.quorum();
         if (isDown) {
-            boolean isMissed =
-                    health.quorum().dead().contains(node) && health.quorum().isLost();
-            return "Yes, start node " + node + ": it is down, and "
-                    + (isMissed ? "the quorum needs it." : "nothing more stops.");
+            boolean isNeededForQuorum = quorum.isLost() && quorum.absentVoters().contains(node);
+            String reason = isNeededForQuorum ? "the quorum needs it." : "nothing more stops.";
+            return "Yes, start node " + node + ": it is down, and " + reason;
         }
-        if (health.quorum().isLost()) {
+        if (quorum.isLost()) {
             return "No, restart no node that is alive: without a quorum, it does not come back.";
         }
-        return (isHarmless() ? yes() : "No") + ": while node " + node + " restarts, " + clauses() + ".";
+        return recommendation() + ": while node " + node + " restarts, " + describeImpact() + ".";
     }
 
-    private String yes() {
-        return health.notShown().isEmpty() ? "Yes" : "As far as is shown, yes";
+    private String recommendation() {
+        if (!isHarmless()) {
+            return "No";
+        }
+        return health.isFullyVisible() ? "Yes" : "As far as is shown, yes";
     }
 
-    /** Returns what stops, and then what goes on. */
-    private String clauses() {
-        String writes = stops.isEmpty() ? "writes with acks=all go on" : "writes with acks=all stop in " + stopped();
+    /** Describes the impact on writes and on the quorum. If the quorum would be lost, that comes first. */
+    private String describeImpact() {
+        String writes = unwritable.isEmpty()
+                ? "writes with acks=all go on"
+                : "writes with acks=all stop in " + describeUnwritable();
         if (!health.quorum().isKnown()) {
             return writes;
         }
+
         return quorumHolds()
-                ? writes + "; the quorum holds" + votersLeft()
-                : "the quorum is lost" + votersLeft() + "; " + writes;
+                ? writes + "; the quorum holds" + describeRemainingVoters()
+                : "the quorum is lost" + describeRemainingVoters() + "; " + writes;
     }
 
-    private String votersLeft() {
-        List<Integer> alive = health.quorum().alive();
-        long left = alive.stream().filter(id -> id != node).count();
-        return " (" + left + " of " + health.quorum().voters().size() + " voters left)";
+    private String describeRemainingVoters() {
+        QuorumHealth quorum = health.quorum();
+        long remaining = quorum.liveVoters().stream().filter(id -> id != node).count();
+        return " (" + remaining + " of " + quorum.voters().size() + " voters left)";
     }
 
-    private String stopped() {
-        Map<String, Long> topics = byTopic();
-        String named = topics.entrySet().stream()
-                .limit(MOST_TOPICS)
+    private String describeUnwritable() {
+        Map<String, Long> counts = unwritableCountsByTopic();
+        String listed = counts.entrySet().stream()
+                .limit(MAX_LISTED_TOPICS)
                 .map(topic -> Cli.printable(topic.getKey()) + " (" + topic.getValue() + ")")
                 .collect(Collectors.joining(", "));
-        int others = topics.size() - MOST_TOPICS;
-        String more = others > 0 ? " and " + HealthSummary.counted(others, "more topic") : "";
-        return HealthSummary.counted(stops.size(), "partition") + ": " + named + more;
+
+        int omittedCount = counts.size() - MAX_LISTED_TOPICS;
+        String omitted = omittedCount > 0 ? " and " + HealthText.count(omittedCount, "more topic") : "";
+        return HealthText.count(unwritable.size(), "partition") + ": " + listed + omitted;
     }
 }

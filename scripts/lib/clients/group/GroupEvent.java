@@ -4,35 +4,49 @@ import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
 
-/** What a member of a consumer group did, or what became of it. Times are microseconds. */
+/** An event from a member of a consumer group: processed records, a membership change, or a slow offset commit. */
 public sealed interface GroupEvent {
-    /** Returns when it happened, which is before it was reported. */
+    /** Maps the {@code state} field of a {@code member} event to a state. The history ignores all other values. */
+    Map<String, State> STATES = Map.of("start", State.START, "end", State.END, "killed", State.KILLED);
+
+    /** Returns the time at which the event happened. The member may have reported it later. */
     long at();
 
-    /** Returns when it was reported. */
+    /** Returns the time at which the event was reported. */
     long reported();
 
     /**
-     * A member has processed consecutive records of a partition.
+     * A member processed consecutive records from one partition.
      *
-     * @param sent the timestamp of the first one
-     * @param at when that was processed
+     * @param sentMicros the timestamp of the first record
+     * @param timeMicros the time at which the first record was processed
      */
     record Processed(TopicPartition partition, Offsets offsets, long sent, long at, long reported)
             implements GroupEvent {
-        /** A member reports records about 50 ms after the first one; one that does so later was frozen meanwhile. */
-        private static final long LONGEST = 100_000;
+        /** A member reports records about 50 ms after the first one. A much later report means that it was paused. */
+        private static final long MAX_REPORT_DELAY_MICROS = 100_000;
 
-        /** Returns until when it processed them. */
+        /** Estimates the time at which the member finished processing the records. */
         public long until() {
-            return Math.max(at, Math.min(reported, at + LONGEST));
+            return Math.max(at, Math.min(reported, at + MAX_REPORT_DELAY_MICROS));
         }
     }
 
-    /** @param epoch of the leader that has appended them: another one may give offsets anew; -1: unknown */
-    record Offsets(long first, long last, long epoch) {}
+    /**
+     * An inclusive range of offsets.
+     *
+     * @param epoch the epoch of the leader that appended the records, or {@link #UNKNOWN_EPOCH}. After a truncation, a
+     *     later leader can reuse the same offsets for different records.
+     */
+    record Offsets(long first, long last, long epoch) {
+        static final long UNKNOWN_EPOCH = -1;
+    }
 
-    /** A member has come or gone, or owns other partitions than before. */
+    /**
+     * A member started or stopped, or its assignment changed.
+     *
+     * @param partitions all partitions that the member owns after the change
+     */
     record Change(String member, State state, Set<Integer> partitions, long reported) implements GroupEvent {
         @Override
         public long at() {
@@ -47,41 +61,45 @@ public sealed interface GroupEvent {
         KILLED
     }
 
-    /** A commit that was late, or the first to be answered after one that was not. */
-    record Commit(String member, long from, boolean answered, long reported) implements GroupEvent {
+    /** A commit that was slow, or that follows a slow commit which received no response. */
+    record Commit(String member, long startMicros, boolean hasResponse, long reported) implements GroupEvent {
         @Override
         public long at() {
             return reported;
         }
     }
 
-    Map<String, State> STATES = Map.of("start", State.START, "end", State.END, "killed", State.KILLED);
-
-    /** Reads an event; empty where it changes nothing: a frozen member keeps its partitions until others get them. */
+    /**
+     * Converts an event, or returns an empty result if it doesn't affect the group's history. For example, a paused
+     * member keeps its partitions until the group assigns them to other members.
+     */
     static Optional<GroupEvent> of(Event event) {
         return switch (event.type()) {
-            case "processed" -> Optional.of(processed(event));
-            case "assignment" -> Optional.of(change(event, State.ASSIGNMENT, Set.copyOf(event.ids("partitions"))));
+            case "processed" -> Optional.of(toProcessed(event));
+            case "assignment" -> Optional.of(toChange(event, State.ASSIGNMENT, Set.copyOf(event.ids("partitions"))));
             case "member" ->
-                Optional.ofNullable(STATES.get(event.text("state"))).map(state -> change(event, state, Set.of()));
-            case "commit" -> Optional.of(commit(event));
+                Optional.ofNullable(STATES.get(event.text("state"))).map(state -> toChange(event, state, Set.of()));
+            case "commit" -> Optional.of(toCommit(event));
             default -> Optional.empty();
         };
     }
 
-    private static Processed processed(Event event) {
-        long last = event.whole("offset");
-        Offsets offsets = new Offsets(last - event.whole("records") + 1, last, event.whole("epoch", -1));
+    private static Processed toProcessed(Event event) {
+        long lastOffset = event.whole("offset");
+        long firstOffset = lastOffset - event.whole("records") + 1;
+        Offsets offsets = new Offsets(firstOffset, lastOffset, event.whole("epoch", Offsets.UNKNOWN_EPOCH));
         return new Processed(event.partition(), offsets, event.time("sent"), event.time("from"), event.time());
     }
 
-    private static Change change(Event event, State state, Set<Integer> partitions) {
+    private static Change toChange(Event event, State state, Set<Integer> partitions) {
         return new Change(event.text("member"), state, partitions, event.time());
     }
 
-    private static Commit commit(Event event) {
-        long at = event.time();
-        long from = at - Math.round(event.number("ms") * 1000);
-        return new Commit(event.text("member"), from, !event.text("outcome").equals("unknown"), at);
+    private static Commit toCommit(Event event) {
+        long endMicros = event.time();
+        long durationMicros = Math.round(event.number("ms") * 1000);
+        String member = event.text("member");
+        boolean hasResponse = !event.text("outcome").equals("unknown");
+        return new Commit(member, endMicros - durationMicros, hasResponse, endMicros);
     }
 }

@@ -1,29 +1,45 @@
 package scripts.lib.clients.group;
 
 import java.util.*;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * What a consumer group did, event by event in the order of time: who owned which partition, when not every partition
- * had an owner, and how long records waited. It answers for a group at work and for one in a file alike, and keeps
- * nothing of the records. Times are microseconds.
+ * Builds the history of a consumer group from its events, which must arrive in time order. The history shows who owned
+ * each partition, when partitions were unassigned, and how long records waited to be processed.
+ *
+ * <p>The events can come from a running group or from a file. The history doesn't store individual records. All times
+ * are in microseconds.
  */
 public final class GroupHistory {
-    /** Members give up their partitions at most this long before the last of them has left. */
-    private static final long LEAVING = 2_000_000;
+    /** When a group shuts down, its members release their partitions at most this long before the last one leaves. */
+    private static final long SHUTDOWN_WINDOW_MICROS = 2_000_000;
 
-    private static final long UNKNOWN = Long.MAX_VALUE;
+    /** An unset time. It compares as later than every real time. */
+    private static final long UNSET = Long.MAX_VALUE;
 
     /**
-     * Who owned a partition from a moment on.
+     * The owner of a partition from the given time until the next change.
      *
-     * @param member null: nobody
-     * @param isNeeded whether the group was at work: else nobody has to own anything
+     * @param member the owning member, or null if the partition is unassigned
+     * @param isGroupActive whether the group was running. A stopped group isn't expected to own partitions.
      */
-    public record Owner(long from, String member, boolean isNeeded) {}
+    public record Owner(long from, String member, boolean isNeeded) {
+        private static Owner unassigned(long fromMicros) {
+            return new Owner(fromMicros, null, true);
+        }
 
-    /** A time in which not every partition had an owner. @param isStart whether the group had just begun */
+        private boolean isUnassigned() {
+            return member == null;
+        }
+    }
+
+    /**
+     * A period in which at least one partition had no owner.
+     *
+     * @param isStartup whether the group was waiting for its first complete assignment
+     */
     public record UnassignedPeriod(long from, long to, boolean isStart) {
         public long length() {
             return to - from;
@@ -31,11 +47,11 @@ public final class GroupHistory {
     }
 
     /**
-     * How long records of a partition waited until they were processed: since they were sent, since the last one before
-     * them was processed, or since the group was complete.
+     * A period in which a partition's records waited to be processed. It starts at the latest of three times: when the
+     * first record was sent, when the previous records were processed, and when the group became fully assigned.
      *
-     * @param previous until when the one before them was processed; 0: there was none
-     * @param end what was processed then, for the first time
+     * @param previousProcessedMicros the time at which the previous records were processed, or 0 if there were none
+     * @param endedBy the records that ended the wait by being processed for the first time
      */
     public record Wait(long from, long previous, GroupEvent.Processed end) {
         public long to() {
@@ -47,281 +63,322 @@ public final class GroupHistory {
         }
     }
 
-    /** How long a member waited for a commit to be answered. */
+    /** A period in which a member waited for the response to an offset commit. */
     public record LateCommit(String member, long from, long to, boolean isAnswered) {}
 
-    /** What was processed of a partition. */
-    private static final class Position {
-        private long next;
-        private long epoch = -1;
-        private long until;
+    /** The group's progress in one partition. */
+    private static final class Progress {
+        private long nextOffset;
+        private long epoch = GroupEvent.Offsets.UNKNOWN_EPOCH;
+        private long processedUntilMicros;
 
-        private boolean isBeyond(GroupEvent.Offsets offsets) {
-            return offsets.last() < next && offsets.epoch() <= epoch;
+        /** Offsets from a later leader epoch belong to new records, even if the group has passed those offsets. */
+        private boolean hasProcessed(GroupEvent.Offsets offsets) {
+            return offsets.last() < nextOffset && offsets.epoch() <= epoch;
+        }
+
+        private void advance(GroupEvent.Processed processed) {
+            nextOffset = processed.offsets().last() + 1;
+            epoch = processed.offsets().epoch();
+            processedUntilMicros = Math.max(processedUntilMicros, processed.until());
+        }
+
+        private void resetOffsets() {
+            nextOffset = 0;
+            epoch = GroupEvent.Offsets.UNKNOWN_EPOCH;
         }
     }
 
-    private final int expected;
-    private final Map<Integer, List<Owner>> owners = new TreeMap<>();
-    private final Map<String, Set<Integer>> assigned = new TreeMap<>();
-    private final Set<String> running = new HashSet<>();
-    /** The partitions that had an owner since the group began. */
-    private final Set<Integer> served = new HashSet<>();
+    private final int expectedPartitions;
 
-    private final Map<TopicPartition, Position> positions = new HashMap<>();
-    private final List<UnassignedPeriod> ownerless = new ArrayList<>();
-    private final NavigableSet<Long> completions = new TreeSet<>();
-    private final Map<String, Long> uncommittedSince = new TreeMap<>();
-    private final List<LateCommit> commits = new ArrayList<>();
+    private final Map<Integer, List<Owner>> ownersByPartition = new TreeMap<>();
+    private final Map<String, Set<Integer>> partitionsByMember = new TreeMap<>();
+    private final Set<String> runningMembers = new HashSet<>();
+    private final Set<Integer> partitionsAssignedSinceStart = new HashSet<>();
+    private final List<UnassignedPeriod> unassignedPeriods = new ArrayList<>();
 
-    private boolean isAtWork;
+    /** The times at which a member gained partitions and every partition then had an owner. */
+    private final NavigableSet<Long> rebalanceEndsMicros = new TreeSet<>();
+
+    private final Map<TopicPartition, Progress> progressByPartition = new HashMap<>();
+    private Wait longestWait;
+
+    private final Map<String, Long> pendingCommitStartsMicros = new TreeMap<>();
+    private final List<LateCommit> completedCommits = new ArrayList<>();
+
+    private boolean isActive;
     private boolean isStarting;
-    private long began = UNKNOWN;
-    private long ownerlessSince = UNKNOWN;
-    /** When the last partition got its first owner since the group began: what was there before has not waited. */
-    private long complete = UNKNOWN;
+    private long startMicros = UNSET;
+    private long unassignedSinceMicros = UNSET;
 
-    private Long over;
-    private Wait longest;
+    /** The time at which the last partition got its first owner. Older records count as waiting only from then on. */
+    private long fullyAssignedMicros = UNSET;
+
+    private Long stopMicros;
 
     public GroupHistory() {
         this(0);
     }
 
-    /** @param expected how many partitions there are, where that is known before they have owners */
-    public GroupHistory(int expected) {
-        this.expected = expected;
+    /** @param expectedPartitions the number of partitions, or 0 if it isn't known in advance */
+    public GroupHistory(int expectedPartitions) {
+        this.expectedPartitions = expectedPartitions;
     }
 
-    /** Takes an event. Returns the wait that it ended, which may be none at all; empty if it ended none. */
+    /** Adds an event. If it reports newly processed records, returns their wait, which can have a length of zero. */
     public synchronized Optional<Wait> accept(GroupEvent event) {
         if (event instanceof GroupEvent.Processed processed) {
-            return processed(processed);
+            return onProcessed(processed);
         }
+
         if (event instanceof GroupEvent.Commit commit) {
-            committed(commit);
-        }
-        if (event instanceof GroupEvent.Change change) {
-            changed(change);
+            onCommit(commit);
+        } else if (event instanceof GroupEvent.Change change) {
+            onChange(change);
         }
         return Optional.empty();
     }
 
-    // ---- Records ----
-
-    private Optional<Wait> processed(GroupEvent.Processed processed) {
-        Position position = positions.computeIfAbsent(processed.partition(), p -> new Position());
-        GroupEvent.Offsets offsets = processed.offsets();
-        if (position.isBeyond(offsets)) {
-            return Optional.empty(); // it is processed again, and nothing waited for that
-        }
-        if (complete == UNKNOWN) {
-            complete = processed.at();
-        }
-        long since = Math.max(processed.sent(), Math.max(position.until, complete));
-        Wait wait = new Wait(Math.min(processed.at(), since), position.until, processed);
-        if (longest == null || wait.length() > longest.length()) {
-            longest = wait;
-        }
-        position.next = offsets.last() + 1;
-        position.epoch = offsets.epoch();
-        position.until = Math.max(position.until, processed.until());
-        return Optional.of(wait);
-    }
-
-    /** Returns the longest wait of a partition's records; null before the first one. */
+    /** Returns the longest wait in any partition, or null if no records have been processed. */
     public synchronized Wait longestWait() {
-        return longest;
+        return longestWait;
     }
 
-    /** Returns until when records of each partition were processed. */
+    /** Returns, for each partition, the time at which the group last processed new records. */
     public synchronized Stream<Long> processedUntil() {
-        return positions.values().stream().map(position -> position.until).toList().stream();
+        List<Long> snapshot = progressByPartition.values().stream()
+                .map(progress -> progress.processedUntilMicros)
+                .toList();
+        return snapshot.stream();
     }
 
-    // ---- Owners ----
-
-    private void changed(GroupEvent.Change change) {
-        boolean isRunning =
-                change.state() == GroupEvent.State.START || !change.partitions().isEmpty();
-        if (isRunning && !isAtWork) {
-            begin(change);
-        }
-        if (!isAtWork) {
-            return; // it is over, whatever else is heard of its members
-        }
-        if (isRunning) {
-            running.add(change.member());
-        } else if (change.state() != GroupEvent.State.ASSIGNMENT) {
-            running.remove(change.member());
-        }
-        over = null;
-        own(change);
-        if (change.state() == GroupEvent.State.END && running.isEmpty()) {
-            end(change.at());
-        }
-    }
-
-    private void begin(GroupEvent.Change change) {
-        isAtWork = true;
-        served.clear();
-        complete = UNKNOWN;
-        isStarting = true;
-        if (change.state() != GroupEvent.State.START) {
-            return; // it was at work before, who knows since when
-        }
-        began = change.at();
-        ownerlessSince = began;
-        owners.values().forEach(all -> all.add(new Owner(began, null, true)));
-    }
-
-    /** Notes what a member owns. What another one was given in the meantime stays with that one. */
-    private void own(GroupEvent.Change change) {
-        String member = change.member();
-        Set<Integer> before = assigned.getOrDefault(member, Set.of());
-        if (change.partitions().isEmpty()) {
-            assigned.remove(member);
-        } else {
-            assigned.put(member, change.partitions());
-        }
-        for (int partition : before) {
-            boolean isLost = !change.partitions().contains(partition) && member.equals(ownerOf(partition));
-            if (isLost) {
-                owners.get(partition).add(new Owner(change.at(), null, true));
-            }
-        }
-        Set<Integer> gained = new TreeSet<>(change.partitions());
-        gained.removeAll(before);
-        gained.forEach(partition -> give(partition, change));
-        review(change.at(), !gained.isEmpty());
-    }
-
-    private void give(int partition, GroupEvent.Change change) {
-        List<Owner> all = owners.computeIfAbsent(partition, p -> new ArrayList<>());
-        if (all.isEmpty() && began != UNKNOWN) {
-            all.add(new Owner(began, null, true));
-        }
-        if (served.add(partition)) {
-            complete = change.at();
-        }
-        all.add(new Owner(change.at(), change.member(), true));
-    }
-
-    private static Owner last(List<Owner> all) {
-        return all.get(all.size() - 1);
-    }
-
-    private String ownerOf(int partition) {
-        return last(owners.get(partition)).member;
-    }
-
-    /** Notes when partitions begin to be without owner, and when all have one again. */
-    private void review(long at, boolean isGiven) {
-        boolean isComplete = owners.size() >= Math.max(1, expected)
-                && owners.values().stream().noneMatch(all -> last(all).member == null);
-        if (isComplete && isGiven) {
-            completions.add(at);
-        }
-        if (isComplete && ownerlessSince != UNKNOWN) {
-            ownerless.add(new UnassignedPeriod(ownerlessSince, at, isStarting));
-            ownerlessSince = UNKNOWN;
-        } else if (!isComplete && ownerlessSince == UNKNOWN) {
-            ownerlessSince = at;
-        }
-        isStarting &= !isComplete;
-    }
-
-    /** The last member has left: nobody misses a partition that a member gave up for that. */
-    private void end(long at) {
-        boolean isMissed = !isStarting && ownerlessSince <= at - LEAVING;
-        if (isMissed) {
-            ownerless.add(new UnassignedPeriod(ownerlessSince, at, false));
-        }
-        for (List<Owner> all : owners.values()) {
-            boolean wasLeft = last(all).member == null && at - last(all).from < LEAVING;
-            long from = wasLeft ? all.remove(all.size() - 1).from : at;
-            all.add(new Owner(from, null, false));
-        }
-        positions.values().forEach(position -> {
-            position.next = 0; // the topic may be made anew
-            position.epoch = -1;
-        });
-        isAtWork = false;
-        began = UNKNOWN;
-        ownerlessSince = UNKNOWN;
-        over = at;
-    }
-
-    /** Returns the owners of each partition that ever had one, in the order of time. */
+    /** Returns the successive owners of each partition that has ever been assigned. */
     public synchronized Map<Integer, List<Owner>> owners() {
         Map<Integer, List<Owner>> copy = new TreeMap<>();
-        owners.forEach((partition, all) -> copy.put(partition, List.copyOf(all)));
+        ownersByPartition.forEach((partition, owners) -> copy.put(partition, List.copyOf(owners)));
         return copy;
     }
 
-    /** Returns the times in which not every partition had an owner, and that are over. */
+    /** Returns the periods with unassigned partitions, except for a period that hasn't ended yet. */
     public synchronized List<UnassignedPeriod> ownerless() {
-        return List.copyOf(ownerless);
+        return List.copyOf(unassignedPeriods);
     }
 
-    /** Returns since when some partition has no owner; empty if all have one, or the group is not at work. */
+    /** Returns the start of the current unassigned period. The result is empty if the group is starting or stopped. */
     public synchronized Optional<Long> ownerlessSince() {
-        return isStarting || ownerlessSince == UNKNOWN ? Optional.empty() : Optional.of(ownerlessSince);
+        return isStarting || unassignedSinceMicros == UNSET ? Optional.empty() : Optional.of(unassignedSinceMicros);
     }
 
-    /** Returns when partitions were last given to members so that all had an owner; null if they were not. */
-    public synchronized Long completed(long after, long until) {
-        Long last = completions.floor(until);
-        return last == null || last <= after ? null : last;
+    /** Returns the time at which the last rebalance in the given interval completed, or null if none did. */
+    public synchronized Long completed(long afterMicros, long untilMicros) {
+        Long endMicros = rebalanceEndsMicros.floor(untilMicros);
+        return endMicros == null || endMicros <= afterMicros ? null : endMicros;
     }
 
-    /** Returns since when the group that is at work was complete; 0: unknown. */
+    /** Returns the time at which the group became fully assigned after its latest start, or 0 if that is unknown. */
     public synchronized long complete() {
-        return complete == UNKNOWN ? 0 : complete;
+        return fullyAssignedMicros == UNSET ? 0 : fullyAssignedMicros;
     }
 
-    /** Returns when the last member left for good; null if it did not: a killed one did not leave. */
+    /** Returns the time at which the last member left, or null if the group didn't stop cleanly or is still running. */
     public synchronized Long over() {
-        return over;
+        return stopMicros;
     }
 
-    /** Returns whether every partition has one owner, and each of the members a partition if there are enough. */
-    synchronized boolean isShared(int members) {
-        List<Integer> all = assigned.values().stream().flatMap(Set::stream).toList();
-        boolean isComplete = all.size() == expected && new HashSet<>(all).size() == expected;
-        return isComplete && assigned.size() >= Math.min(members, expected);
+    /** Returns true if each partition has exactly one owner and as many members as possible own a partition. */
+    synchronized boolean isShared(int memberCount) {
+        List<Integer> assigned =
+                partitionsByMember.values().stream().flatMap(Set::stream).toList();
+        boolean hasOneOwnerEach =
+                assigned.size() == expectedPartitions && new HashSet<>(assigned).size() == expectedPartitions;
+        return hasOneOwnerEach && partitionsByMember.size() >= Math.min(memberCount, expectedPartitions);
     }
 
-    /** Returns the members that run and own nothing. */
+    /** Returns the running members that don't own a partition. */
     public synchronized Collection<String> idle() {
-        Set<String> idle = new TreeSet<>(running);
-        idle.removeAll(assigned.keySet());
+        Set<String> idle = new TreeSet<>(runningMembers);
+        idle.removeAll(partitionsByMember.keySet());
         return idle;
     }
 
-    /** Returns who owns what, such as {@code m-1: 0 1 2, m-2: 3 4}. */
+    /** Describes the current assignment, as in {@code m-1: 0 1 2, m-2: 3 4}. */
     synchronized String ownersNow() {
-        StringJoiner owners = new StringJoiner(", ");
-        assigned.forEach((member, all) -> owners.add(member + ": "
-                + String.join(" ", all.stream().sorted().map(String::valueOf).toList())));
-        return owners.toString();
+        StringJoiner description = new StringJoiner(", ");
+        partitionsByMember.forEach((member, partitions) -> {
+            String numbers = partitions.stream().sorted().map(String::valueOf).collect(Collectors.joining(" "));
+            description.add(member + ": " + numbers);
+        });
+        return description.toString();
     }
 
-    // ---- Commits ----
+    /**
+     * Returns the slow commits.
+     *
+     * @param endMicros the end time to use for commits that never received a response
+     */
+    public synchronized List<LateCommit> lateCommits(long endMicros) {
+        List<LateCommit> commits = new ArrayList<>(completedCommits);
+        pendingCommitStartsMicros.forEach(
+                (member, sinceMicros) -> commits.add(new LateCommit(member, sinceMicros, endMicros, false)));
+        return commits;
+    }
 
-    private void committed(GroupEvent.Commit commit) {
-        long since = uncommittedSince.computeIfAbsent(commit.member(), member -> commit.from());
-        if (!commit.answered()) {
+    private Optional<Wait> onProcessed(GroupEvent.Processed processed) {
+        Progress progress = progressByPartition.computeIfAbsent(processed.partition(), partition -> new Progress());
+        if (progress.hasProcessed(processed.offsets())) {
+            // Records that are processed a second time weren't waiting.
+            return Optional.empty();
+        }
+        if (fullyAssignedMicros == UNSET) {
+            fullyAssignedMicros = processed.at();
+        }
+
+        long groupReadyMicros = Math.max(progress.processedUntilMicros, fullyAssignedMicros);
+        long waitingSinceMicros = Math.max(processed.sent(), groupReadyMicros);
+        Wait wait = new Wait(Math.min(processed.at(), waitingSinceMicros), progress.processedUntilMicros, processed);
+        if (longestWait == null || wait.length() > longestWait.length()) {
+            longestWait = wait;
+        }
+
+        progress.advance(processed);
+        return Optional.of(wait);
+    }
+
+    /** Merges a member's consecutive commits into one wait, which ends with the first response. */
+    private void onCommit(GroupEvent.Commit commit) {
+        long sinceMicros = pendingCommitStartsMicros.computeIfAbsent(commit.member(), member -> commit.startMicros());
+        if (commit.hasResponse()) {
+            completedCommits.add(new LateCommit(commit.member(), sinceMicros, commit.at(), true));
+            pendingCommitStartsMicros.remove(commit.member());
+        }
+    }
+
+    private void onChange(GroupEvent.Change change) {
+        boolean isMemberRunning =
+                change.state() == GroupEvent.State.START || !change.partitions().isEmpty();
+        if (isMemberRunning && !isActive) {
+            onGroupStart(change);
+        }
+        if (!isActive) {
+            // Late events from the members of a stopped group don't change its history.
             return;
         }
-        commits.add(new LateCommit(commit.member(), since, commit.at(), true));
-        uncommittedSince.remove(commit.member());
+
+        if (isMemberRunning) {
+            runningMembers.add(change.member());
+        } else if (change.state() != GroupEvent.State.ASSIGNMENT) {
+            runningMembers.remove(change.member());
+        }
+        stopMicros = null;
+        updateAssignment(change);
+
+        if (change.state() == GroupEvent.State.END && runningMembers.isEmpty()) {
+            onGroupStop(change.at());
+        }
     }
 
-    /** Returns the commits that were late. @param end until when those have waited that were never answered */
-    public synchronized List<LateCommit> lateCommits(long end) {
-        List<LateCommit> all = new ArrayList<>(commits);
-        uncommittedSince.forEach((member, since) -> all.add(new LateCommit(member, since, end, false)));
-        return all;
+    private void onGroupStart(GroupEvent.Change change) {
+        isActive = true;
+        isStarting = true;
+        partitionsAssignedSinceStart.clear();
+        fullyAssignedMicros = UNSET;
+        if (change.state() != GroupEvent.State.START) {
+            // The group was already running before this event, so its start time is unknown.
+            return;
+        }
+
+        startMicros = change.at();
+        unassignedSinceMicros = startMicros;
+        ownersByPartition.values().forEach(owners -> owners.add(Owner.unassigned(startMicros)));
+    }
+
+    private void updateAssignment(GroupEvent.Change change) {
+        String member = change.member();
+        Set<Integer> previous = partitionsByMember.getOrDefault(member, Set.of());
+        if (change.partitions().isEmpty()) {
+            partitionsByMember.remove(member);
+        } else {
+            partitionsByMember.put(member, change.partitions());
+        }
+
+        for (int partition : previous) {
+            // If another member has already taken over a released partition, that member remains its owner.
+            List<Owner> owners = ownersByPartition.get(partition);
+            if (!change.partitions().contains(partition)
+                    && member.equals(latest(owners).member())) {
+                owners.add(Owner.unassigned(change.at()));
+            }
+        }
+
+        Set<Integer> gained = new TreeSet<>(change.partitions());
+        gained.removeAll(previous);
+        gained.forEach(partition -> assign(partition, change));
+
+        if (!gained.isEmpty() && isFullyAssigned()) {
+            rebalanceEndsMicros.add(change.at());
+        }
+        updateUnassignedPeriod(change.at());
+    }
+
+    private void assign(int partition, GroupEvent.Change change) {
+        List<Owner> owners = ownersByPartition.computeIfAbsent(partition, key -> new ArrayList<>());
+        if (owners.isEmpty() && startMicros != UNSET) {
+            owners.add(Owner.unassigned(startMicros));
+        }
+        owners.add(new Owner(change.at(), change.member(), true));
+
+        if (partitionsAssignedSinceStart.add(partition)) {
+            fullyAssignedMicros = change.at();
+        }
+    }
+
+    /** Opens a period when a partition loses its owner, and closes it when every partition has an owner again. */
+    private void updateUnassignedPeriod(long nowMicros) {
+        if (isFullyAssigned()) {
+            if (unassignedSinceMicros != UNSET) {
+                unassignedPeriods.add(new UnassignedPeriod(unassignedSinceMicros, nowMicros, isStarting));
+                unassignedSinceMicros = UNSET;
+            }
+            isStarting = false;
+        } else if (unassignedSinceMicros == UNSET) {
+            unassignedSinceMicros = nowMicros;
+        }
+    }
+
+    private boolean isFullyAssigned() {
+        return ownersByPartition.size() >= Math.max(1, expectedPartitions)
+                && ownersByPartition.values().stream()
+                        .noneMatch(owners -> latest(owners).isUnassigned());
+    }
+
+    /** Handles the last member's exit. Partitions that were released during the shutdown don't count as unassigned. */
+    private void onGroupStop(long nowMicros) {
+        boolean wasUnassignedBeforeShutdown =
+                !isStarting && unassignedSinceMicros <= nowMicros - SHUTDOWN_WINDOW_MICROS;
+        if (wasUnassignedBeforeShutdown) {
+            unassignedPeriods.add(new UnassignedPeriod(unassignedSinceMicros, nowMicros, false));
+        }
+
+        for (List<Owner> owners : ownersByPartition.values()) {
+            Owner latest = latest(owners);
+            long stoppedSinceMicros = nowMicros;
+            if (latest.isUnassigned() && nowMicros - latest.from() < SHUTDOWN_WINDOW_MICROS) {
+                owners.remove(owners.size() - 1);
+                stoppedSinceMicros = latest.from();
+            }
+            owners.add(new Owner(stoppedSinceMicros, null, false));
+        }
+
+        // The topic may be recreated before the group starts again.
+        progressByPartition.values().forEach(Progress::resetOffsets);
+
+        isActive = false;
+        startMicros = UNSET;
+        unassignedSinceMicros = UNSET;
+        stopMicros = nowMicros;
+    }
+
+    private static Owner latest(List<Owner> owners) {
+        return owners.get(owners.size() - 1);
     }
 }

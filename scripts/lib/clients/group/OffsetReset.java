@@ -10,76 +10,88 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 
-/** Has a group begin with what is written from now on, whatever an earlier group of its name has left. */
+/**
+ * Moves a consumer group's offsets to the end of a topic. The group then reads only new records, regardless of the
+ * offsets that an earlier group with the same name committed.
+ */
 public final class OffsetReset {
-    /** A killed member of the lab's group belongs to it until its session ends, after 10 s. */
-    private static final Duration LEAVING = Duration.ofSeconds(12);
+    /** A killed member of the built-in group stays in the group until its session expires after 10 seconds. */
+    private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofSeconds(12);
 
-    private static final long LOOK_MS = 100;
+    private static final long POLL_INTERVAL_MS = 100;
 
     private final Admin admin;
     private final String topic;
-    private final Duration patience;
+    private final Duration leaveTimeout;
 
     public OffsetReset(Admin admin, String topic) {
-        this(admin, topic, LEAVING);
+        this(admin, topic, DEFAULT_LEAVE_TIMEOUT);
     }
 
-    /** @param patience for members that are leaving */
-    OffsetReset(Admin admin, String topic, Duration patience) {
+    /** @param leaveTimeout how long to wait for the group's existing members to leave */
+    OffsetReset(Admin admin, String topic, Duration leaveTimeout) {
         this.admin = admin;
         this.topic = topic;
-        this.patience = patience;
+        this.leaveTimeout = leaveTimeout;
     }
 
-    /** Returns the group's name. Where others use it, that is NAME-2, or the next one that is free. */
-    public String begin(String name) throws Exception {
-        long deadline = System.nanoTime() + patience.toNanos();
-        String free = name;
-        for (int number = 2; !beginsAtEnds(free); ) {
-            if (System.nanoTime() - deadline < 0) {
-                Thread.sleep(LOOK_MS);
+    /**
+     * Resets a group and returns its name. If the preferred name is still in use after the timeout, this uses the first
+     * free name among NAME-2, NAME-3, and so on.
+     */
+    public String begin(String preferredName) throws Exception {
+        long deadlineNanos = System.nanoTime() + leaveTimeout.toNanos();
+        String group = preferredName;
+        int nextSuffix = 2;
+
+        while (!tryCommitEndOffsets(group)) {
+            if (System.nanoTime() - deadlineNanos < 0) {
+                Thread.sleep(POLL_INTERVAL_MS);
             } else {
-                free = name + "-" + number++;
+                group = preferredName + "-" + nextSuffix;
+                nextSuffix++;
             }
         }
-        return free;
+        return group;
     }
 
-    /** Commits the topic's ends for a group. Returns whether that was possible: others may use it. */
-    private boolean beginsAtEnds(String group) throws Exception {
-        Map<TopicPartition, OffsetAndMetadata> ends = new HashMap<>();
+    /** Commits the topic's end offsets for a group. Returns false if the group's name is in use. */
+    private boolean tryCommitEndOffsets(String group) throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> endOffsets = new HashMap<>();
         new GroupOffsets(admin, group, topic, false)
                 .ends(OffsetSpec.latest())
-                .forEach((partition, end) -> ends.put(partition, new OffsetAndMetadata(end)));
+                .forEach((partition, offset) -> endOffsets.put(partition, new OffsetAndMetadata(offset)));
+
         try {
-            admin.alterConsumerGroupOffsets(group, ends).all().get();
+            admin.alterConsumerGroupOffsets(group, endOffsets).all().get();
             return true;
         } catch (ExecutionException e) {
             if (e.getCause() instanceof UnknownMemberIdException) {
-                return false; // it has members
+                // Kafka returns this error if the group still has members.
+                return false;
             }
-            // A group of another kind has the name.
             if (e.getCause() instanceof GroupIdNotFoundException) {
-                return deletesShareGroup(group) && beginsAtEnds(group);
+                // Kafka returns this error if the name belongs to a different type of group.
+                return tryDeleteShareGroup(group) && tryCommitEndOffsets(group);
             }
             throw e;
         }
     }
 
-    /** Deletes a share group without members that has read no other topic. Returns whether it was one. */
-    private boolean deletesShareGroup(String group) throws Exception {
+    /** Deletes the group if it is an empty share group that hasn't read other topics. Returns true on success. */
+    private boolean tryDeleteShareGroup(String group) throws Exception {
         try {
-            var offsets = admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()));
-            boolean isOfTopic = offsets.partitionsToOffsetInfo(group).get().keySet().stream()
-                    .allMatch(partition -> partition.topic().equals(topic));
-            if (isOfTopic) {
-                admin.deleteShareGroups(List.of(group)).all().get();
+            var response = admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()));
+            Set<TopicPartition> partitions =
+                    response.partitionsToOffsetInfo(group).get().keySet();
+            if (partitions.stream().anyMatch(partition -> !partition.topic().equals(topic))) {
+                return false;
             }
-            return isOfTopic;
+
+            admin.deleteShareGroups(List.of(group)).all().get();
+            return true;
         } catch (ExecutionException e) {
-            boolean isUsed = e.getCause() instanceof GroupNotEmptyException;
-            if (isUsed || e.getCause() instanceof GroupIdNotFoundException) {
+            if (e.getCause() instanceof GroupNotEmptyException || e.getCause() instanceof GroupIdNotFoundException) {
                 return false;
             }
             throw e;

@@ -4,38 +4,40 @@ import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.util.OffsetRanges;
 
-/** How many records a group has processed, how many of them are distinct, and in which time. */
+/** Counts the total and distinct records that a group has processed, and measures how long the processing took. */
 final class ProcessedRecords {
-    /** Records that have their offsets for themselves: after a partition has lost its end, others get those. */
+    /** An offset identifies a record only within one leader epoch, because a truncated log reuses offsets. */
     private record LeaderEpoch(TopicPartition partition, long epoch) {}
 
-    private final Map<LeaderEpoch, OffsetRanges> distinct = new HashMap<>();
+    private final Map<LeaderEpoch, OffsetRanges> offsetsByEpoch = new HashMap<>();
     private long count;
-    private long first;
-    private long latest;
+    private long firstProcessedMicros;
+    private long lastReportedMicros;
 
     synchronized void add(GroupEvent.Processed records) {
         GroupEvent.Offsets offsets = records.offsets();
-        distinct.computeIfAbsent(new LeaderEpoch(records.partition(), offsets.epoch()), e -> new OffsetRanges())
+        offsetsByEpoch
+                .computeIfAbsent(new LeaderEpoch(records.partition(), offsets.epoch()), key -> new OffsetRanges())
                 .add(new OffsetRanges.Range(offsets.first(), offsets.last()));
         count += offsets.last() - offsets.first() + 1;
-        if (first == 0) {
-            first = records.at();
+
+        if (firstProcessedMicros == 0) {
+            firstProcessedMicros = records.at();
         }
-        latest = records.reported();
+        lastReportedMicros = records.reported();
     }
 
-    /** Returns how many there are, each time that they were processed. */
+    /** Returns the number of processed records, including duplicates. */
     synchronized long count() {
         return count;
     }
 
     synchronized long distinct() {
-        return distinct.values().stream().mapToLong(OffsetRanges::count).sum();
+        return offsetsByEpoch.values().stream().mapToLong(OffsetRanges::count).sum();
     }
 
-    /** Returns the time from the first record to the last. */
+    /** Returns the time between the first processed record and the last. */
     synchronized long micros() {
-        return latest - first;
+        return lastReportedMicros - firstProcessedMicros;
     }
 }

@@ -15,13 +15,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
-/** Tests where a group begins whose name another one had before, of whatever kind, or still has. */
+/** Tests where a group starts reading if its name was, or still is, used by a group of any type. */
 @Tag("records")
 @Order(62)
 class OffsetResetTest {
-    private static int groups;
+    private static int groupCounter;
 
-    private final String group = "restarted-" + ++groups;
+    private final String group = "restarted-" + ++groupCounter;
     private final String topic = "topic-of-" + group;
     private Admin admin;
 
@@ -34,29 +34,30 @@ class OffsetResetTest {
     }
 
     @AfterEach
-    void end() {
+    void closeAdmin() {
+        // The client is null if the cluster didn't start.
         if (admin != null) {
-            admin.close(); // without a cluster, there is none
+            admin.close();
         }
     }
 
-    private static Map<String, Object> properties(String... more) {
+    private static Map<String, Object> properties(String... namesAndValues) {
         Map<String, Object> properties = new HashMap<>(Map.of("bootstrap.servers", Cli.Common.LAB_NODES));
-        for (int i = 0; i < more.length; i += 2) {
-            properties.put(more[i], more[i + 1]);
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            properties.put(namesAndValues[i], namesAndValues[i + 1]);
         }
         return properties;
     }
 
-    private static void produce(String topic, int records) {
+    private static void produce(String topic, int recordCount) {
         try (var producer = new KafkaProducer<>(properties(), new StringSerializer(), new StringSerializer())) {
-            for (int n = 0; n < records; n++) {
-                producer.send(new ProducerRecord<>(topic, n % 2, "", "" + n));
+            for (int i = 0; i < recordCount; i++) {
+                producer.send(new ProducerRecord<>(topic, i % 2, "", "" + i));
             }
         }
     }
 
-    private KafkaConsumer<String, String> consumer(String protocol) {
+    private KafkaConsumer<String, String> newConsumer(String protocol) {
         Map<String, Object> properties =
                 properties("group.id", group, "group.protocol", protocol, "auto.offset.reset", "earliest");
         var consumer = new KafkaConsumer<>(properties, new StringDeserializer(), new StringDeserializer());
@@ -64,86 +65,98 @@ class OffsetResetTest {
         return consumer;
     }
 
-    /** Returns how many records a member of the group is given until all that is there is read. */
-    private long read(String protocol) throws Exception {
-        long[] read = {0};
-        Map<TopicPartition, Long> ends = new GroupOffsets(admin, group, topic, false).ends(OffsetSpec.latest());
-        try (var consumer = consumer(protocol)) {
-            TestCluster.await("the topic's ends", () -> {
-                read[0] += consumer.poll(Duration.ofMillis(100)).count();
-                return consumer.assignment().equals(ends.keySet())
-                        && ends.entrySet().stream().allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+    /** Consumes the topic up to its end offsets, commits, and returns the number of records received. */
+    private long consumeAll(String protocol) throws Exception {
+        long[] received = {0};
+        Map<TopicPartition, Long> endOffsets = new GroupOffsets(admin, group, topic, false).ends(OffsetSpec.latest());
+
+        try (var consumer = newConsumer(protocol)) {
+            TestCluster.await("the consumer to reach the end offsets", () -> {
+                received[0] += consumer.poll(Duration.ofMillis(100)).count();
+                return consumer.assignment().equals(endOffsets.keySet())
+                        && endOffsets.entrySet().stream()
+                                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
             });
             consumer.commitSync();
         }
-        return read[0];
+        return received[0];
     }
 
-    private String begin() throws Exception {
+    private String resetGroup() throws Exception {
         return new OffsetReset(admin, topic, Duration.ofMillis(500)).begin(group);
     }
 
     @ParameterizedTest
     @CsvSource({"classic, consumer", "consumer, classic"})
-    void itLeavesOutWhatWasThereBefore(String before, String now) throws Exception {
-        assertTrue(read(before) >= 10);
+    void skipsExistingRecords(String oldProtocol, String newProtocol) throws Exception {
+        assertTrue(consumeAll(oldProtocol) >= 10);
         produce(topic, 4);
-        assertEquals(group, begin());
+
+        assertEquals(group, resetGroup());
         produce(topic, 6);
-        assertEquals(6, read(now));
+        assertEquals(6, consumeAll(newProtocol));
     }
 
     @Test
-    void aTopicMadeAnewIsReadFromItsFirstRecord() throws Exception {
-        read("classic");
+    void readsAllNewRecordsAfterTopicIsRecreatedOrExpanded() throws Exception {
+        consumeAll("classic");
         TestCluster.deleteTopics(List.of(topic));
         TestCluster.createTopic(topic, "--partitions", "3");
-        assertEquals(group, begin());
+
+        assertEquals(group, resetGroup());
         produce(topic, 6);
-        assertEquals(6, read("classic"));
+        assertEquals(6, consumeAll("classic"));
+
         admin.createPartitions(Map.of(topic, NewPartitions.increaseTo(4))).all().get();
         TestCluster.awaitInSync();
-        assertEquals(group, begin());
+
+        assertEquals(group, resetGroup());
         produce(topic, 4);
-        assertEquals(4, read("classic"));
+        assertEquals(4, consumeAll("classic"));
     }
 
     @Test
-    void itDoesNotTakeAGroupFromItsMembers() throws Exception {
-        try (var abandoned = consumer("classic")) {
-            TestCluster.await("its partitions", () -> {
-                abandoned.poll(Duration.ofMillis(100));
-                return !abandoned.assignment().isEmpty();
+    void choosesAnotherNameWhileGroupHasMembers() throws Exception {
+        try (var activeMember = newConsumer("classic")) {
+            TestCluster.await("the consumer to receive an assignment", () -> {
+                activeMember.poll(Duration.ofMillis(100));
+                return !activeMember.assignment().isEmpty();
             });
-            assertEquals(group + "-2", begin());
-            abandoned.commitSync(); // it is still a member
+
+            assertEquals(group + "-2", resetGroup());
+            activeMember.commitSync(); // This fails if the consumer is no longer a member.
         }
-        assertEquals(group, begin(), "it has left");
+
+        assertEquals(group, resetGroup(), "the name is free after the member has left");
     }
 
-    private void share(String shared) {
+    /** Uses the group's name for a share group that reads the given topic. */
+    private void consumeAsShareGroup(String sharedTopic) {
         Map<String, Object> properties = properties("group.id", group);
         try (var consumer = new KafkaShareConsumer<>(properties, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of(shared));
+            consumer.subscribe(List.of(sharedTopic));
             while (consumer.poll(Duration.ofMillis(100)).isEmpty()) {
-                produce(shared, 2); // it begins with what comes
+                produce(sharedTopic, 2); // A new share group receives only new records.
             }
         }
     }
 
-    @Tag("soak") // it waits for share groups, twice
+    @Tag("soak") // This test is slow because it waits for two share groups.
     @Test
-    void aShareGroupGivesItsNameUnlessItReadsOtherTopics() throws Exception {
-        share(topic);
-        assertEquals(group, begin());
+    void replacesShareGroupUnlessItReadsOtherTopics() throws Exception {
+        consumeAsShareGroup(topic);
+
+        assertEquals(group, resetGroup());
         produce(topic, 6);
-        assertEquals(6, read("classic"));
+        assertEquals(6, consumeAll("classic"));
+
         admin.deleteConsumerGroups(List.of(group)).all().get();
-        String other = topic + "-other";
-        TestCluster.createTopic(other, "--partitions", "2");
-        share(other);
-        assertEquals(group + "-2", begin());
+        String otherTopic = topic + "-other";
+        TestCluster.createTopic(otherTopic, "--partitions", "2");
+        consumeAsShareGroup(otherTopic);
+
+        assertEquals(group + "-2", resetGroup());
         assertTrue(admin.listGroups().all().get().stream()
-                .anyMatch(left -> left.groupId().equals(group)));
+                .anyMatch(listing -> listing.groupId().equals(group)));
     }
 }

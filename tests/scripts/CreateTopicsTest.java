@@ -5,32 +5,38 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.util.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
-/** Creates many topics by one command. */
+/** Tests the creation of several topics with one create-topic command. */
 @Order(61)
 @Tag("records")
 class CreateTopicsTest {
     @Test
-    void manyAreMadeByOneRequestAndOneThatIsRefusedHoldsUpNoOther() throws Exception {
+    void createsRemainingTopicsWhenOneIsRejected() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("many-20", "--partitions", "2");
-        List<String> names = IntStream.range(0, 40).mapToObj(n -> "many-" + n).toList();
+        List<String> names =
+                IntStream.range(0, 40).mapToObj(number -> "many-" + number).toList();
         String[] args = Stream.concat(names.stream(), Stream.of("--partitions", "1", "--json"))
                 .toArray(String[]::new);
-        TestCluster.Run run = TestCluster.run(CreateTopic::run, args).exits(1);
+
+        TestCluster.Run run = TestCluster.run(CreateTopic::run, args).exits(Cli.FAILED);
+
         assertTrue(run.err().contains("many-20 exists with another layout"), run.err());
-        List<Object> made =
+        List<Object> created =
                 run.events().stream().map(event -> event.get("topic")).toList();
-        assertEquals(names.stream().filter(name -> !name.equals("many-20")).toList(), made);
+        assertEquals(names.stream().filter(name -> !name.equals("many-20")).toList(), created);
     }
 
     @Test
-    void theTableHasItsHeadingWhenTheFirstTopicIsRefused() throws Exception {
+    void printsTableHeaderWhenFirstTopicIsRejected() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("refused", "--partitions", "2");
-        String[] topics = {"refused", "accepted", "--partitions", "1"};
-        TestCluster.Run run = TestCluster.run(CreateTopic::run, topics).exits(1);
+        String[] args = {"refused", "accepted", "--partitions", "1"};
+
+        TestCluster.Run run = TestCluster.run(CreateTopic::run, args).exits(Cli.FAILED);
+
         assertTrue(run.out().matches("TOPIC +PARTITION .*\\R(?s)accepted +0 .*"), run.out());
     }
 }

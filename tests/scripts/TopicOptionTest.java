@@ -7,16 +7,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** Gives several topics as Kafka's users do. */
+/** Tests that --topic accepts several topics in the forms that Kafka users expect. */
 class TopicOptionTest {
     @ParameterizedTest
     @ValueSource(
             classes = {CheckTopic.class, CheckReplicas.class, WatchIsr.class, WatchLeaders.class, CheckDelivery.class})
-    void takesTopicsByCommaAndRepeated(Class<?> script) throws Exception {
-        CommandLine line = new CommandLine(script.getDeclaredConstructor().newInstance());
-        line.parseArgs("--topic", "orders,payments, refunds", "--topic", "returns");
-        CommandLine.Model.OptionSpec option = line.getCommandSpec().findOption("--topic");
+    void acceptsCommaSeparatedAndRepeatedTopics(Class<?> script) throws Exception {
+        CommandLine commandLine =
+                new CommandLine(script.getDeclaredConstructor().newInstance());
+
+        commandLine.parseArgs("--topic", "orders,payments, refunds", "--topic", "returns");
+
+        CommandLine.Model.OptionSpec option = commandLine.getCommandSpec().findOption("--topic");
         assertEquals(Set.of("orders", "payments", "refunds", "returns"), option.getValue());
-        assertEquals("@topics", Completion.values(line.getCommandName(), option), "what Tab offers");
+        assertEquals(
+                "@topics", Completion.values(commandLine.getCommandName(), option), "Tab should complete topic names");
     }
 }

@@ -5,21 +5,29 @@ import java.io.PrintWriter;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.function.BooleanSupplier;
 
-/** Notices that nobody reads stdout any more. */
+/** Detects that the reader of stdout has closed the pipe. */
 public final class BrokenPipeDetector {
-    private static final int SIGPIPE = 128 + 13;
+    private static final int SIGPIPE_EXIT_CODE = 128 + 13;
 
-    /** Returns whether the reader is gone, also while a script has nothing to print: GNU's tail ends then. */
+    /**
+     * Starts monitoring stdout, and returns a supplier that reports whether the pipe is broken. This works even
+     * while the script prints nothing, because GNU tail exits as soon as its output has no reader.
+     */
     public static BooleanSupplier isGone(PrintWriter out) {
-        String pid = "--pid=" + ProcessHandle.current().pid();
-        var command = new ProcessBuilder("tail", pid, "-f", "/dev/null").redirectError(Redirect.DISCARD);
+        String pidOption = "--pid=" + ProcessHandle.current().pid();
+        ProcessBuilder command = new ProcessBuilder("tail", pidOption, "-f", "/dev/null")
+                .redirectOutput(Redirect.INHERIT)
+                .redirectError(Redirect.DISCARD);
+
         try {
-            Process tail = command.redirectOutput(Redirect.INHERIT).start();
-            // Else it keeps stdout open until we are waited for, by a parent that may first read that to its end.
+            Process tail = command.start();
+            // Without this hook, tail keeps stdout open until the parent process reaps the JVM. A parent that
+            // first reads stdout to the end would wait forever.
             Runtime.getRuntime().addShutdownHook(new Thread(tail::destroy));
-            return () -> out.checkError() || !tail.isAlive() && tail.exitValue() == SIGPIPE;
-        } catch (IOException | IllegalStateException none) {
-            return out::checkError; // the next line that is printed shows it, too
+            return () -> out.checkError() || (!tail.isAlive() && tail.exitValue() == SIGPIPE_EXIT_CODE);
+        } catch (IOException | IllegalStateException e) {
+            // Without tail, the next write reveals the broken pipe.
+            return out::checkError;
         }
     }
 }

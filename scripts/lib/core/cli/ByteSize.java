@@ -5,8 +5,10 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads an option that is a number of bytes: 16k is 16384 there, and 16000 in a count. */
+/** Parses options that specify a size in bytes. As a size, 16k means 16,384; as a count, it means 16,000. */
 public final class ByteSize implements ITypeConverter<Integer> {
+    private static final Pattern SIZE = Pattern.compile("(.*\\d) *([KMG]?)(i?B)?", Pattern.CASE_INSENSITIVE);
+
     @Override
     public Integer convert(String text) {
         long bytes = bytes(text);
@@ -16,19 +18,30 @@ public final class ByteSize implements ITypeConverter<Integer> {
         return (int) bytes;
     }
 
-    /** Parses a size in bytes: 1000, 16k, 16 KiB or 1GB; units are of 1024, as in Java's own options. */
+    /** Parses a size such as 1000, 16k, 16 KiB or 1GB. As in JVM options, all units are powers of 1024. */
     public static long bytes(String text) {
-        var size = Pattern.compile("(.*\\d) *([KMG]?)(i?B)?", Pattern.CASE_INSENSITIVE)
-                .matcher(text.strip());
-        try {
-            if (size.matches()) {
-                int unit = " KMG"
-                        .indexOf((size.group(2) + " ").toUpperCase(Locale.ROOT).charAt(0));
-                return Math.multiplyExact(Numbers.whole(size.group(1)), 1L << 10 * unit);
-            }
-        } catch (ArithmeticException | TypeConversionException e) {
-            // as below
+        var size = SIZE.matcher(text.strip());
+        if (!size.matches()) {
+            throw invalidSize(text);
         }
-        throw new TypeConversionException("'" + text + "' is not a size such as 1000, 16KiB or 1GB");
+
+        try {
+            return Math.multiplyExact(Numbers.whole(size.group(1)), bytesPerUnit(size.group(2)));
+        } catch (ArithmeticException | TypeConversionException e) {
+            throw invalidSize(text);
+        }
+    }
+
+    private static long bytesPerUnit(String unit) {
+        return switch (unit.toUpperCase(Locale.ROOT)) {
+            case "K" -> 1L << 10;
+            case "M" -> 1L << 20;
+            case "G" -> 1L << 30;
+            default -> 1;
+        };
+    }
+
+    private static TypeConversionException invalidSize(String text) {
+        return new TypeConversionException("'" + text + "' is not a size such as 1000, 16KiB or 1GB");
     }
 }

@@ -8,20 +8,25 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.RetriableException;
 
-/** Says which nodes a cluster has. */
+/** Lists the brokers of a cluster. */
 public final class ClusterNodes {
-    /** Returns the registered brokers in order; Kafka before 4.0 and controllers do not list the fenced ones. */
+    /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
     public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-        for (boolean fenced = true; ; fenced = false) {
-            var options = new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(fenced);
-            try {
-                var all = admin.describeCluster(options).nodes().get();
-                return all.stream().sorted(Comparator.comparing(Node::id)).toList();
-            } catch (ExecutionException e) {
-                if (!fenced || e.getCause() instanceof RetriableException) {
-                    throw e;
-                }
+        try {
+            return describe(
+                    admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RetriableException) {
+                throw e;
             }
+            // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+            return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
         }
+    }
+
+    private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+            throws ExecutionException, InterruptedException {
+        Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+        return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
     }
 }

@@ -4,23 +4,26 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Options of the JVMs that we start. */
+/** Provides command-line options for child JVMs. */
 public final class Jvm {
     /**
-     * For JVMs that are short-lived or many. JAVA_TOOL_OPTIONS may choose a collector, and a JVM with two ends at once:
-     * hence the others are switched off.
+     * These options suit JVMs that are short-lived or numerous. They explicitly disable the other garbage collectors,
+     * because JAVA_TOOL_OPTIONS may select one and a JVM refuses to start with two.
      */
     public static final List<String> LIGHT =
             List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:-UseZGC", "-XX:+UseSerialGC");
 
     private Jvm() {}
 
-    /** Returns the options with which a JVM of the same class path uses this one's CDS archive; none without one. */
+    /**
+     * Returns the options that let a child JVM with the same class path use this JVM's class data sharing (CDS)
+     * archive. The list is empty if this JVM doesn't use an archive.
+     */
     public static List<String> sharedArchive() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:SharedArchiveFile="))
-                // An archive that has gone meanwhile, or does not fit, is left out in silence.
-                .flatMap(archive -> Stream.of(archive, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"))
+                // The -Xlog options make the child silently ignore an archive that is missing or incompatible.
+                .flatMap(option -> Stream.of(option, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"))
                 .toList();
     }
 }

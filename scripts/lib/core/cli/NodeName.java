@@ -1,8 +1,8 @@
 package scripts.lib.core.cli;
 
-/** Reads a node as people name it. */
+/** Converts node names to node IDs. */
 public final class NodeName {
-    /** Returns the id of a node that was typed as 1, kafka01, KAFKA1 or node1, and any other text as it is. */
+    /** Returns the ID in a name such as 1, kafka01, KAFKA1 or node1. Any other text is returned unchanged. */
     public static String id(String text) {
         return text.replaceFirst("(?i)^(kafka|node)?0*(?=\\d{1,9}$)", "");
     }

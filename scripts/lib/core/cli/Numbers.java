@@ -7,50 +7,54 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads numbers as people write them: 1,000,000, 1_000_000, 1e6, 100k or 1M, where that can mean only one. */
+/** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
 public final class Numbers {
-    /** Has the numeric options of a command line read so. */
-    public static void readBy(CommandLine line) {
+    /** Makes all numeric options of the command line accept these notations. */
+    public static void readBy(CommandLine commandLine) {
         for (var type : List.of(long.class, Long.class)) {
-            line.registerConverter(type, Numbers::whole);
+            commandLine.registerConverter(type, Numbers::whole);
         }
         for (var type : List.of(int.class, Integer.class)) {
-            line.registerConverter(type, Numbers::small);
+            commandLine.registerConverter(type, Numbers::parseInt);
         }
         for (var type : List.of(double.class, Double.class)) {
-            line.registerConverter(type, Numbers::number);
+            commandLine.registerConverter(type, Numbers::parseDouble);
         }
     }
 
     public static long whole(String text) {
+        // Depending on the user's locale, 100.000 means either one hundred or one hundred thousand.
         if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
             throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
         }
+
         try {
-            return new BigDecimal(plain(text)).longValueExact();
+            return new BigDecimal(normalize(text)).longValueExact();
         } catch (ArithmeticException | NumberFormatException e) {
             throw new TypeConversionException("'" + text + "' is not a whole number");
         }
     }
 
-    private static int small(String text) {
-        if (whole(text) == (int) whole(text)) {
-            return (int) whole(text);
+    private static int parseInt(String text) {
+        long value = whole(text);
+        if (value != (int) value) {
+            throw new TypeConversionException("'" + text + "' is too large");
         }
-        throw new TypeConversionException("'" + text + "' is too large");
+        return (int) value;
     }
 
-    private static double number(String text) {
+    private static double parseDouble(String text) {
         try {
-            return Double.parseDouble(plain(text));
+            return Double.parseDouble(normalize(text));
         } catch (NumberFormatException e) {
             throw new TypeConversionException("'" + text + "' is not a number");
         }
     }
 
-    private static String plain(String text) {
-        boolean isGrouped = text.matches("[1-9]\\d{0,2}([,_' ]\\d{3})+");
-        String digits = isGrouped ? text.replaceAll("\\D", "") : text.strip();
-        return digits.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
+    /** Removes thousands separators, and replaces the suffixes k and M with exponents. */
+    private static String normalize(String text) {
+        boolean hasSeparators = text.matches("[1-9]\\d{0,2}([,_' ]\\d{3})+");
+        String number = hasSeparators ? text.replaceAll("\\D", "") : text.strip();
+        return number.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
     }
 }

@@ -7,7 +7,7 @@ import java.util.regex.PatternSyntaxException;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads a regular expression, and says in one line what is wrong with one. */
+/** Compiles an option's regular expression, and reports a syntax error in a single line. */
 public final class RegexConverter implements ITypeConverter<Pattern> {
     @Override
     public Pattern convert(String text) {

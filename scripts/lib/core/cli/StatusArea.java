@@ -8,54 +8,55 @@ import java.util.*;
 import java.util.function.UnaryOperator;
 
 /**
- * A status area in the last lines of a terminal, redrawn in place; printed lines scroll by above it. Where the
- * stream is no terminal (a pipe, a file, TERM=dumb, a script that another one calls), nothing is drawn and no
- * control character is written. The cursor is never hidden, so there is nothing to restore, however the
- * script ends.
+ * Redraws a status area in the last lines of a terminal, while normal output scrolls above it. If the stream is a
+ * pipe, a file, a dumb terminal or a writer supplied by another script, this class draws nothing and writes no
+ * control characters. It never hides the cursor, so the terminal needs no cleanup when the script exits.
  *
- * <p>Not JLine: its terminal opens in 250 ms instead of 50, fails if stdin is no terminal, and takes two more jars.
+ * <p>JLine isn't used because it takes 250 ms instead of 50 ms to open a terminal, fails if stdin isn't a terminal,
+ * and adds two jars.
  */
 public final class StatusArea {
-    /** The streams of the process, which main passes on: where any other stream leads is not known. */
-    public static final PrintWriter OUT = writer(System.out), ERR = writer(System.err);
+    /** The process's stdout. Only this writer and {@link #ERR} can be recognized as terminals. */
+    public static final PrintWriter OUT = newWriter(System.out);
 
-    public static final boolean COLOURS = environment("NO_COLOR").isEmpty();
-    /** Whether the terminal can show block characters. */
-    public static final boolean UNICODE = encoding().equalsIgnoreCase("UTF-8");
+    public static final PrintWriter ERR = newWriter(System.err);
 
-    private static final long RESIZE_NANOS = 400_000_000;
+    public static final boolean COLOURS = getenvOrEmpty("NO_COLOR").isEmpty();
 
-    /** Adds colours to a line that has its final width. */
+    /** Whether the terminal can display non-ASCII characters, such as the blocks of a bar chart. */
+    public static final boolean UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
+
+    private static final long SIZE_CHECK_INTERVAL_NANOS = 400_000_000;
+
+    private static final String ERASE_TO_LINE_END = "\033[K";
+    private static final String ERASE_TO_SCREEN_END = "\033[J";
+    private static final String CURSOR_UP = "\033[A";
+    private static final char ELLIPSIS = '\u2026';
+
+    private static final int FIRST_COMBINING_CODE_POINT = 0x300;
+    private static final int FIRST_CJK_CODE_POINT = 0x2e80;
+
+    /** Adds colors to a line after it has been truncated to the terminal's width. */
     public UnaryOperator<String> paint = line -> line;
 
+    /** The terminal to draw on, or null if the area is disabled or closed. */
     private PrintWriter terminal;
-    private List<String> drawn = List.of();
-    private int columns = 80, rows = 24;
-    private long measuredAt = System.nanoTime() - RESIZE_NANOS;
+
+    private List<String> drawnLines = List.of();
+    private int columns = 80;
+    private int rows = 24;
+    private long lastSizeCheckNanos = System.nanoTime() - SIZE_CHECK_INTERVAL_NANOS;
 
     private StatusArea(PrintWriter terminal) {
         this.terminal = terminal;
     }
 
-    private static String environment(String name) {
-        return Objects.requireNonNullElse(System.getenv(name), "");
-    }
-
-    private static String encoding() {
-        return System.getProperty("stdout.encoding", Charset.defaultCharset().name());
-    }
-
-    /** Without a locale, as in a container or under cron, Java assumes ASCII; the reader has UTF-8. */
-    private static PrintWriter writer(PrintStream stream) {
-        var set = Charset.forName(encoding());
-        boolean isAscii = set.name().equals("US-ASCII"); // which has other names in newer Java
-        return new PrintWriter(stream, true, isAscii ? UTF_8 : set);
-    }
-
+    /** Returns an area that never draws. */
     public static StatusArea none() {
         return new StatusArea(null);
     }
 
+    /** Returns an area that draws on the stream if the stream is a terminal. */
     public static StatusArea on(PrintWriter stream) {
         return isTerminal(stream) ? new StatusArea(stream) : none();
     }
@@ -65,126 +66,123 @@ public final class StatusArea {
         return terminal != null;
     }
 
-    /** Asks test(1), since System.console() is about stdin and stdout together or, in newer Java, about neither. */
+    /** Returns true if the stream is a terminal that supports cursor movement. */
     public static boolean isTerminal(PrintWriter stream) {
-        if (stream != OUT && stream != ERR || System.getenv("JPY_PARENT_PID") != null) {
-            return false; // a cell
-        }
-        return !List.of("", "dumb").contains(environment("TERM")) && test("-t", stream == OUT ? "1" : "2");
-    }
-
-    private static boolean test(String question, String about) {
-        ProcessBuilder test = new ProcessBuilder("test", question, about).inheritIO();
-        try {
-            return test.start().onExit().join().exitValue() == 0;
-        } catch (IOException noSuchCommand) {
+        if (stream != OUT && stream != ERR) {
             return false;
         }
+
+        // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
+        boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
+        boolean isDumb = List.of("", "dumb").contains(getenvOrEmpty("TERM"));
+        return !isNotebookCell && !isDumb && isTty(stream == OUT ? "1" : "2");
     }
 
-    /** Returns the columns to use: all but the last one, after which terminals differ. */
+    /** Returns the usable width. It excludes the last column, because terminals differ in how they wrap there. */
     public synchronized int width() {
-        if (System.nanoTime() - measuredAt < RESIZE_NANOS) {
-            return columns - 1;
-        }
-        measuredAt = System.nanoTime();
-        ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-        try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-            int height = size.nextInt(), width = size.nextInt();
-            if (height > 0) {
-                rows = height;
-            }
-            if (width > 0) {
-                columns = width;
-            }
-        } catch (IOException | NoSuchElementException unknown) {
-            // stays as it was
+        if (System.nanoTime() - lastSizeCheckNanos >= SIZE_CHECK_INTERVAL_NANOS) {
+            lastSizeCheckNanos = System.nanoTime();
+            readTerminalSize();
         }
         return columns - 1;
     }
 
+    /** Replaces the area's content. Lines that don't fit on the screen are truncated or omitted. */
     public synchronized void draw(List<String> lines) {
         if (terminal == null) {
             return;
         }
+
+        // Between draws, the cursor rests at the start of the area's last line.
         int width = width();
-        int before = drawn.stream().mapToInt(this::rows).sum();
-        int up = drawn.isEmpty() ? 0 : before - rows(drawn.get(drawn.size() - 1));
-        drawn = lines.stream()
+        int previousRows = drawnLines.stream().mapToInt(this::rowsOccupiedBy).sum();
+        int rowsUp = drawnLines.isEmpty() ? 0 : previousRows - rowsOccupiedBy(drawnLines.get(drawnLines.size() - 1));
+        String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
+
+        drawnLines = lines.stream()
                 .limit(Math.max(1, rows - 1))
                 .map(line -> cut(Cli.printable(line), width))
                 .toList();
-        List<String> painted = drawn.stream().map(paint).toList();
-        terminal.print((up == 0 ? "\r" : "\r\033[" + up + "A") + "\033[K" + String.join("\n\033[K", painted));
-        // Erased line by line: tmux would keep a screen that is cleared at once in its history.
-        if (!drawn.isEmpty()) {
-            terminal.print("\033[J\r");
+        List<String> colored = drawnLines.stream().map(paint).toList();
+
+        // Erase line by line, because tmux copies the screen to its history if the whole screen is cleared at once.
+        terminal.print(moveToTop + ERASE_TO_LINE_END + String.join("\n" + ERASE_TO_LINE_END, colored));
+        if (!drawnLines.isEmpty()) {
+            terminal.print(ERASE_TO_SCREEN_END + "\r");
+        } else if (previousRows > 1) {
+            terminal.print("\n" + ERASE_TO_SCREEN_END + CURSOR_UP + "\r");
         } else {
-            terminal.print(before > 1 ? "\n\033[J\033[A\r" : "\r");
+            terminal.print("\r");
         }
         terminal.flush();
     }
 
-    /** Returns how many rows a drawn line takes: a terminal that was made narrower has wrapped it. */
-    private int rows(String line) {
-        return Math.max(1, (width(line) + columns - 1) / columns);
-    }
-
-    /** Erases what is drawn. */
+    /** Erases the area until the next draw. */
     synchronized void clear() {
-        if (!drawn.isEmpty()) {
+        if (!drawnLines.isEmpty()) {
             draw(List.of());
         }
     }
 
-    /** Erases what is drawn, for good. */
+    /** Erases the area and stops drawing. */
     public synchronized void close() {
         clear();
         terminal = null;
     }
 
-    /** Leaves what is drawn where it is, for good. */
+    /** Stops drawing, but leaves the current content on the screen. */
     synchronized void keep() {
-        draw(drawn); // over the ^C of the terminal
-        if (!drawn.isEmpty()) {
+        // Redraw to overwrite the ^C that the terminal may have echoed.
+        draw(drawnLines);
+        if (!drawnLines.isEmpty()) {
             terminal.println();
         }
-        drawn = List.of();
+
+        drawnLines = List.of();
         terminal = null;
     }
 
-    /** Returns a writer whose lines go above what is drawn; on a terminal, each in the given form. */
-    public PrintWriter above(PrintWriter stream, UnaryOperator<String> form) {
+    /**
+     * Wraps a stream so that its lines appear above the area.
+     *
+     * @param format transforms each line if the stream is a terminal
+     */
+    public PrintWriter above(PrintWriter stream, UnaryOperator<String> format) {
         if (terminal == null) {
             return stream;
         }
-        boolean onTerminal = isTerminal(stream);
-        StringWriter text = new StringWriter() {
+
+        boolean isStreamTerminal = isTerminal(stream);
+        StringWriter lineBuffer = new StringWriter() {
             @Override
             public void flush() {
                 synchronized (StatusArea.this) {
-                    int end = getBuffer().lastIndexOf("\n") + 1;
-                    if (end == 0) {
+                    int completeLinesEnd = getBuffer().lastIndexOf("\n") + 1;
+                    if (completeLinesEnd == 0) {
                         return;
                     }
-                    List<String> below = drawn;
+
+                    List<String> status = drawnLines;
                     clear();
-                    String lines = getBuffer().substring(0, end);
-                    if (onTerminal) {
-                        lines.lines().map(form).forEach(stream::println);
+
+                    String completeLines = getBuffer().substring(0, completeLinesEnd);
+                    if (isStreamTerminal) {
+                        completeLines.lines().map(format).forEach(stream::println);
                     } else {
-                        stream.print(lines);
+                        stream.print(completeLines);
                     }
                     stream.flush();
-                    getBuffer().delete(0, end);
-                    // What is piped may reach the terminal later: the area stays erased until its next redraw.
-                    if (onTerminal && !below.isEmpty()) {
-                        draw(below);
+                    getBuffer().delete(0, completeLinesEnd);
+
+                    // Piped output may reach the terminal later, so the area then stays erased until the next draw.
+                    if (isStreamTerminal && !status.isEmpty()) {
+                        draw(status);
                     }
                 }
             }
         };
-        return new PrintWriter(text, true) {
+
+        return new PrintWriter(lineBuffer, true) {
             @Override
             public boolean checkError() {
                 return super.checkError() || stream.checkError();
@@ -192,30 +190,86 @@ public final class StatusArea {
         };
     }
 
-    /** Returns how many columns of a terminal a line takes. */
+    /** Returns the number of terminal columns that the line occupies. */
     public static int width(String line) {
-        return line.codePoints().map(StatusArea::width).sum();
+        return line.codePoints().map(StatusArea::codePointWidth).sum();
     }
 
-    /** From the CJK blocks on, characters count as wide: one that is not ends a line early, but never wraps it. */
-    private static int width(int c) {
-        int zeroWidth = 1 << Character.NON_SPACING_MARK | 1 << Character.ENCLOSING_MARK | 1 << Character.FORMAT;
-        if (c >= 0x300 && (zeroWidth >> Character.getType(c) & 1) == 1) {
-            return 0;
-        }
-        return c < 0x2e80 ? 1 : 2;
-    }
-
+    /** Shortens a line to fit the columns and marks the truncation. Control characters become question marks. */
     public static String cut(String line, int columns) {
-        StringBuilder cut = new StringBuilder();
-        int left = width(line) <= columns ? columns : columns - 1;
-        for (int c : line.codePoints().toArray()) {
-            left -= width(c);
-            if (left < 0) {
-                return cut.append(UNICODE ? '\u2026' : '>').toString();
+        StringBuilder result = new StringBuilder();
+        int remainingColumns = width(line) <= columns ? columns : columns - 1;
+        for (int codePoint : line.codePoints().toArray()) {
+            remainingColumns -= codePointWidth(codePoint);
+            if (remainingColumns < 0) {
+                return result.append(UNICODE ? ELLIPSIS : '>').toString();
             }
-            cut.appendCodePoint(Character.isISOControl(c) ? '?' : c);
+            result.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint);
         }
-        return cut.toString();
+        return result.toString();
+    }
+
+    /**
+     * Treats every character from the CJK blocks onward as wide. An overestimate only truncates a line early,
+     * whereas an underestimate would make it wrap.
+     */
+    private static int codePointWidth(int codePoint) {
+        if (codePoint < FIRST_COMBINING_CODE_POINT) {
+            return 1;
+        }
+        return switch (Character.getType(codePoint)) {
+            case Character.NON_SPACING_MARK, Character.ENCLOSING_MARK, Character.FORMAT -> 0;
+            default -> codePoint < FIRST_CJK_CODE_POINT ? 1 : 2;
+        };
+    }
+
+    /** A drawn line occupies several rows if the user has narrowed the terminal since the last draw. */
+    private int rowsOccupiedBy(String line) {
+        return Math.max(1, (width(line) + columns - 1) / columns);
+    }
+
+    private void readTerminalSize() {
+        ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
+        try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
+            int reportedRows = size.nextInt();
+            int reportedColumns = size.nextInt();
+            if (reportedRows > 0) {
+                rows = reportedRows;
+            }
+            if (reportedColumns > 0) {
+                columns = reportedColumns;
+            }
+        } catch (IOException | NoSuchElementException e) {
+            // The size is unavailable, so keep the previous values.
+        }
+    }
+
+    /**
+     * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
+     * terminals or, in newer Java versions, neither of them.
+     */
+    private static boolean isTty(String fileDescriptor) {
+        ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
+        try {
+            return test.start().onExit().join().exitValue() == 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** If no locale is set, as in a container or under cron, Java assumes ASCII, but readers expect UTF-8. */
+    private static PrintWriter newWriter(PrintStream stream) {
+        Charset charset = Charset.forName(stdoutEncoding());
+        // Compare the canonical name, because newer Java versions report ASCII under an alias.
+        boolean isAscii = charset.name().equals("US-ASCII");
+        return new PrintWriter(stream, true, isAscii ? UTF_8 : charset);
+    }
+
+    private static String stdoutEncoding() {
+        return System.getProperty("stdout.encoding", Charset.defaultCharset().name());
+    }
+
+    private static String getenvOrEmpty(String name) {
+        return Objects.requireNonNullElse(System.getenv(name), "");
     }
 }

@@ -5,66 +5,83 @@ import java.nio.charset.StandardCharsets;
 import java.util.*;
 import java.util.regex.*;
 
-/** How many columns a terminal has, and what is done with a line that is longer. */
+/** Measures the terminal's width, and wraps lines that exceed it. */
 public final class TerminalWidth {
-    /** Of a file, a pipe, or a script that another one calls. */
+    /** The width of a file, a pipe, or a writer supplied by another script. */
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-    private static final int USUAL = 80;
-    /** Columns that the last cell of a table needs to be folded: in fewer, it is hard to read. */
-    private static final int ROOM_FOR_WORDS = 20;
+    private static final int DEFAULT_COLUMNS = 80;
+    private static final int HANGING_INDENT_COLUMNS = 2;
 
-    private static final Pattern LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
-    /** A command in backticks stays whole, so that it can be copied. */
-    private static final Pattern BETWEEN_WORDS = Pattern.compile(" (?=(?:[^`]*`[^`]*`)*[^`]*$)");
+    /** A table cell would be hard to read if it were wrapped into fewer columns. */
+    private static final int MIN_WRAPPED_CELL_COLUMNS = 20;
+
+    /** Matches a table row up to the start of its last cell. At least two spaces separate the cells. */
+    private static final Pattern BEFORE_LAST_CELL = Pattern.compile(" *\\S.*\\S {2,}(?=\\S)");
+
+    /** Matches a space outside backticks. A command in backticks stays on one line so that users can copy it. */
+    private static final Pattern BREAKABLE_SPACE = Pattern.compile(" (?=(?:[^`]*`[^`]*`)*[^`]*$)");
 
     private TerminalWidth() {}
 
-    /** Returns the columns to use where a stream ends: all but the last one, after which terminals differ. */
+    /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
     public static int of(PrintWriter stream) {
-        if (!Terminal.isTerminal(stream)) {
-            return NO_LIMIT;
-        }
-        ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-        try (Scanner size = new Scanner(stty.start().getInputStream(), StandardCharsets.UTF_8)) {
-            size.nextInt(); // the rows
-            int columns = size.nextInt();
-            return (columns > 0 ? columns : USUAL) - 1;
-        } catch (IOException | NoSuchElementException unknown) {
-            return USUAL - 1;
-        }
+        return Terminal.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
     }
 
     /**
-     * Folds a line at words, so that nothing is lost, and a command can still be copied. Of a table's row the last cell
-     * is folded, below itself; a row without room for that is as it was, for the caller to cut.
+     * Wraps a line at word boundaries without dropping any text. A shell command that starts with "$ " is continued
+     * with backslashes, so it can still be copied.
+     *
+     * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the row is
+     * returned unchanged for the caller to truncate.
      */
     public static String fold(String line, int width) {
         if (length(line) <= width) {
             return line;
         }
-        Matcher cells = LAST_CELL.matcher(line);
-        boolean isRow = cells.lookingAt();
-        int start = isRow ? cells.end() : line.length() - line.stripLeading().length();
-        if (isRow && width - start < ROOM_FOR_WORDS) {
-            return line;
+
+        Matcher leadingCells = BEFORE_LAST_CELL.matcher(line);
+        if (leadingCells.lookingAt()) {
+            int cellStart = leadingCells.end();
+            return width - cellStart < MIN_WRAPPED_CELL_COLUMNS ? line : wrapFrom(line, cellStart, cellStart, width);
         }
+
+        int textStart = line.length() - line.stripLeading().length();
+        return wrapFrom(line, textStart, textStart + HANGING_INDENT_COLUMNS, width);
+    }
+
+    /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
+    private static String wrapFrom(String line, int start, int indentColumns, int width) {
         String text = line.substring(start);
-        String below = " ".repeat(isRow ? start : start + 2);
-        String continued = text.startsWith("$ ") ? " \\" : "";
-        StringBuilder folded = new StringBuilder();
-        StringBuilder row = new StringBuilder(line.substring(0, start));
-        boolean isFirst = true;
-        for (String word : BETWEEN_WORDS.split(text)) {
-            if (!isFirst && length(row + " " + word) + continued.length() > width) {
-                folded.append(row).append(continued).append('\n');
-                row = new StringBuilder(below);
-                isFirst = true;
+        String continuation = text.startsWith("$ ") ? " \\" : "";
+
+        StringBuilder wrapped = new StringBuilder();
+        StringBuilder current = new StringBuilder(line.substring(0, start));
+        boolean isFirstWord = true;
+        for (String word : BREAKABLE_SPACE.split(text)) {
+            if (isFirstWord) {
+                current.append(word);
+                isFirstWord = false;
+            } else if (length(current + " " + word) + continuation.length() > width) {
+                wrapped.append(current).append(continuation).append('\n');
+                current = new StringBuilder(" ".repeat(indentColumns)).append(word);
+            } else {
+                current.append(' ').append(word);
             }
-            row.append(isFirst ? "" : " ").append(word);
-            isFirst = false;
         }
-        return folded.append(row).toString();
+        return wrapped.append(current).toString();
+    }
+
+    private static int readColumns() {
+        ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
+        try (Scanner size = new Scanner(stty.start().getInputStream(), StandardCharsets.UTF_8)) {
+            size.nextInt(); // Skip the number of rows.
+            int columns = size.nextInt();
+            return columns > 0 ? columns : DEFAULT_COLUMNS;
+        } catch (IOException | NoSuchElementException e) {
+            return DEFAULT_COLUMNS;
+        }
     }
 
     private static int length(String text) {

@@ -10,106 +10,133 @@ import java.util.*;
 import java.util.zip.GZIPInputStream;
 
 /**
- * Opens text as people and programs save it, and gives it as plain UTF-8: without a byte-order mark, from UTF-16, and
- * unpacked if it is gzip. What comes through a pipe can be opened again.
+ * Reads text input as UTF-8. This class decompresses gzip, converts UTF-16, and removes a byte order mark. It also lets
+ * callers open a pipe more than once.
  */
 public final class TextFile {
-    /** No line that kraft-lab writes comes near it: a longer one is no line, but a file of another kind. */
-    public static final int LONGEST_LINE = 16 << 20;
+    /** Every line that kraft-lab writes is far shorter, so a longer line indicates the wrong kind of file. */
+    public static final int MAX_LINE_BYTES = 16 << 20;
 
-    private static final Map<File, Pipe> PIPES = new HashMap<>();
+    // A stream's first bytes are decoded as Latin-1, so each character in these signatures represents one byte.
+    private static final int SIGNATURE_BYTES = 3;
+    private static final String UTF_8_BOM = "\u00ef\u00bb\u00bf";
+    private static final String UTF_16LE_BOM = "\u00ff\u00fe";
+    private static final String UTF_16BE_BOM = "\u00fe\u00ff";
+    private static final String GZIP_MAGIC = "\u001f\u008b";
+
+    private static final char REPLACEMENT_CHARACTER = '\ufffd';
+    private static final int GZIP_BUFFER_BYTES = 1 << 16;
+
+    private static final Map<File, ReplayablePipe> PIPES = new HashMap<>();
 
     private TextFile() {}
 
+    /** Opens a file or a pipe, and returns its content as UTF-8. */
     public static InputStream open(File file) throws IOException {
-        InputStream in = file.isFile() ? new FileInputStream(file) : pipe(file).open();
-        return new LimitedLines(Cli.printable(file), decoded(in));
+        InputStream in =
+                file.isFile() ? new FileInputStream(file) : pipeFor(file).open();
+        return new LineLimitStream(Cli.printable(file), toUtf8(in));
     }
 
-    private static synchronized Pipe pipe(File file) throws IOException {
-        Pipe pipe = PIPES.containsKey(file) ? PIPES.get(file) : new Pipe(file);
-        PIPES.put(file, pipe);
-        return pipe;
-    }
-
-    /** Refuses a text that was read as UTF-8 and has other bytes: names would be taken for others. */
-    public static String requireUtf8(Object file, String text) {
-        if (text.indexOf('\ufffd') >= 0 || text.indexOf('\0') >= 0) {
-            throw new Cli.Exit(2, Cli.printable(file) + " is not in UTF-8: save it in that encoding.");
-        }
-        return text;
-    }
-
-    /** Returns why a file cannot be read; the exception for one that is not there has its name as well. */
-    public static String reason(IOException e) {
-        if (e instanceof AccessDeniedException) {
-            return "access denied";
-        }
-        String why = Cli.reason(e);
-        return e instanceof FileNotFoundException ? why.replaceFirst("(?s).*\\((.*)\\)$", "$1") : why;
+    /** Returns the content of a stream as UTF-8. */
+    public static InputStream plain(InputStream in) throws IOException {
+        return new LineLimitStream("The input", toUtf8(in));
     }
 
     public static BufferedReader lines(File file) throws IOException {
         return lines(open(file));
     }
 
-    public static BufferedReader lines(InputStream text) {
-        return new BufferedReader(new InputStreamReader(text, UTF_8));
+    public static BufferedReader lines(InputStream utf8) {
+        return new BufferedReader(new InputStreamReader(utf8, UTF_8));
     }
 
-    /** Returns the plain text of a stream. */
-    public static InputStream plain(InputStream in) throws IOException {
-        return new LimitedLines("The input", decoded(in));
-    }
-
-    private static InputStream decoded(InputStream in) throws IOException {
-        PushbackInputStream text = new PushbackInputStream(in, 3);
-        byte[] begin = new byte[3];
-        int count = text.readNBytes(begin, 0, 3);
-        String mark = new String(begin, 0, count, ISO_8859_1);
-        if (mark.equals("\u00ef\u00bb\u00bf")) {
-            return text;
+    /**
+     * Returns the text if it was decoded from valid UTF-8. Invalid bytes all decode to the same character, so different
+     * names could be mistaken for each other.
+     *
+     * @throws Cli.Exit if the file uses another encoding
+     */
+    public static String requireUtf8(Object file, String text) {
+        if (text.indexOf(REPLACEMENT_CHARACTER) >= 0 || text.indexOf('\0') >= 0) {
+            throw new Cli.Exit(Cli.USAGE, Cli.printable(file) + " is not in UTF-8: save it in that encoding.");
         }
-        text.unread(begin, 0, count);
-        if (mark.startsWith("\u001f\u008b")) {
-            return decoded(unpacked(text));
-        }
-        Charset utf16 = utf16(mark);
-        return utf16 == null ? text : new Recoded(new InputStreamReader(text, utf16));
+        return text;
     }
 
-    /** Returns the form of UTF-16 in which a text begins so, also one that lacks the mark; null: none. */
-    private static Charset utf16(String begin) {
-        if (begin.matches("(?s)(\u00ff\u00fe|\u00fe\u00ff).*")) {
+    /** Explains why a file can't be read, without repeating the file's name. */
+    public static String reason(IOException e) {
+        if (e instanceof AccessDeniedException) {
+            return "access denied";
+        }
+
+        // The message of a FileNotFoundException has the form "NAME (REASON)".
+        String message = Cli.reason(e);
+        return e instanceof FileNotFoundException ? message.replaceFirst("(?s).*\\((.*)\\)$", "$1") : message;
+    }
+
+    private static synchronized ReplayablePipe pipeFor(File file) throws IOException {
+        if (!PIPES.containsKey(file)) {
+            PIPES.put(file, new ReplayablePipe(file));
+        }
+        return PIPES.get(file);
+    }
+
+    private static InputStream toUtf8(InputStream source) throws IOException {
+        PushbackInputStream in = new PushbackInputStream(source, SIGNATURE_BYTES);
+        byte[] firstBytes = new byte[SIGNATURE_BYTES];
+        int count = in.readNBytes(firstBytes, 0, SIGNATURE_BYTES);
+        String signature = new String(firstBytes, 0, count, ISO_8859_1);
+        if (signature.equals(UTF_8_BOM)) {
+            return in;
+        }
+
+        in.unread(firstBytes, 0, count);
+        if (signature.startsWith(GZIP_MAGIC)) {
+            return toUtf8(gunzip(in));
+        }
+
+        Charset utf16 = detectUtf16(signature);
+        return utf16 == null ? in : new Utf8EncodingStream(new InputStreamReader(in, utf16));
+    }
+
+    /** Returns the variant of UTF-16 that the first bytes indicate, or null if the text isn't UTF-16. */
+    private static Charset detectUtf16(String signature) {
+        if (signature.startsWith(UTF_16LE_BOM) || signature.startsWith(UTF_16BE_BOM)) {
             return UTF_16;
         }
-        if (begin.matches("(?s)[^\0]\0.*")) {
+
+        // Without a byte order mark, the zero byte of the first character reveals the byte order.
+        if (signature.matches("(?s)[^\0]\0.*")) {
             return UTF_16LE;
         }
-        return begin.matches("(?s)\0[^\0].*") ? UTF_16BE : null;
+        return signature.matches("(?s)\0[^\0].*") ? UTF_16BE : null;
     }
 
-    /** Packed files may have been joined: what follows the first is read only if the stream says that there is more. */
-    private static InputStream unpacked(InputStream packed) throws IOException {
-        InputStream joined = new FilterInputStream(packed) {
+    private static InputStream gunzip(InputStream compressed) throws IOException {
+        // With concatenated gzip files, GZIPInputStream reads past the first file only if available() is positive.
+        InputStream alwaysAvailable = new FilterInputStream(compressed) {
             @Override
             public int available() {
                 return 1;
             }
         };
-        return new GZIPInputStream(joined, 1 << 16);
+        return new GZIPInputStream(alwaysAvailable, GZIP_BUFFER_BYTES);
     }
 
-    /** What can be read only once: whoever opens it gets what came before from a copy, and the rest from the pipe. */
-    private static final class Pipe {
-        private final InputStream in;
+    /** Copies a pipe to a temporary file as it is read. Each reader replays that copy, and then reads from the pipe. */
+    private static final class ReplayablePipe {
+        private final InputStream source;
         private final RandomAccessFile copy;
 
-        Pipe(File pipe) throws IOException {
-            in = new FileInputStream(pipe); // a folder is refused here
-            Path file = Files.createTempFile("kraft-lab-pipe", null); // which only this user can read
-            file.toFile().deleteOnExit();
-            copy = new RandomAccessFile(file.toFile(), "rw");
+        ReplayablePipe(File pipe) throws IOException {
+            // This also rejects directories and missing files.
+            source = new FileInputStream(pipe);
+
+            // Only the current user can read a file that createTempFile creates.
+            Path copyPath = Files.createTempFile("kraft-lab-pipe", null);
+            copyPath.toFile().deleteOnExit();
+            copy = new RandomAccessFile(copyPath.toFile(), "rw");
         }
 
         InputStream open() {
@@ -118,103 +145,116 @@ public final class TextFile {
 
                 @Override
                 public int read() throws IOException {
-                    byte[] one = new byte[1];
-                    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+                    byte[] buffer = new byte[1];
+                    return read(buffer, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(buffer[0]);
                 }
 
                 @Override
-                public int read(byte[] to, int from, int length) throws IOException {
-                    int count = readAt(position, to, from, length);
+                public int read(byte[] buffer, int offset, int length) throws IOException {
+                    int count = readAt(position, buffer, offset, length);
                     position += Math.max(0, count);
                     return count;
                 }
             };
         }
 
-        private synchronized int readAt(long position, byte[] to, int from, int length) throws IOException {
+        private synchronized int readAt(long position, byte[] buffer, int offset, int length) throws IOException {
             copy.seek(position);
-            int known = copy.read(to, from, length);
-            if (known >= 0) {
-                return known;
+            int replayedCount = copy.read(buffer, offset, length);
+            if (replayedCount >= 0) {
+                return replayedCount;
             }
-            int count = in.read(to, from, length);
+
+            int count = source.read(buffer, offset, length);
             if (count > 0) {
-                copy.write(to, from, count);
+                copy.write(buffer, offset, count);
             }
             return count;
         }
     }
 
-    /** Text of another encoding as UTF-8. */
-    private static final class Recoded extends InputStream {
-        private final Reader text;
+    /** Encodes the characters from a reader as UTF-8. */
+    private static final class Utf8EncodingStream extends InputStream {
+        private static final int BUFFER_CHARS = 1 << 13;
+        private static final int MAX_BYTES_PER_CHAR = 3;
+
+        private final Reader reader;
         private final CharsetEncoder encoder = UTF_8.newEncoder();
-        private final CharBuffer chars = CharBuffer.allocate(1 << 13).flip();
+        private final CharBuffer chars = CharBuffer.allocate(BUFFER_CHARS).flip();
         private ByteBuffer bytes = ByteBuffer.allocate(0);
 
-        Recoded(Reader text) {
-            this.text = text;
+        Utf8EncodingStream(Reader reader) {
+            this.reader = reader;
         }
 
         @Override
         public int read() throws IOException {
-            return hasMore() ? bytes.get() & 0xff : -1;
+            return fillIfEmpty() ? Byte.toUnsignedInt(bytes.get()) : -1;
         }
 
         @Override
-        public int read(byte[] to, int from, int length) throws IOException {
-            if (!hasMore()) {
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            if (!fillIfEmpty()) {
                 return -1;
             }
-            int count = Math.min(length, bytes.remaining());
-            bytes.get(to, from, count);
-            return count;
-        }
 
-        private boolean hasMore() throws IOException {
-            while (!bytes.hasRemaining()) {
-                chars.compact();
-                int count = text.read(chars);
-                chars.flip();
-                if (count < 0 && !chars.hasRemaining()) {
-                    return false;
-                }
-                bytes = ByteBuffer.allocate(3 * chars.remaining());
-                encoder.encode(chars, bytes, count < 0);
-                bytes.flip();
-                if (count < 0) {
-                    chars.position(chars.limit()); // half a character at the very end
-                }
-            }
-            return true;
+            int count = Math.min(length, bytes.remaining());
+            bytes.get(buffer, offset, count);
+            return count;
         }
 
         @Override
         public void close() throws IOException {
-            text.close();
+            reader.close();
+        }
+
+        /** Encodes more characters if no bytes are buffered. Returns false at the end of the input. */
+        private boolean fillIfEmpty() throws IOException {
+            while (!bytes.hasRemaining()) {
+                chars.compact();
+                boolean isEndOfInput = reader.read(chars) < 0;
+                chars.flip();
+                if (isEndOfInput && !chars.hasRemaining()) {
+                    return false;
+                }
+
+                bytes = ByteBuffer.allocate(MAX_BYTES_PER_CHAR * chars.remaining());
+                encoder.encode(chars, bytes, isEndOfInput);
+                bytes.flip();
+
+                if (isEndOfInput) {
+                    // Discard an incomplete surrogate pair at the end of the input.
+                    chars.position(chars.limit());
+                }
+            }
+            return true;
         }
     }
 
-    /** Refuses what has no lines before it fills the memory, or never ends. */
-    private static final class LimitedLines extends FilterInputStream {
+    /** Rejects an overlong line. Input without line breaks could otherwise exhaust the heap or be read forever. */
+    private static final class LineLimitStream extends FilterInputStream {
         private final String name;
-        private long length;
+        private long currentLineBytes;
 
-        LimitedLines(String name, InputStream text) {
-            super(text);
+        LineLimitStream(String name, InputStream in) {
+            super(in);
             this.name = name;
         }
 
         @Override
-        public int read(byte[] to, int from, int length) throws IOException {
-            int count = super.read(to, from, length);
-            int lineEnd = from + count - 1;
-            while (lineEnd >= from && to[lineEnd] != '\n') {
-                lineEnd--;
+        public int read(byte[] buffer, int offset, int length) throws IOException {
+            int count = super.read(buffer, offset, length);
+
+            int lastIndex = offset + count - 1;
+            int newlineIndex = lastIndex;
+            while (newlineIndex >= offset && buffer[newlineIndex] != '\n') {
+                newlineIndex--;
             }
-            this.length = lineEnd < from ? this.length + count : from + count - 1 - lineEnd;
-            if (this.length > LONGEST_LINE) {
-                throw new Cli.Exit(2, name + " has a line of more than 16 MB: it is a file of another kind.");
+            boolean hasNewline = newlineIndex >= offset;
+            currentLineBytes = hasNewline ? lastIndex - newlineIndex : currentLineBytes + count;
+
+            if (currentLineBytes > MAX_LINE_BYTES) {
+                throw new Cli.Exit(Cli.USAGE, name + " has a line of more than 16 MB: it is a file of another kind.");
             }
             return count;
         }

@@ -8,37 +8,50 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
 
-/** Says which nodes hold a cluster together. */
+/** Identifies the voters of a metadata quorum, and checks which of them follow its leader. */
 public final class Voters {
-    /** Parses controller.quorum.voters, empty in a dynamic quorum; Kafka's own parser is in the broker only. */
-    public static List<Node> configured(String configured) {
-        if (!("" + configured).contains("@")) {
+    private static final long MAX_FETCH_AGE_MS = 3_000;
+    private static final long NEVER_FETCHED = -1;
+
+    /**
+     * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
+     * this setting isn't part of the client library.
+     */
+    public static List<Node> configured(String setting) {
+        if (setting == null || !setting.contains("@")) {
             return List.of();
         }
-        return Stream.of(configured.split(","))
-                .map(voter -> voter.strip().split("@", 2))
-                .map(voter -> new Node(Integer.parseInt(voter[0]), Utils.getHost(voter[1]), Utils.getPort(voter[1])))
-                .toList();
+        return Stream.of(setting.split(",")).map(Voters::parseVoter).toList();
     }
 
-    /** Returns the leader and its followers: by its clock, they have fetched in the last three seconds. */
+    /** Parses an entry in the form ID@HOST:PORT. */
+    private static Node parseVoter(String entry) {
+        String[] idAndAddress = entry.strip().split("@", 2);
+        int id = Integer.parseInt(idAndAddress[0]);
+        return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
+    }
+
+    /** Returns the leader and the voters that have recently fetched from it. */
     public static Set<Integer> followers(QuorumInfo quorum) {
-        Map<Integer, Long> fetches = new TreeMap<>();
+        Map<Integer, Long> lastFetchMs = new TreeMap<>();
         for (var voter : quorum.voters()) {
-            fetches.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(-1));
+            lastFetchMs.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(NEVER_FETCHED));
         }
-        return followers(fetches);
+        return followers(lastFetchMs);
     }
 
-    /** Takes the time of each voter's last fetch. */
-    static Set<Integer> followers(Map<Integer, Long> fetches) {
-        long now = Collections.max(fetches.values());
-        Set<Integer> followers = new TreeSet<>(fetches.keySet());
-        followers.removeIf(voter -> now - fetches.get(voter) > 3_000);
+    /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
+    static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
+        long leaderTimeMs = Collections.max(lastFetchMs.values());
+        Set<Integer> followers = new TreeSet<>(lastFetchMs.keySet());
+        followers.removeIf(voter -> leaderTimeMs - lastFetchMs.get(voter) > MAX_FETCH_AGE_MS);
         return followers;
     }
 
-    /** Returns whether a majority follows the leader: the last node of a lost quorum stays it for some seconds. */
+    /**
+     * Returns true if a majority of the voters follows the leader. The leader ID alone doesn't prove this, because
+     * the last surviving node remains the leader for several seconds after the quorum is lost.
+     */
     public static boolean isFollowed(QuorumInfo quorum) {
         return quorum.leaderId() >= 0
                 && followers(quorum).size() * 2 > quorum.voters().size();

@@ -2,25 +2,29 @@ package scripts.lib.core.events;
 
 import java.util.concurrent.*;
 
-/** Writes events in their order on a thread of its own, so that no slow disk holds up those who report them. */
+/** Writes events in order on a background thread, so that a slow disk doesn't block the threads that emit them. */
 public final class EventWriter implements Executor {
-    /** One thread, which ends when it has nothing to do. The common pool may start one for each event. */
-    private final Executor thread = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
+    /** A single thread that exits when idle. CompletableFuture's default executor may start one thread per event. */
+    private final Executor executor = new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
 
-    private volatile CompletableFuture<?> written = CompletableFuture.completedFuture(null); // the last event
+    private volatile CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
 
     @Override
-    public synchronized void execute(Runnable event) {
-        written = written.thenRunAsync(event, thread);
+    public synchronized void execute(Runnable write) {
+        lastWrite = lastWrite.thenRunAsync(write, executor);
     }
 
-    /** Returns whether an event could not be written; those after it are not, either. */
+    /** Returns true if a write has failed. All later writes are then skipped. */
     public boolean hasFailed() {
-        return written.isCompletedExceptionally();
+        return lastWrite.isCompletedExceptionally();
     }
 
-    /** Waits for the last event. Throws what writing failed with. */
+    /**
+     * Waits until all submitted events are written.
+     *
+     * @throws ExecutionException if a write failed
+     */
     public void await() throws ExecutionException, InterruptedException {
-        written.get();
+        lastWrite.get();
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.core.os;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -16,87 +17,104 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The SHA-256 checksums of a folder's files, in a file that {@code sha256sum --check} reads as well. They show that a
- * file was changed or damaged later. They are no signature: who changes a file on purpose can write its new checksum.
+ * Writes and verifies the SHA-256 checksums of a directory's files, in the format of {@code sha256sum}. The checksums
+ * reveal later edits and corruption. They aren't a signature, because anyone who edits a file can update its checksum.
  */
 public final class ChecksumFile {
     public static final String NAME = "SHA256SUMS";
 
-    private static final Pattern LINE = Pattern.compile("([0-9a-f]{64}) [ *](.+)");
-    private static final int MOST_BYTES = 100_000;
+    private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{64}) [ *](.+)");
+    private static final int MAX_CHECKSUM_FILE_BYTES = 100_000;
+    private static final int BUFFER_BYTES = 1 << 16;
+
+    private enum CarriageReturns {
+        KEEP,
+        REMOVE
+    }
 
     private ChecksumFile() {}
 
-    /** Notes the checksums of those files that are there. */
-    public static void write(Path folder, List<String> names) throws IOException {
-        StringBuilder lines = new StringBuilder();
+    /** Records the checksums of the named files. Missing files are skipped. */
+    public static void write(Path directory, List<String> names) throws IOException {
+        StringBuilder entries = new StringBuilder();
         for (String name : names) {
-            Path file = folder.resolve(name);
-            boolean isThere = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
-            if (isThere && !name.equals(NAME)) {
-                lines.append(of(file, false)).append("  ").append(name).append('\n');
+            Path file = directory.resolve(name);
+            if (isRegularFile(file) && !name.equals(NAME)) {
+                entries.append(sha256(file, CarriageReturns.KEEP) + "  " + name + "\n");
             }
         }
-        OwnFiles.replace(folder.resolve(NAME), lines.toString());
+        OwnFiles.replace(directory.resolve(NAME), entries.toString());
     }
 
-    /** Returns what was noted of each file; nothing if there is no such note. */
-    public static Map<String, String> noted(Path folder) throws IOException {
-        Path file = folder.resolve(NAME);
-        if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+    /** Returns the recorded checksums by file name, or an empty map if the directory has no checksum file. */
+    public static Map<String, String> noted(Path directory) throws IOException {
+        Path file = directory.resolve(NAME);
+        if (!isRegularFile(file)) {
             return Map.of();
         }
-        Map<String, String> sums = new LinkedHashMap<>();
+
+        Map<String, String> checksums = new LinkedHashMap<>();
         try (InputStream in = Files.newInputStream(file)) {
-            Matcher lines = LINE.matcher(new String(in.readNBytes(MOST_BYTES), "UTF-8"));
-            while (lines.find()) {
-                sums.put(lines.group(2).strip(), lines.group(1));
+            Matcher entry = ENTRY.matcher(new String(in.readNBytes(MAX_CHECKSUM_FILE_BYTES), StandardCharsets.UTF_8));
+            while (entry.find()) {
+                checksums.put(entry.group(2).strip(), entry.group(1));
             }
         }
-        return sums;
+        return checksums;
     }
 
-    /** Returns those of some files that have another checksum than was noted. One that is not there is not changed. */
-    public static List<String> changed(Path folder, Map<String, String> noted, List<String> names) throws IOException {
+    /** Returns the named files that differ from their recorded checksum. A missing file doesn't count as changed. */
+    public static List<String> changed(Path directory, Map<String, String> recorded, List<String> names)
+            throws IOException {
         List<String> changed = new ArrayList<>();
         for (String name : names) {
-            Path file = folder.resolve(name);
-            boolean isThere = noted.containsKey(name) && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
-            if (isThere && !isSame(file, noted.get(name))) {
+            Path file = directory.resolve(name);
+            if (recorded.containsKey(name) && isRegularFile(file) && !matches(file, recorded.get(name))) {
                 changed.add(name);
             }
         }
         return changed;
     }
 
-    /** Returns whether it is as it was, but for the ends of its lines, which Git and mail programs change. */
-    private static boolean isSame(Path file, String sum) throws IOException {
-        return of(file, false).equals(sum) || of(file, true).equals(sum);
+    /** A file also matches if its line endings were converted to CRLF, which Git and mail programs may do. */
+    private static boolean matches(Path file, String checksum) throws IOException {
+        return sha256(file, CarriageReturns.KEEP).equals(checksum)
+                || sha256(file, CarriageReturns.REMOVE).equals(checksum);
     }
 
-    private static String of(Path file, boolean isWithoutReturns) throws IOException {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // every Java has it
-        }
-        byte[] bytes = new byte[1 << 16];
+    private static boolean isRegularFile(Path file) {
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private static String sha256(Path file, CarriageReturns carriageReturns) throws IOException {
+        MessageDigest digest = newDigest();
+        byte[] buffer = new byte[BUFFER_BYTES];
         try (InputStream in = Files.newInputStream(file)) {
-            for (int count; (count = in.read(bytes)) > 0; ) {
-                digest.update(bytes, 0, isWithoutReturns ? withoutReturns(bytes, count) : count);
+            for (int count = in.read(buffer); count > 0; count = in.read(buffer)) {
+                int length = carriageReturns == CarriageReturns.REMOVE ? removeCarriageReturns(buffer, count) : count;
+                digest.update(buffer, 0, length);
             }
         }
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    private static int withoutReturns(byte[] bytes, int count) {
-        int kept = 0;
+    private static MessageDigest newDigest() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            // Every Java implementation is required to support SHA-256.
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Compacts the buffer in place and returns the new number of bytes. */
+    private static int removeCarriageReturns(byte[] buffer, int count) {
+        int keptCount = 0;
         for (int i = 0; i < count; i++) {
-            if (bytes[i] != '\r') {
-                bytes[kept++] = bytes[i];
+            if (buffer[i] != '\r') {
+                buffer[keptCount++] = buffer[i];
             }
         }
-        return kept;
+        return keptCount;
     }
 }

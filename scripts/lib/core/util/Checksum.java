@@ -4,32 +4,36 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
-/** What a record is known by that has no identity of ours: a checksum of 64 bits, of its key and its value. */
+/** Computes 64-bit checksums of keys and values. They identify records that don't carry a kraft-lab record ID. */
 public final class Checksum {
-    /** An odd number without a pattern, so that a key and a value do not make up for each other. */
-    private static final long MIX = 0x9E3779B97F4A7C15L;
+    /** Multiplying by an irregular odd number prevents changes in the key and the value from canceling out. */
+    private static final long KEY_MULTIPLIER = 0x9E3779B97F4A7C15L;
+
+    private static final long NULL_CHECKSUM = -1;
+    private static final long LOW_32_BITS = 0xffffffffL;
 
     private Checksum() {}
 
-    /** Returns the checksum of a key or a value; null is not the same as nothing. */
+    /** Returns the checksum of a key or a value. Null and an empty buffer have different checksums. */
     public static long of(ByteBuffer data) {
         if (data == null) {
-            return -1;
+            return NULL_CHECKSUM;
         }
-        CRC32 first = new CRC32();
-        first.update(data.duplicate());
-        CRC32C second = new CRC32C();
-        second.update(data.duplicate());
-        return first.getValue() << 32 | second.getValue();
+
+        CRC32 high = new CRC32();
+        high.update(data.duplicate());
+        CRC32C low = new CRC32C();
+        low.update(data.duplicate());
+        return (high.getValue() << Integer.SIZE) | low.getValue();
     }
 
-    /** Returns the checksum of a record. @param key the checksum of its key */
-    public static long of(long key, long value) {
-        return Long.rotateLeft(key * MIX, 32) + value;
+    /** Combines the checksums of a key and a value into the checksum of their record. */
+    public static long of(long keyChecksum, long valueChecksum) {
+        return Long.rotateLeft(keyChecksum * KEY_MULTIPLIER, Integer.SIZE) + valueChecksum;
     }
 
-    /** Returns the checksum that ledgers of earlier releases have: 32 bits of the key, and 32 of the value. */
-    public static long inHalves(long key, long value) {
-        return key << 32 | value & 0xffffffffL;
+    /** Returns the record checksum used in ledgers from earlier releases, which keeps only 32 bits of each part. */
+    public static long inHalves(long keyChecksum, long valueChecksum) {
+        return (keyChecksum << Integer.SIZE) | (valueChecksum & LOW_32_BITS);
     }
 }

@@ -11,24 +11,26 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import support.ChildArchive;
 
+/** Tests that the detector's tail process doesn't keep stdout open after the script exits. */
 class BrokenPipeDetectorTest {
-    /** Watches its reader, and ends. */
+    /** Runs in the child JVM. It starts the detector, prints its state, and exits. */
     public static void main(String... args) {
         System.out.println(
                 BrokenPipeDetector.isGone(new PrintWriter(Writer.nullWriter())).getAsBoolean());
     }
 
-    /** As Python's subprocess.run does: it waits for the script only when that has closed its stdout. */
+    /** Python's subprocess.run reads stdout to the end before it reaps the child. This parent never reaps it. */
     @Test
-    void stdoutEndsBeforeAParentHasWaitedForTheScript() throws Exception {
+    void closesStdoutBeforeParentReapsScript() throws Exception {
         List<String> command = new ArrayList<>(List.of("sh", "-c", "\"$@\" & exec sleep 120 > /dev/null", "parent"));
         command.addAll(ChildArchive.java());
         command.add(BrokenPipeDetectorTest.class.getName());
+
         Process parent = new ProcessBuilder(command).start();
         try {
-            byte[] all = assertTimeoutPreemptively(
+            byte[] output = assertTimeoutPreemptively(
                     Duration.ofSeconds(60), () -> parent.getInputStream().readAllBytes());
-            assertEquals("false\n", new String(all, UTF_8));
+            assertEquals("false\n", new String(output, UTF_8));
         } finally {
             parent.destroy();
         }

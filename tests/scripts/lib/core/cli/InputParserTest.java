@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import scripts.PerfTest;
 
-/** Proves that numbers, sizes and nodes are understood as people type them, and nothing that may mean two things. */
+/** Tests the parsing of numbers, sizes and node names, and the size limit for payload files. */
 class InputParserTest {
     static class Options {
         @Option(names = "--count")
@@ -29,19 +29,21 @@ class InputParserTest {
     }
 
     private static CommandLine commandLine(Options options) {
-        CommandLine line = new CommandLine(options);
-        Numbers.readBy(line);
-        return line;
+        CommandLine commandLine = new CommandLine(options);
+        Numbers.readBy(commandLine);
+        return commandLine;
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"20000", "20,000", "20_000", "20 000", "2e4", "20k", "20K", "0.02M"})
-    void aNumberIsTheSameInEachOption(String typed) {
-        Options numbers = new Options();
-        commandLine(numbers).parseArgs("--count", typed, "--records", typed, "--rate", typed);
-        assertEquals(20_000, numbers.count);
-        assertEquals(20_000, numbers.records);
-        assertEquals(20_000, numbers.rate);
+    void parsesEveryNotationForEveryNumericType(String argument) {
+        Options options = new Options();
+
+        commandLine(options).parseArgs("--count", argument, "--records", argument, "--rate", argument);
+
+        assertEquals(20_000, options.count);
+        assertEquals(20_000, options.records);
+        assertEquals(20_000, options.rate);
     }
 
     @ParameterizedTest
@@ -55,10 +57,13 @@ class InputParserTest {
                 "--records | 1.5 | '1.5' is not a whole number",
                 "--rate | fast | 'fast' is not a number"
             })
-    void whatIsNoNumberIsNamed(String option, String typed, String reason) {
-        CommandLine line = commandLine(new Options());
-        Exception refused = assertThrows(CommandLine.ParameterException.class, () -> line.parseArgs(option, typed));
-        assertTrue(refused.getMessage().endsWith(reason), refused.getMessage());
+    void explainsWhyNumberIsInvalid(String option, String argument, String reason) {
+        CommandLine commandLine = commandLine(new Options());
+
+        Exception error =
+                assertThrows(CommandLine.ParameterException.class, () -> commandLine.parseArgs(option, argument));
+
+        assertTrue(error.getMessage().endsWith(reason), error.getMessage());
     }
 
     @ParameterizedTest
@@ -74,50 +79,53 @@ class InputParserTest {
                 "512m | 536870912",
                 "1e3 | 1000"
             })
-    void aSizeIsUnderstoodAsJavaDoes(String typed, long bytes) {
-        assertEquals(bytes, ByteSize.bytes(typed));
+    void parsesSizesWithBinaryUnits(String argument, long bytes) {
+        assertEquals(bytes, ByteSize.bytes(argument));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "k", "16x", "16 bits", "1.5", "9999999999g"})
-    void whatIsNoSizeIsNamed(String typed) {
-        Exception refused = assertThrows(TypeConversionException.class, () -> ByteSize.bytes(typed));
-        assertEquals("'" + typed + "' is not a size such as 1000, 16KiB or 1GB", refused.getMessage());
+    void rejectsInvalidSizes(String argument) {
+        Exception error = assertThrows(TypeConversionException.class, () -> ByteSize.bytes(argument));
+
+        assertEquals("'" + argument + "' is not a size such as 1000, 16KiB or 1GB", error.getMessage());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "01", "kafka01", "KAFKA01", "kafka1", "node1"})
-    void aNodeHasManyNames(String typed) {
-        assertEquals("1", NodeName.id(typed));
+    void extractsIdFromNodeNames(String argument) {
+        assertEquals("1", NodeName.id(argument));
     }
 
     @Test
-    void otherWordsAreNoNodes() {
-        for (String word :
-                new String[] {"controller", "kafka", "kafka01x", "mykafka1", "kafka-1", "broker1", "-1", "leader:t-1"
-                }) {
+    void preservesOtherWordsAndSignificantZeros() {
+        String[] words = {"controller", "kafka", "kafka01x", "mykafka1", "kafka-1", "broker1", "-1", "leader:t-1"};
+        for (String word : words) {
             assertEquals(word, NodeName.id(word));
         }
+
         assertEquals("0", NodeName.id("0"));
         assertEquals("10", NodeName.id("kafka10"));
     }
 
-    /** A file without content takes no place on the disk. */
+    /** The file is sparse, so it doesn't use disk space. */
     @Test
-    void whatDoesNotFitIsRefusedBeforeItFillsTheMemory(@TempDir Path folder) throws Exception {
-        File file = folder.resolve("payloads").toFile();
-        long most = Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE - 8);
-        try (RandomAccessFile zeros = new RandomAccessFile(file, "rw")) {
-            zeros.setLength(most + 1);
+    void rejectsOversizedPayloadFileBeforeReadingIt(@TempDir Path directory) throws Exception {
+        File file = directory.resolve("payloads").toFile();
+        long maxBytes = Math.min(Runtime.getRuntime().maxMemory() / 4, Integer.MAX_VALUE - 8);
+        try (RandomAccessFile sparseFile = new RandomAccessFile(file, "rw")) {
+            sparseFile.setLength(maxBytes + 1);
         }
-        Exception refused = assertThrows(IOException.class, () -> PerfTest.entries(file.toPath(), "\n"));
-        assertEquals("it has more than " + (most >> 20) + " MB", refused.getMessage());
+
+        Exception error = assertThrows(IOException.class, () -> PerfTest.entries(file.toPath(), "\n"));
+
+        assertEquals("it has more than " + (maxBytes >> 20) + " MB", error.getMessage());
     }
 
-    /** Payloads of 11 MB with 48 MB of heap: a quarter of it is the limit. */
+    /** The limit is a quarter of the heap, so 11 MB of payloads must fit into a 48 MB heap. */
     @Test
-    void whatIsBelowTheLimitFits(@TempDir Path folder) throws Exception {
-        Path file = Files.writeString(folder.resolve("payloads"), ("x".repeat(93) + "\n").repeat(118_000));
+    void readsPayloadFileJustBelowLimit(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("payloads"), ("x".repeat(93) + "\n").repeat(118_000));
         Path java = Path.of(System.getProperty("java.home"), "bin", "java");
         String[] command = {
             "" + java,
@@ -128,10 +136,13 @@ class InputParserTest {
             getClass().getName(),
             "" + file
         };
+
         Process child = new ProcessBuilder(command).redirectErrorStream(true).start();
+
         assertEquals("118000", new String(child.getInputStream().readAllBytes(), UTF_8));
     }
 
+    /** Runs in the child JVM, and prints the number of payloads in a file. */
     public static void main(String... args) throws IOException {
         System.out.print(PerfTest.entries(Path.of(args[0]), "\r?\n").length);
     }

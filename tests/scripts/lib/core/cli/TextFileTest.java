@@ -15,14 +15,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
 import scripts.PerfTest;
 
-/** Saves a text as editors, shells and programs do: it is always read as the same. */
+/** Tests that text is read correctly in each supported encoding, from gzip files, and from pipes. */
 class TextFileTest {
     private static final String TEXT = "key=\u00fcber\r\n\u0434\u0430\n" + "\ud83d\ude00 long ".repeat(5000) + "\nend";
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    static Stream<Arguments> forms() {
+    static Stream<Arguments> encodings() {
         return Stream.of(
                 Arguments.of("UTF-8", "", false),
                 Arguments.of("UTF-8", "\ufeff", false),
@@ -35,22 +35,23 @@ class TextFileTest {
     }
 
     @ParameterizedTest
-    @MethodSource("forms")
-    void isReadAsItWasMeant(String charset, String mark, boolean isPacked) throws Exception {
-        Path file = folder.resolve("text");
+    @MethodSource("encodings")
+    void decodesEverySupportedEncoding(String charset, String byteOrderMark, boolean isCompressed) throws Exception {
+        Path file = directory.resolve("text");
         OutputStream out = Files.newOutputStream(file);
-        try (OutputStream packed = isPacked ? new GZIPOutputStream(out) : out) {
-            packed.write((mark + TEXT).getBytes(Charset.forName(charset)));
+        try (OutputStream target = isCompressed ? new GZIPOutputStream(out) : out) {
+            target.write((byteOrderMark + TEXT).getBytes(Charset.forName(charset)));
         }
+
         try (InputStream in = TextFile.open(file.toFile())) {
             assertEquals(TEXT, new String(in.readAllBytes(), UTF_8));
         }
     }
 
-    /** As with {@code <(zcat ledger.jsonl.gz)}, which a second reader would find empty. */
+    /** Without a cache, a second reader would find a pipe such as {@code <(zcat ledger.jsonl.gz)} empty. */
     @Test
-    void aPipeCanBeReadAgain() throws Exception {
-        File pipe = pipe("ledger");
+    void readsPipeMoreThanOnce() throws Exception {
+        File pipe = createPipe("ledger");
         Process writer = new ProcessBuilder("sh", "-c", "echo once > '" + pipe + "'").start();
         for (int i = 0; i < 2; i++) {
             try (BufferedReader in = TextFile.lines(pipe)) {
@@ -58,12 +59,15 @@ class TextFileTest {
             }
         }
         assertEquals(0, writer.waitFor());
-        pipe = pipe("properties");
+
+        pipe = createPipe("properties");
         writer = new ProcessBuilder("sh", "-c", "echo 'password=x' > '" + pipe + "'").start();
         assertEquals("x", InputParser.config(pipe.toPath()).get("password"));
         assertEquals("x", InputParser.config(pipe.toPath()).get("password"));
         assertEquals(0, writer.waitFor());
-        pipe = pipe("payloads"); // which find-max-rate reads for each load
+
+        // find-max-rate reads the payload file again for each load test.
+        pipe = createPipe("payloads");
         writer = new ProcessBuilder("sh", "-c", "echo payload > '" + pipe + "'").start();
         for (int i = 0; i < 2; i++) {
             assertEquals(1, PerfTest.entries(pipe.toPath(), "\n").length);
@@ -71,17 +75,18 @@ class TextFileTest {
         assertEquals(0, writer.waitFor());
     }
 
-    private File pipe(String name) throws Exception {
-        File pipe = folder.resolve(name).toFile();
+    private File createPipe(String name) throws Exception {
+        File pipe = directory.resolve(name).toFile();
         assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
         return pipe;
     }
 
-    /** As from a log that goes on for ever, or over a slow line. */
+    /** A pipe may be slow or endless, for example if it follows a log. */
     @Test
-    void aPipeIsReadNoFurtherThanItIsAskedFor() throws Exception {
-        File pipe = pipe("endless");
+    void readsPipeOnDemand() throws Exception {
+        File pipe = createPipe("endless");
         Process writer = new ProcessBuilder("sh", "-c", "exec yes > '" + pipe + "'").start();
+
         try {
             for (int i = 0; i < 2; i++) {
                 try (BufferedReader in = TextFile.lines(pipe)) {
@@ -93,44 +98,47 @@ class TextFileTest {
         }
     }
 
-    /** As with {@code cat monday.gz tuesday.gz |}, of which the second may come later. */
+    /** With {@code cat monday.gz tuesday.gz |}, the second file may not be available when the first one ends. */
     @Test
-    void packedFilesThatWereJoinedAreReadToTheEnd() throws Exception {
-        ByteArrayOutputStream both = new ByteArrayOutputStream();
+    void readsConcatenatedGzipFiles() throws Exception {
+        ByteArrayOutputStream concatenated = new ByteArrayOutputStream();
         for (String day : List.of("monday\n", "tuesday\n")) {
-            try (OutputStream packed = new GZIPOutputStream(both)) {
-                packed.write(day.getBytes(UTF_8));
+            try (OutputStream gzip = new GZIPOutputStream(concatenated)) {
+                gzip.write(day.getBytes(UTF_8));
             }
         }
-        InputStream slow = new ByteArrayInputStream(both.toByteArray()) {
+        InputStream slow = new ByteArrayInputStream(concatenated.toByteArray()) {
             @Override
             public int available() {
                 return 0;
             }
 
             @Override
-            public int read(byte[] to, int from, int length) {
-                return super.read(to, from, Math.min(length, 1));
+            public int read(byte[] buffer, int offset, int length) {
+                return super.read(buffer, offset, Math.min(length, 1));
             }
         };
+
         assertEquals("monday\ntuesday\n", new String(TextFile.plain(slow).readAllBytes(), UTF_8));
     }
 
-    /** As with perf's payloads. */
+    /** perf must send binary and Latin-1 payloads unchanged. It converts only UTF-16 with a byte order mark. */
     @Test
-    void bytesOfAnotherEncodingStayAsTheyAre() throws Exception {
-        Path file = folder.resolve("payloads");
+    void preservesPayloadBytesExceptForUtf16() throws Exception {
+        Path file = directory.resolve("payloads");
         Files.write(file, "\u00fc\r\n\u00e4".getBytes(ISO_8859_1));
         assertArrayEquals(new byte[][] {{(byte) 0xfc}, {(byte) 0xe4}}, PerfTest.entries(file, "\r?\n"));
+
         Files.write(file, new byte[] {0, 1, '\n', 2});
         assertArrayEquals(new byte[][] {{0, 1}, {2}}, PerfTest.entries(file, "\r?\n"));
+
         Files.write(file, "\ufeff\u00fc\n\u00e4".getBytes(UTF_16LE));
         assertArrayEquals(
                 new byte[][] {"\u00fc".getBytes(UTF_8), "\u00e4".getBytes(UTF_8)}, PerfTest.entries(file, "\r?\n"));
     }
 
     @Test
-    void whatHasNoLinesIsRefusedBeforeItFillsTheMemory() {
+    void rejectsEndlessLine() {
         InputStream endless = new InputStream() {
             @Override
             public int read() {
@@ -138,13 +146,15 @@ class TextFileTest {
             }
 
             @Override
-            public int read(byte[] to, int from, int length) {
-                Arrays.fill(to, from, from + length, (byte) 'x');
+            public int read(byte[] buffer, int offset, int length) {
+                Arrays.fill(buffer, offset, offset + length, (byte) 'x');
                 return length;
             }
         };
-        Cli.Exit refusal =
+
+        Cli.Exit error =
                 assertThrows(Cli.Exit.class, () -> TextFile.plain(endless).transferTo(OutputStream.nullOutputStream()));
-        assertEquals("The input has a line of more than 16 MB: it is a file of another kind.", refusal.getMessage());
+
+        assertEquals("The input has a line of more than 16 MB: it is a file of another kind.", error.getMessage());
     }
 }

@@ -6,6 +6,7 @@ import java.util.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.Test;
 
+/** Tests how a table adapts to the available width. */
 class TextTableTest {
     private static final List<List<String>> ROWS = List.of(
             List.of("#", "FAULT", "AT", "CONTROLLER"),
@@ -14,15 +15,16 @@ class TextTableTest {
             List.of("3", "stop node 1", "12:01:10.000", "3 epoch 9, +0.13 s"));
 
     @Test
-    void aTableThatFitsStaysAsItIs() {
+    void keepsLayoutOfTableThatFits() {
         String table = TextTable.of(ROWS, 2);
         int width = table.lines().mapToInt(String::length).max().orElseThrow();
+
         assertEquals(table, TextTable.of(ROWS, 2, width));
         assertNotEquals(table, TextTable.of(ROWS, 2, width - 1));
     }
 
     @Test
-    void theRowsOfAWiderOneBecomeColumns() {
+    void transposesTableThatIsTooWide() {
         assertEquals("""
             #           1                   2
             FAULT       kill node 3         kill node 2
@@ -37,12 +39,13 @@ class TextTableTest {
     }
 
     @Test
-    void noCellIsLostAtAnyWidth() {
+    void keepsEveryCellAtAnyWidth() {
         Set<String> cells = ROWS.stream().flatMap(List::stream).collect(Collectors.toSet());
+
         for (int width = 10; width < 90; width++) {
             String table = TextTable.of(ROWS, 2, width);
             for (String cell : cells) {
-                assertTrue(table.contains(cell), cell + " at " + width + "\n" + table);
+                assertTrue(table.contains(cell), cell + " is missing at width " + width + "\n" + table);
             }
         }
     }

@@ -7,15 +7,17 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** Tests the order and the error handling of background event writes. */
 class EventWriterTest {
     private final EventWriter writer = new EventWriter();
 
-    /** A thread for each event came so late on two cores that the page showed an outage that was over. */
+    /** On two cores, a thread per event delays events so much that the dashboard shows outages that have ended. */
     @Test
-    void oneThreadWritesAllEventsInTheirOrder() throws Exception {
+    void writesEventsInOrderOnOneBackgroundThread() throws Exception {
         Set<Thread> threads = new HashSet<>();
         List<Integer> written = new ArrayList<>();
         List<Integer> events = IntStream.range(0, 1_000).boxed().toList();
+
         for (int event : events) {
             writer.execute(() -> {
                 threads.add(Thread.currentThread());
@@ -23,15 +25,17 @@ class EventWriterTest {
             });
         }
         writer.await();
+
         assertEquals(List.of(1, events), List.of(threads.size(), written));
         assertFalse(threads.contains(Thread.currentThread()));
     }
 
     @Test
-    void whatCannotBeWrittenIsSaidAtTheEnd() {
+    void reportsWriteFailureFromAwait() {
         writer.execute(() -> {
             throw new IllegalStateException("full");
         });
+
         assertThrows(ExecutionException.class, writer::await);
         assertTrue(writer.hasFailed());
     }

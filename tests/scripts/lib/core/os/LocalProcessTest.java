@@ -5,19 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Asks commands of this machine, as for the kernel's log or the owner of a port. */
+/** Tests capturing the output of local commands, such as those that read the kernel log or find a port's owner. */
 class LocalProcessTest {
-    /** As the kernel's log of a machine that has run for a while. */
+    /** The kernel log of a long-running machine exceeds the pipe buffer. */
     @Test
-    void moreOutputThanAPipeHoldsIsReadWhole() {
-        assertEquals(
-                300_000,
-                LocalProcess.output(List.of("head", "-c", "300000", "/dev/zero"))
-                        .length());
+    void readsOutputLargerThanPipeBuffer() {
+        String output = LocalProcess.output(List.of("head", "-c", "300000", "/dev/zero"));
+
+        assertEquals(300_000, output.length());
     }
 
     @Test
-    void aCommandThatIsNotThereOrDoesNotEndSaysNothing() {
+    void returnsEmptyOutputIfCommandIsMissingOrTimesOut() {
         assertEquals("", LocalProcess.output(List.of("no-such-command")));
         assertEquals("", LocalProcess.output(List.of("sh", "-c", "echo begun; exec sleep 60")));
     }

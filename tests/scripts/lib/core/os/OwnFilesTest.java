@@ -7,15 +7,17 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a file is replaced wherever a user has it. */
+/** Tests replacing files at paths that the user chooses. */
 class OwnFilesTest {
-    /** It lies in the folder in which the command was called. */
+    /** A bare file name has no parent path, and refers to the working directory. */
     @Test
-    void aFileThatIsNamedWithoutItsFolder() throws Exception {
+    void replacesFileInWorkingDirectory() throws Exception {
         Path file = Path.of("own-files-" + UUID.randomUUID());
+
         try {
             OwnFiles.replace(file, "one");
             assertEquals("one", Files.readString(file));
+
             OwnFiles.replaceSecret(file, "two");
             assertEquals("two", Files.readString(file));
         } finally {

@@ -8,35 +8,39 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how surely a record is told from others by its checksum. */
+/** Tests that different records get different checksums. */
 class ChecksumTest {
     private static final int RECORDS = 200_000;
 
-    /** Returns how many different checksums there are for so many values, without keys. */
-    private static long different(LongUnaryOperator ofValue) {
+    /** Counts the distinct record checksums of {@link #RECORDS} random values. */
+    private static long countDistinct(LongUnaryOperator toRecordChecksum) {
         Random random = new Random(1);
         return IntStream.range(0, RECORDS)
-                .mapToLong(n -> {
+                .mapToLong(i -> {
                     byte[] value = new byte[16];
                     random.nextBytes(value);
-                    return ofValue.applyAsLong(Checksum.of(ByteBuffer.wrap(value)));
+                    return toRecordChecksum.applyAsLong(Checksum.of(ByteBuffer.wrap(value)));
                 })
                 .distinct()
                 .count();
     }
 
     @Test
-    void recordsWithoutKeysAreToldApart() {
-        long none = Checksum.of(null);
-        assertEquals(RECORDS, different(value -> Checksum.of(none, value)));
-        assertTrue(different(value -> Checksum.inHalves(none, value)) < RECORDS, "as in earlier releases");
+    void distinguishesRecordsWithoutKeys() {
+        long nullKey = Checksum.of(null);
+
+        assertEquals(RECORDS, countDistinct(valueChecksum -> Checksum.of(nullKey, valueChecksum)));
+        assertTrue(
+                countDistinct(valueChecksum -> Checksum.inHalves(nullKey, valueChecksum)) < RECORDS,
+                "the legacy checksum should have collisions");
     }
 
     @Test
-    void aKeyAndAValueDoNotStandForEachOther() {
-        long a = Checksum.of(ByteBuffer.wrap(new byte[] {1}));
-        long b = Checksum.of(ByteBuffer.wrap(new byte[] {2}));
-        assertNotEquals(Checksum.of(a, b), Checksum.of(b, a));
+    void distinguishesKeyFromValueAndNullFromEmpty() {
+        long first = Checksum.of(ByteBuffer.wrap(new byte[] {1}));
+        long second = Checksum.of(ByteBuffer.wrap(new byte[] {2}));
+
+        assertNotEquals(Checksum.of(first, second), Checksum.of(second, first));
         assertNotEquals(Checksum.of(ByteBuffer.allocate(0)), Checksum.of(null));
     }
 }

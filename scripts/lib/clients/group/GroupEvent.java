@@ -9,24 +9,24 @@ public sealed interface GroupEvent {
     /** Maps the {@code state} field of a {@code member} event to a state. The history ignores all other values. */
     Map<String, State> STATES = Map.of("start", State.START, "end", State.END, "killed", State.KILLED);
 
-    /** Returns the time at which the event happened. The member may have reported it later. */
+    /** Returns the event's timestamp. The member may have reported it later. */
     long at();
 
-    /** Returns the time at which the event was reported. */
+    /** Returns the timestamp of the event's report. */
     long reported();
 
     /**
      * A member processed consecutive records from one partition.
      *
      * @param sentMicros the timestamp of the first record
-     * @param timeMicros the time at which the first record was processed
+     * @param timeMicros the processing time of the first record
      */
     record Processed(TopicPartition partition, Offsets offsets, long sent, long at, long reported)
             implements GroupEvent {
         /** A member reports records about 50 ms after the first one. A much later report means that it was paused. */
         private static final long MAX_REPORT_DELAY_MICROS = 100_000;
 
-        /** Estimates the time at which the member finished processing the records. */
+        /** Estimates when the member finished processing the records. */
         public long until() {
             return Math.max(at, Math.min(reported, at + MAX_REPORT_DELAY_MICROS));
         }
@@ -61,7 +61,7 @@ public sealed interface GroupEvent {
         KILLED
     }
 
-    /** A commit that was slow, or that follows a slow commit which received no response. */
+    /** A slow commit, or a later commit while the member still awaits a response after a slow one. */
     record Commit(String member, long startMicros, boolean hasResponse, long reported) implements GroupEvent {
         @Override
         public long at() {

@@ -50,7 +50,7 @@ public final class GroupHistory {
      * A period in which a partition's records waited to be processed. It starts at the latest of three times: when the
      * first record was sent, when the previous records were processed, and when the group became fully assigned.
      *
-     * @param previousProcessedMicros the time at which the previous records were processed, or 0 if there were none
+     * @param previousProcessedMicros when the previous records were processed, or 0 if there were none
      * @param endedBy the records that ended the wait by being processed for the first time
      */
     public record Wait(long from, long previous, GroupEvent.Processed end) {
@@ -97,7 +97,7 @@ public final class GroupHistory {
     private final Set<Integer> partitionsAssignedSinceStart = new HashSet<>();
     private final List<UnassignedPeriod> unassignedPeriods = new ArrayList<>();
 
-    /** The times at which a member gained partitions and every partition then had an owner. */
+    /** A rebalance ends when a member gains partitions and every partition then has an owner. */
     private final NavigableSet<Long> rebalanceEndsMicros = new TreeSet<>();
 
     private final Map<TopicPartition, Progress> progressByPartition = new HashMap<>();
@@ -111,7 +111,7 @@ public final class GroupHistory {
     private long startMicros = UNSET;
     private long unassignedSinceMicros = UNSET;
 
-    /** The time at which the last partition got its first owner. Older records count as waiting only from then on. */
+    /** Set when the last partition gets its first owner. Older records count as waiting only from then on. */
     private long fullyAssignedMicros = UNSET;
 
     private Long stopMicros;
@@ -144,7 +144,7 @@ public final class GroupHistory {
         return longestWait;
     }
 
-    /** Returns, for each partition, the time at which the group last processed new records. */
+    /** Returns, for each partition, when the group last processed new records. */
     public synchronized Stream<Long> processedUntil() {
         List<Long> snapshot = progressByPartition.values().stream()
                 .map(progress -> progress.processedUntilMicros)
@@ -169,18 +169,18 @@ public final class GroupHistory {
         return isStarting || unassignedSinceMicros == UNSET ? Optional.empty() : Optional.of(unassignedSinceMicros);
     }
 
-    /** Returns the time at which the last rebalance in the given interval completed, or null if none did. */
+    /** Returns the end time of the last rebalance that ended in the given interval, or null if there is none. */
     public synchronized Long completed(long afterMicros, long untilMicros) {
         Long endMicros = rebalanceEndsMicros.floor(untilMicros);
         return endMicros == null || endMicros <= afterMicros ? null : endMicros;
     }
 
-    /** Returns the time at which the group became fully assigned after its latest start, or 0 if that is unknown. */
+    /** Returns when the group became fully assigned after its latest start, or 0 if the time is unknown. */
     public synchronized long complete() {
         return fullyAssignedMicros == UNSET ? 0 : fullyAssignedMicros;
     }
 
-    /** Returns the time at which the last member left, or null if the group didn't stop cleanly or is still running. */
+    /** Returns when the last member left, or null if the group didn't stop cleanly or is still running. */
     public synchronized Long over() {
         return stopMicros;
     }

@@ -100,7 +100,7 @@ public record ClusterHealth(
             return "see to the disk of node " + HealthText.joinIds(neededWithDiskProblem);
         }
 
-        // A client can't distinguish a replica that is catching up from one that can't reach its leader.
+        // A client can't determine whether a lagging replica is catching up or is unable to reach its leader.
         return hasLeader
                 ? "wait for node " + HealthText.joinIds(needed) + ", or check its link to the leader"
                 : "wait for the election";

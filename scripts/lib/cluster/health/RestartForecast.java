@@ -67,7 +67,7 @@ public record RestartForecast(int node, boolean isDown, ClusterHealth health, Li
         return health.isFullyVisible() ? Cli.OK : Cli.INCOMPLETE;
     }
 
-    /** Returns a sentence that says whether the restart is safe, and why. */
+    /** Explains in one sentence why the restart is safe or unsafe. */
     String describe() {
         QuorumHealth quorum = health.quorum();
         if (isDown) {

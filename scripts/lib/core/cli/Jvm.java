@@ -22,7 +22,7 @@ public final class Jvm {
     public static List<String> sharedArchive() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:SharedArchiveFile="))
-                // The -Xlog options make the child silently ignore an archive that is missing or incompatible.
+                // The -Xlog options make the child silently ignore a missing or incompatible archive.
                 .flatMap(option -> Stream.of(option, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"))
                 .toList();
     }

@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Redraws a status area in the last lines of a terminal, while normal output scrolls above it. If the stream is a
- * pipe, a file, a dumb terminal or a writer supplied by another script, this class draws nothing and writes no
+ * pipe, a file, a dumb terminal or a writer supplied by another script, this class doesn't draw or write any
  * control characters. It never hides the cursor, so the terminal needs no cleanup when the script exits.
  *
  * <p>JLine isn't used because it takes 250 ms instead of 50 ms to open a terminal, fails if stdin isn't a terminal,

@@ -4,43 +4,46 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Why records are lost, or there twice, as far as the evidence decides it. This is the only place that decides it: who
- * shows a verdict shows its reasons.
+ * The causes of lost and duplicated records that the evidence can establish. All rules for choosing a cause are here;
+ * code that displays a verdict only displays the resulting {@link Diagnosis}.
  *
- * <p>The order is the policy: a cause explains what those before it leave unexplained. To add one, add it here, what it
- * is decided by to {@link Evidence}, and its texts {@code reason.NAME} and {@code advice.NAME}, of a loss also
- * {@code those.NAME}, to both delivery-messages files.
+ * <p>The order of the constants matters, because a cause applies only to records that no earlier cause explains.
+ *
+ * <p>To add a cause, declare it here and add the facts that it needs to {@link Evidence}. Then add the messages
+ * {@code reason.KEY} and {@code advice.KEY} to both delivery-messages files. A cause of loss also needs
+ * {@code those.KEY}.
  */
 public enum AnomalyCause {
-    /** An idempotent client must number its batches: the broker takes the second of one number for the first again. */
-    REUSED_NUMBER("reused-number", Anomaly.LOST, Evidence::withReusedNumber),
-    POWER_CUT("power-cut", Anomaly.LOST, all(Evidence::mayAllHaveLostPower)),
-    LEADER_ALONE("leader-alone", Anomaly.LOST, all(evidence -> evidence.writesWith("1"))),
-    /** For records of which nothing else is known. */
-    NOT_THE_CLIENT("not-the-client", Anomaly.LOST, all(evidence -> evidence.writesWith("all"))),
-    SENT_AGAIN("sent-again", Anomaly.DUPLICATE, all(evidence -> evidence.isIdempotent(false))),
-    DESPITE_IDEMPOTENCE("despite-idempotence", Anomaly.DUPLICATE, all(evidence -> evidence.isIdempotent(true)));
+    /** An idempotent producer reused a sequence number, so the broker discarded the second batch as a duplicate. */
+    REUSED_SEQUENCE("reused-number", Anomaly.LOST, Evidence::lostWithReusedSequence),
+    POWER_CUT("power-cut", Anomaly.LOST, allRecordsIf(Evidence::mayAllHaveLostPower)),
+    LEADER_ONLY_ACKS("leader-alone", Anomaly.LOST, allRecordsIf(evidence -> evidence.usesAcks("1"))),
+    /** The fallback for records that were lost despite acks=all. */
+    NOT_THE_CLIENT("not-the-client", Anomaly.LOST, allRecordsIf(evidence -> evidence.usesAcks("all"))),
+    RETRIED("sent-again", Anomaly.DUPLICATE, allRecordsIf(Evidence::isKnownNonIdempotent)),
+    DESPITE_IDEMPOTENCE("despite-idempotence", Anomaly.DUPLICATE, allRecordsIf(Evidence::isKnownIdempotent));
 
-    final String name;
-    /** What it explains. */
+    /** Identifies the cause in JSON and in message keys. */
+    final String key;
+
+    /** The anomaly that this cause explains. */
     final Anomaly of;
 
-    private final ToLongFunction<Evidence> explained;
+    private final ToLongFunction<Evidence> maxExplained;
 
-    /** @param explained how many records of a producer it explains; those that are explained already do not count */
-    AnomalyCause(String name, Anomaly of, ToLongFunction<Evidence> explained) {
-        this.name = name;
-        this.of = of;
-        this.explained = explained;
+    AnomalyCause(String key, Anomaly anomaly, ToLongFunction<Evidence> maxExplained) {
+        this.key = key;
+        this.of = anomaly;
+        this.maxExplained = maxExplained;
     }
 
-    /** Returns that a cause explains all records of a producer, or none. */
-    private static ToLongFunction<Evidence> all(Predicate<Evidence> holds) {
-        return evidence -> holds.test(evidence) ? Long.MAX_VALUE : 0;
+    /** Returns a rule that explains all of a producer's records if the condition holds, and none otherwise. */
+    private static ToLongFunction<Evidence> allRecordsIf(Predicate<Evidence> condition) {
+        return evidence -> condition.test(evidence) ? Long.MAX_VALUE : 0;
     }
 
-    /** Returns how many of a producer's records it explains; this may be more than there are. */
-    long explained(Evidence producer) {
-        return explained.applyAsLong(producer);
+    /** Returns how many of the producer's records this cause can explain, which may be more than were affected. */
+    long maxExplainedRecords(Evidence producer) {
+        return maxExplained.applyAsLong(producer);
     }
 }

@@ -5,22 +5,24 @@ import java.util.Optional;
 import scripts.lib.core.events.EventFields;
 
 /**
- * What a witness sees of how a producing client is set up.
+ * The producer settings that the witness proxy can infer from a client's requests.
  *
- * @param software its name and version, as it says itself; empty if it does not
- * @param acks 0, 1 or all
+ * @param software the client library's name and version, or an empty string if the client doesn't send them
+ * @param acks "0", "1" or "all"
  */
 public record ClientSettings(String software, String acks, boolean isIdempotent) {
-    /** Reads them from the event that a producer begins, or from the head of its ledger. */
+    /** Parses the settings from a producer's start event or ledger header. Returns empty if it contains none. */
     public static Optional<ClientSettings> of(Map<?, ?> event) {
         if (!(event.get("acks") instanceof String acks)) {
             return Optional.empty();
         }
-        return Optional.of(new ClientSettings(
-                String.valueOf(event.get("software")), acks, Boolean.TRUE.equals(event.get("idempotent"))));
+
+        String software = String.valueOf(event.get("software"));
+        boolean isIdempotent = Boolean.TRUE.equals(event.get("idempotent"));
+        return Optional.of(new ClientSettings(software, acks, isIdempotent));
     }
 
-    /** Returns what {@link #of} reads. */
+    /** Returns the JSON fields that {@link #of} parses. */
     public EventFields fields() {
         return new EventFields().with("software", software).with("acks", acks).with("idempotent", isIdempotent);
     }

@@ -5,6 +5,7 @@ import java.util.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.delivery.ConsumerLedger.GroupCommits;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.verdict.Findings;
@@ -14,137 +15,157 @@ import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
 
 /**
- * Compares what a group committed past in a topic with what its consumers were delivered. The log is read only where
- * something was not: there may be no record.
+ * Compares the offsets that a group committed past in one topic with the offsets that were delivered to its consumers.
+ *
+ * <p>An undelivered offset doesn't prove that a record was skipped, because the log may contain no record at that
+ * offset. The checker therefore reads the log, but only the undelivered parts.
  */
 final class CommitChecker extends LogCheck {
     private final String group;
     private final Findings<ConsumerAnomaly> findings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
     private final Set<String> clients = new TreeSet<>();
-    /** By partition, what was committed past. */
+
+    /** The offsets that the group committed past, by partition. */
     private final Map<Integer, OffsetRanges> committed = new TreeMap<>();
-    /** By partition, what of that was delivered to nobody. */
+
+    /** The committed offsets that weren't delivered to any of the group's consumers, by partition. */
     private final Map<Integer, OffsetRanges> undelivered = new TreeMap<>();
 
-    /** By partition, what was before the group began, and was not delivered to it later. */
-    private final Map<Integer, OffsetRanges> before = new TreeMap<>();
+    /** The offsets before the group's starting offset that weren't delivered later either, by partition. */
+    private final Map<Integer, OffsetRanges> beforeStart = new TreeMap<>();
 
-    private final boolean isWhole;
-    /** Whether it may have committed past something that was not delivered. */
-    private boolean hasDoubt;
+    /** An unreliable ledger may lack deliveries or mix up two topics, so its anomalies don't fail the check. */
+    private final boolean isLedgerReliable;
+
+    /** Whether a commit with an unknown outcome covers undelivered offsets. */
+    private boolean hasUncertainCommit;
 
     private long neverRead;
 
-    CommitChecker(ConsumerLedger.Committed committed, ConsumerLedger ledger) {
-        group = committed.group;
-        topic = committed.topic;
-        topicId = committed.topicId;
-        boolean isMixed = ledger.mixes(committed);
-        isWhole = ledger.gaps.isEmpty() && !isMixed;
-        incomplete.addAll(ledger.gaps);
-        if (isMixed) {
+    CommitChecker(GroupCommits commits, ConsumerLedger ledger) {
+        group = commits.group;
+        topic = commits.topic;
+        topicId = commits.topicId;
+
+        boolean isAmbiguous = ledger.hasAmbiguousDeliveries(commits);
+        isLedgerReliable = ledger.problems.isEmpty() && !isAmbiguous;
+        incomplete.addAll(ledger.problems);
+        if (isAmbiguous) {
             incomplete.add("topic " + topic + " was deleted and made again while the group read it");
         }
-        committed.partitions.forEach((partition, offsets) -> compare(partition, offsets, ledger.consumers));
-        committed.uncertain.forEach((partition, offsets) -> {
-            if (offsets.without(delivered(partition, ledger.consumers)).isEmpty()) {
-                return;
-            }
-            hasDoubt = true;
-            incomplete.add("whether the group committed offset " + (offsets.last() + 1) + " of partition " + partition
-                    + " is unknown, as the answer got lost");
-        });
-        committed.began.forEach((partition, offset) -> {
-            OffsetRanges never = before(offset).without(delivered(partition, ledger.consumers));
-            if (never.isEmpty()) {
-                return;
-            }
-            if (committed.added.contains(partition)) {
-                passOver(partition, never);
-            } else {
-                before.put(partition, never);
-            }
-        });
+
+        commits.confirmed.forEach((partition, offsets) -> checkConfirmedCommits(partition, offsets, ledger.consumers));
+        commits.uncertain.forEach((partition, offsets) -> checkUncertainCommits(partition, offsets, ledger.consumers));
+        checkStartOffsets(commits, ledger.consumers);
     }
 
-    private static OffsetRanges before(long offset) {
-        OffsetRanges before = new OffsetRanges();
-        if (offset > 0) {
-            before.add(new Range(0, offset - 1));
-        }
-        return before;
-    }
-
-    /** Takes what was written to a new partition before the group noticed it: its members go on behind that. */
-    private void passOver(int partition, OffsetRanges offsets) {
-        for (Map<Integer, OffsetRanges> passed : List.of(committed, undelivered)) {
-            passed.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(offsets);
-        }
-    }
-
-    /** Returns whether there is nothing to judge. */
-    boolean isEmpty() {
-        return committed.isEmpty() && !hasDoubt;
-    }
-
-    /** Returns whether something was not delivered, so that the log has to say whether there is a record. */
-    boolean isToBeRead() {
-        return !undelivered.isEmpty() || !before.isEmpty();
-    }
-
-    /** Emits a verdict for each group and topic of which consumers passed the witnesses. */
+    /** Emits a verdict for each group and topic whose consumers connected through a witness proxy. */
     static List<ConsumerVerdict> check(Cli.Common common, ConsumerLedger ledger) throws Exception {
         List<ConsumerVerdict> verdicts = new ArrayList<>();
-        for (ConsumerLedger.Committed committed : ledger.committed()) {
-            CommitChecker check = new CommitChecker(committed, ledger);
-            if (check.isEmpty()) {
+        for (GroupCommits commits : ledger.committed()) {
+            CommitChecker checker = new CommitChecker(commits, ledger);
+            if (checker.hasNothingToCheck()) {
                 continue;
             }
-            if (check.isToBeRead()) {
-                TolerantTopicReader.read(common, check);
+            if (checker.needsLog()) {
+                TolerantTopicReader.read(common, checker);
             }
-            ConsumerVerdict verdict = check.verdict();
+
+            ConsumerVerdict verdict = checker.verdict();
             common.emit("consumer-verdict", verdict.fields().toArray());
             verdicts.add(verdict);
-            if (check.interrupted) {
+            if (checker.interrupted) {
                 break;
             }
         }
         return verdicts;
     }
 
-    // ---- The ledger ----
+    boolean hasNothingToCheck() {
+        return committed.isEmpty() && !hasUncertainCommit;
+    }
 
-    private void compare(int partition, OffsetRanges offsets, List<ConsumerLedger.Consumer> consumers) {
-        boolean hasAsked = false;
+    /** Returns true if some offsets weren't delivered. Only the log can show whether they contain records. */
+    boolean needsLog() {
+        return !undelivered.isEmpty() || !beforeStart.isEmpty();
+    }
+
+    /** Builds the verdict. Call this once, after the log has been read. */
+    ConsumerVerdict verdict() {
+        committed.forEach((partition, offsets) -> findings.report(
+                partition, new EventFields().with("from", offsets.first()).with("to", offsets.last() + 1)));
+
+        Set<ConsumerAnomaly> failed = findings.found(kind -> isLedgerReliable && kind.fails);
+        boolean isComplete = findings.of(ConsumerAnomaly.EXPIRED) == 0;
+        long committedCount =
+                committed.values().stream().mapToLong(OffsetRanges::count).sum();
+        return new ConsumerVerdict(
+                outcome(findings, failed, isComplete), group, topic, List.copyOf(clients), committedCount, neverRead);
+    }
+
+    private void checkConfirmedCommits(int partition, OffsetRanges offsets, List<ConsumerLedger.Consumer> consumers) {
+        boolean wasFetched = false;
         for (ConsumerLedger.Consumer consumer : consumers) {
-            if (consumer.delivered(topic, topicId, partition).isEmpty() || !consumer.mayReadFor(group)) {
+            if (consumer.deliveredRanges(topic, topicId, partition).isEmpty() || !consumer.mayReadFor(group)) {
                 continue;
             }
-            hasAsked = true;
+            wasFetched = true;
             if (consumer.groups().contains(group)) {
                 clients.add(consumer.client());
             }
         }
-        if (!hasAsked) {
-            return; // its consumers do not pass the witness
+        if (!wasFetched) {
+            // The group's consumers bypass the proxy, so their deliveries are unknown.
+            return;
         }
+
         committed.put(partition, offsets);
-        OffsetRanges rest = offsets.without(delivered(partition, consumers));
-        if (!rest.isEmpty()) {
-            undelivered.put(partition, rest);
+        OffsetRanges missing = offsets.without(possiblyDelivered(partition, consumers));
+        if (!missing.isEmpty()) {
+            undelivered.put(partition, missing);
         }
-        countRepeated(partition, consumers);
+        countRedeliveries(partition, consumers);
     }
 
-    /** Returns what the group was delivered, or may have been. */
-    private OffsetRanges delivered(int partition, List<ConsumerLedger.Consumer> consumers) {
+    /** A commit without a response matters only if it covers undelivered offsets. */
+    private void checkUncertainCommits(int partition, OffsetRanges offsets, List<ConsumerLedger.Consumer> consumers) {
+        if (offsets.without(possiblyDelivered(partition, consumers)).isEmpty()) {
+            return;
+        }
+
+        hasUncertainCommit = true;
+        incomplete.add("whether the group committed offset " + (offsets.last() + 1) + " of partition " + partition
+                + " is unknown, as the answer got lost");
+    }
+
+    /**
+     * A new group may start after existing records, which isn't an anomaly. But if a partition was added while the
+     * group was running, any records that were written before the group discovered the partition count as skipped.
+     */
+    private void checkStartOffsets(GroupCommits commits, List<ConsumerLedger.Consumer> consumers) {
+        commits.startOffsets.forEach((partition, startOffset) -> {
+            OffsetRanges unread = offsetsBefore(startOffset).without(possiblyDelivered(partition, consumers));
+            if (unread.isEmpty()) {
+                return;
+            }
+
+            if (commits.addedPartitions.contains(partition)) {
+                committed.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(unread);
+                undelivered.computeIfAbsent(partition, p -> new OffsetRanges()).addAll(unread);
+            } else {
+                beforeStart.put(partition, unread);
+            }
+        });
+    }
+
+    /** Returns the offsets that were delivered to any consumer that may belong to the group. */
+    private OffsetRanges possiblyDelivered(int partition, List<ConsumerLedger.Consumer> consumers) {
         OffsetRanges delivered = new OffsetRanges();
         for (ConsumerLedger.Consumer consumer : consumers) {
             if (!consumer.mayReadFor(group)) {
                 continue;
             }
-            for (Range range : consumer.delivered(topic, topicId, partition)) {
+            for (Range range : consumer.deliveredRanges(topic, topicId, partition)) {
                 if (range.count() > 0) {
                     delivered.add(range);
                 }
@@ -153,36 +174,31 @@ final class CommitChecker extends LogCheck {
         return delivered;
     }
 
-    /** Counts what the group was delivered again: only of consumers that read for no other. */
-    private void countRepeated(int partition, List<ConsumerLedger.Consumer> consumers) {
+    /** Counts repeated deliveries, ignoring consumers that may also have read the records for another group. */
+    private void countRedeliveries(int partition, List<ConsumerLedger.Consumer> consumers) {
         OffsetRanges delivered = new OffsetRanges();
         for (ConsumerLedger.Consumer consumer : consumers) {
             if (!consumer.readsOnlyFor(group)) {
                 continue;
             }
-            for (Range range : consumer.delivered(topic, topicId, partition)) {
-                Range again = delivered.firstBetween(range.first(), range.last() + 1);
-                long repeated = range.count() == 0 ? 0 : range.count() - delivered.add(range);
-                if (repeated == 0) {
+            for (Range range : consumer.deliveredRanges(topic, topicId, partition)) {
+                if (range.count() == 0) {
                     continue;
                 }
-                findings.add(
-                        ConsumerAnomaly.TWICE,
-                        partition,
-                        repeated,
-                        () -> example(ConsumerAnomaly.TWICE, partition, again.first()));
+
+                Range firstOverlap = delivered.firstBetween(range.first(), range.last() + 1);
+                long newOffsets = delivered.add(range);
+                long redelivered = range.count() - newOffsets;
+                if (redelivered != 0) {
+                    findings.add(
+                            ConsumerAnomaly.TWICE,
+                            partition,
+                            redelivered,
+                            () -> example(ConsumerAnomaly.TWICE, partition, firstOverlap.first()));
+                }
             }
         }
     }
-
-    private static EventFields example(ConsumerAnomaly anomaly, int partition, long offset) {
-        return new EventFields()
-                .with("anomaly", anomaly.field())
-                .with("partition", partition)
-                .with("offset", offset);
-    }
-
-    // ---- The log ----
 
     @Override
     public long startOf(int partition) {
@@ -198,15 +214,18 @@ final class CommitChecker extends LogCheck {
 
     @Override
     public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
-        ends.forEach((p, end) -> count(ConsumerAnomaly.AHEAD, p.partition(), end, Long.MAX_VALUE));
-        starts.forEach((p, start) -> neverRead += before.getOrDefault(p.partition(), new OffsetRanges())
-                .without(before(start))
-                .count());
+        ends.forEach((partition, logEnd) ->
+                countUndelivered(ConsumerAnomaly.AHEAD, partition.partition(), logEnd, Long.MAX_VALUE));
+
+        starts.forEach((partition, logStart) -> {
+            OffsetRanges unread = beforeStart.getOrDefault(partition.partition(), new OffsetRanges());
+            neverRead += unread.without(offsetsBefore(logStart)).count();
+        });
     }
 
     @Override
     public void expired(int partition, long from, long to) {
-        count(ConsumerAnomaly.EXPIRED, partition, from, to);
+        countUndelivered(ConsumerAnomaly.EXPIRED, partition, from, to);
     }
 
     @Override
@@ -216,46 +235,46 @@ final class CommitChecker extends LogCheck {
         }
     }
 
-    /** Counts the offsets between these that nobody was delivered. */
-    private void count(ConsumerAnomaly anomaly, int partition, long from, long to) {
-        OffsetRanges offsets = undelivered.getOrDefault(partition, new OffsetRanges());
-        for (Range range = offsets.firstBetween(from, to);
-                range != null;
-                range = offsets.firstBetween(range.last() + 1, to)) {
-            long first = range.first();
-            findings.add(anomaly, partition, range.count(), () -> example(anomaly, partition, first));
-        }
-    }
-
     @Override
-    public void record(ConsumerRecord<byte[], Long> r) {
-        OffsetRanges offsets = undelivered.get(r.partition());
-        if (offsets == null || !offsets.contains(r.offset())) {
+    public void record(ConsumerRecord<byte[], Long> record) {
+        OffsetRanges offsets = undelivered.get(record.partition());
+        if (offsets == null || !offsets.contains(record.offset())) {
             return;
         }
+
         findings.add(
                 ConsumerAnomaly.SKIPPED,
-                r.partition(),
+                record.partition(),
                 1,
-                () -> example(ConsumerAnomaly.SKIPPED, r.partition(), r.offset())
-                        .with("timestamp", Instant.ofEpochMilli(r.timestamp()).toString()));
+                () -> example(ConsumerAnomaly.SKIPPED, record.partition(), record.offset())
+                        .with(
+                                "timestamp",
+                                Instant.ofEpochMilli(record.timestamp()).toString()));
     }
 
-    // ---- The verdict ----
+    /** Counts each undelivered offset between {@code from} (inclusive) and {@code to} (exclusive) as the anomaly. */
+    private void countUndelivered(ConsumerAnomaly anomaly, int partition, long from, long to) {
+        OffsetRanges offsets = undelivered.getOrDefault(partition, new OffsetRanges());
+        Range range = offsets.firstBetween(from, to);
+        while (range != null) {
+            long firstOffset = range.first();
+            findings.add(anomaly, partition, range.count(), () -> example(anomaly, partition, firstOffset));
+            range = offsets.firstBetween(range.last() + 1, to);
+        }
+    }
 
-    /** Judges, when everything is read; to be asked once. */
-    ConsumerVerdict verdict() {
-        committed.forEach((partition, offsets) -> findings.report(
-                partition, new EventFields().with("from", offsets.first()).with("to", offsets.last() + 1)));
-        Set<ConsumerAnomaly> failed = findings.found(kind -> isWhole && kind.fails);
-        long offsets =
-                committed.values().stream().mapToLong(OffsetRanges::count).sum();
-        return new ConsumerVerdict(
-                outcome(findings, failed, findings.of(ConsumerAnomaly.EXPIRED) == 0),
-                group,
-                topic,
-                List.copyOf(clients),
-                offsets,
-                neverRead);
+    private static OffsetRanges offsetsBefore(long offset) {
+        OffsetRanges offsets = new OffsetRanges();
+        if (offset > 0) {
+            offsets.add(new Range(0, offset - 1));
+        }
+        return offsets;
+    }
+
+    private static EventFields example(ConsumerAnomaly anomaly, int partition, long offset) {
+        return new EventFields()
+                .with("anomaly", anomaly.field())
+                .with("partition", partition)
+                .with("offset", offset);
     }
 }

@@ -6,13 +6,17 @@ import java.util.List;
 import java.util.Map;
 import scripts.lib.core.util.OffsetRanges;
 
-/** What a group has committed past in a topic, as witnesses saw it. @param partitions by number */
+/**
+ * The offsets that a group committed past in one topic, as recorded by the witness proxy.
+ *
+ * @param partitions the offsets, by partition number
+ */
 public record CommittedOffsets(String group, String topic, Map<Integer, OffsetRanges> partitions) {
-    /** Returns those of all groups in ledgers of witnesses, of topics that count. */
+    /** Reads the confirmed commits of all groups from witness ledgers, for the topics that match the filter. */
     public static List<CommittedOffsets> read(List<File> ledgers, TopicFilter topics) throws IOException {
         return ConsumerLedger.read(ledgers).committed().stream()
-                .filter(committed -> topics.include(committed.topic) && !committed.partitions.isEmpty())
-                .map(committed -> new CommittedOffsets(committed.group, committed.topic, committed.partitions))
+                .filter(commits -> topics.include(commits.topic) && !commits.confirmed.isEmpty())
+                .map(commits -> new CommittedOffsets(commits.group, commits.topic, commits.confirmed))
                 .toList();
     }
 }

@@ -2,7 +2,7 @@ package scripts.lib.checks.delivery;
 
 import scripts.lib.checks.verdict.Findings;
 
-/** What a group's commits can leave out, in the order in which it is printed; docs/consumers.md defines each kind. */
+/** Mismatches between a group's commits and its deliveries, in output order. See docs/consumers.md for definitions. */
 public enum ConsumerAnomaly implements Findings.Kind {
     SKIPPED("skipped", "skipped", true),
     AHEAD("ahead", "ahead of the log", true),
@@ -10,10 +10,12 @@ public enum ConsumerAnomaly implements Findings.Kind {
     TWICE("deliveredTwice", "delivered more than once", false);
 
     private final Findings.Name name;
+
+    /** Whether this anomaly fails the check. */
     public final boolean fails;
 
-    ConsumerAnomaly(String field, String words, boolean fails) {
-        name = new Findings.Name(field, words);
+    ConsumerAnomaly(String field, String description, boolean fails) {
+        this.name = new Findings.Name(field, description);
         this.fails = fails;
     }
 

@@ -6,207 +6,245 @@ import java.util.*;
 import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
 
-/** What witnesses noted of consumers and their groups, in the form that docs/ledgers.md describes. */
+/** Reads the deliveries and offset commits from witness ledgers. See docs/ledgers.md for the format. */
 final class ConsumerLedger {
+    /** The group name that the ledger uses for fetches without a group. */
+    private static final String NO_GROUP = "";
+
+    private static final String PRODUCER_LINE_PREFIX = "{\"seq\"";
+
     /**
-     * Consumers of one name.
+     * All consumers that share one client ID.
      *
-     * @param groups the empty one stands for none
-     * @param delivered by topic and partition; a range without an offset says only that they asked for records there
+     * @param groups the groups in which the client ID was seen, which may include {@link #NO_GROUP}
+     * @param deliveries the deliveries by topic and partition; an empty range means that a fetch returned no records
      */
-    record Consumer(String client, Set<String> groups, Map<String, Map<Integer, List<Delivery>>> delivered) {
-        /** A fetch names no group: what may be for one counts. */
+    record Consumer(String client, Set<String> groups, Map<String, Map<Integer, List<Delivery>>> deliveries) {
+        /** A Fetch request doesn't name a group, so a consumer without a known group may read for any group. */
         boolean mayReadFor(String group) {
-            return groups.contains(group) || groups.contains("") || groups.isEmpty();
+            return groups.contains(group) || groups.contains(NO_GROUP) || groups.isEmpty();
         }
 
         boolean readsOnlyFor(String group) {
             return groups.equals(Set.of(group));
         }
 
-        /** Returns what it was delivered of a topic, or may have been, if one of the name was deleted since. */
-        List<Range> delivered(String topic, String topicId, int partition) {
-            return delivered.getOrDefault(topic, Map.of()).getOrDefault(partition, List.of()).stream()
-                    .filter(delivery -> delivery.mayBeOf(topicId))
+        /** Returns the delivered ranges. Without topic IDs, some may come from a deleted topic with the same name. */
+        List<Range> deliveredRanges(String topic, String topicId, int partition) {
+            return deliveries.getOrDefault(topic, Map.of()).getOrDefault(partition, List.of()).stream()
+                    .filter(delivery -> mayBeSameTopic(delivery.topicId(), topicId))
                     .map(Delivery::range)
                     .toList();
         }
-    }
 
-    /** @param topicId null: unknown */
-    private record Delivery(String topicId, Range range) {
-        boolean mayBeOf(String other) {
-            return topicId == null || other == null || topicId.equals(other);
+        private void addDelivery(String topic, int partition, Delivery delivery) {
+            deliveries
+                    .computeIfAbsent(topic, t -> new HashMap<>())
+                    .computeIfAbsent(partition, p -> new ArrayList<>())
+                    .add(delivery);
+        }
+
+        private boolean hasDeliveryWithoutTopicId(String topic) {
+            return deliveries.getOrDefault(topic, Map.of()).values().stream()
+                    .flatMap(List::stream)
+                    .anyMatch(delivery -> delivery.topicId() == null);
         }
     }
 
-    /** What a group has committed past in a topic. */
-    static final class Committed {
+    /** A range of delivered offsets. The topic ID is null if it is unknown. */
+    private record Delivery(String topicId, Range range) {}
+
+    /** The commits of one group in one topic. All maps are keyed by partition. */
+    static final class GroupCommits {
         final String group;
         final String topic;
-        /** Tells the topic from others that had its name; null: unknown. */
+
+        /** Distinguishes the topic from deleted topics with the same name. It is null if the ID is unknown. */
         String topicId;
 
-        final Map<Integer, OffsetRanges> partitions = new TreeMap<>();
-        /** What it may have committed past: no answer has decided it. */
-        final Map<Integer, OffsetRanges> uncertain = new TreeMap<>();
-        /** Where it began, by partition, if it had committed nothing before. */
-        final Map<Integer, Long> began = new TreeMap<>();
-        /** The partitions that were added while it read the topic. */
-        final Set<Integer> added = new TreeSet<>();
+        /** The offsets that the group is known to have committed past. */
+        final Map<Integer, OffsetRanges> confirmed = new TreeMap<>();
 
-        private Committed(String group, String topic) {
+        /** The offsets that the group may have committed past, because no response settled the commit's outcome. */
+        final Map<Integer, OffsetRanges> uncertain = new TreeMap<>();
+
+        /** The offsets at which the group started, for partitions in which it had no committed offset. */
+        final Map<Integer, Long> startOffsets = new TreeMap<>();
+
+        /** The partitions that were added while the group was reading the topic. */
+        final Set<Integer> addedPartitions = new TreeSet<>();
+
+        private GroupCommits(String group, String topic) {
             this.group = group;
             this.topic = topic;
         }
 
-        /** Returns whether a line is about this topic. One without an id is: then there was none of the name before. */
-        private boolean isOf(String group, String topic, String topicId) {
-            boolean isSame = this.topicId == null || topicId == null || this.topicId.equals(topicId);
-            return isSame && this.group.equals(group) && this.topic.equals(topic);
+        /** A line without a topic ID matches by name, because its topic had no predecessor with that name. */
+        private boolean matches(String group, String topic, String topicId) {
+            return mayBeSameTopic(this.topicId, topicId) && this.group.equals(group) && this.topic.equals(topic);
         }
 
-        /** Adds a line. Returns whether it could be read. */
-        private boolean add(Map<String, Object> line, int partition) {
+        /** Adds a start offset or a commit. Returns false if the line is malformed. */
+        private boolean addLine(Map<String, Object> line, int partition) {
             if (line.get("topicId") instanceof String id) {
                 topicId = id;
             }
+
             if (line.get("began") instanceof Number offset) {
-                began.putIfAbsent(partition, offset.longValue());
+                startOffsets.putIfAbsent(partition, offset.longValue());
                 if (Boolean.TRUE.equals(line.get("added"))) {
-                    added.add(partition);
+                    addedPartitions.add(partition);
                 }
                 return true;
             }
-            boolean isCertain = line.containsKey("committed");
-            Optional<Range> range = range(line.get(isCertain ? "committed" : "unanswered"));
-            range.ifPresent(offsets -> (isCertain ? partitions : uncertain)
-                    .computeIfAbsent(partition, p -> new OffsetRanges())
-                    .add(offsets));
-            return range.isPresent();
+
+            boolean isConfirmed = line.containsKey("committed");
+            Optional<Range> range = parseRange(line.get(isConfirmed ? "committed" : "unanswered"));
+            if (range.isEmpty()) {
+                return false;
+            }
+            Map<Integer, OffsetRanges> offsets = isConfirmed ? confirmed : uncertain;
+            offsets.computeIfAbsent(partition, p -> new OffsetRanges()).add(range.get());
+            return true;
         }
     }
 
     final List<Consumer> consumers = new ArrayList<>();
-    /** Why deliveries may be missing. */
-    final Set<String> gaps = new LinkedHashSet<>();
 
-    private final List<Committed> committed = new ArrayList<>();
+    /** The reasons why the ledger may lack some deliveries. */
+    final Set<String> problems = new LinkedHashSet<>();
+
+    private final List<GroupCommits> allCommits = new ArrayList<>();
 
     static ConsumerLedger read(List<File> files) throws IOException {
         ConsumerLedger ledger = new ConsumerLedger();
         for (File file : files) {
-            ledger.read(file);
+            ledger.readFile(file);
         }
         return ledger;
     }
 
-    List<Committed> committed() {
-        return committed;
+    /** Returns the ledger's own list, so a caller can remove entries to exclude them from the check. */
+    List<GroupCommits> committed() {
+        return allCommits;
     }
 
-    /** Returns whether deliveries may be of another topic that had this name: earlier releases did not say. */
-    boolean mixes(Committed topic) {
-        boolean hasNamesake = committed.stream()
-                .anyMatch(other -> other != topic
-                        && other.topic.equals(topic.topic)
+    /**
+     * Returns true if the topic was recreated and some deliveries could belong to either incarnation. Earlier releases
+     * recorded deliveries without a topic ID.
+     */
+    boolean hasAmbiguousDeliveries(GroupCommits commits) {
+        boolean wasRecreated = allCommits.stream()
+                .anyMatch(other -> other != commits
+                        && other.topic.equals(commits.topic)
                         && other.topicId != null
-                        && !other.topicId.equals(topic.topicId));
-        return hasNamesake
-                && consumers.stream()
-                        .flatMap(consumer -> consumer.delivered.getOrDefault(topic.topic, Map.of()).values().stream())
-                        .flatMap(List::stream)
-                        .anyMatch(delivery -> delivery.topicId == null);
+                        && !other.topicId.equals(commits.topicId));
+        return wasRecreated
+                && consumers.stream().anyMatch(consumer -> consumer.hasDeliveryWithoutTopicId(commits.topic));
     }
 
-    private Committed committed(String group, String topic, String topicId) {
-        for (Committed known : committed) {
-            if (known.isOf(group, topic, topicId)) {
-                return known;
-            }
-        }
-        committed.add(new Committed(group, topic));
-        return committed.get(committed.size() - 1);
-    }
-
-    /** Reads a file, in which ledgers may have been joined, as by cat: each counts its consumers from 1. */
-    private void read(File file) throws IOException {
-        int before = consumers.size();
-        boolean isOpen = false;
+    /** Reads a file that may contain several concatenated ledgers, each of which numbers its consumers from 1. */
+    private void readFile(File file) throws IOException {
+        int earlierConsumers = consumers.size();
+        boolean awaitsEndLine = false;
         try (var in = LedgerReader.open(file)) {
             LedgerReader.Line line = new LedgerReader.Line(in);
             while (line.next()) {
-                if (line.text().startsWith("{\"seq\"")) {
-                    continue; // most lines are of producers
+                // Most lines describe produced records, so skip them without parsing.
+                if (line.text().startsWith(PRODUCER_LINE_PREFIX)) {
+                    continue;
                 }
                 Map<String, Object> fields = LedgerReader.parse(line.text());
                 if (!LedgerReader.isOfConsumers(fields)) {
                     continue;
                 }
-                boolean isFirst = fields.containsKey("ledger") && LedgerReader.number(fields, "consumer") == 1;
-                if (isFirst && isOpen) {
-                    lacksEnd(file);
+
+                boolean startsLedger = fields.containsKey("ledger") && LedgerReader.number(fields, "consumer") == 1;
+                if (startsLedger) {
+                    if (awaitsEndLine) {
+                        reportMissingEnd(file);
+                    }
+                    earlierConsumers = consumers.size();
+                    awaitsEndLine = true;
                 }
-                if (isFirst) {
-                    before = consumers.size();
-                }
-                isOpen = !fields.containsKey("end") && (isOpen || isFirst);
-                if (!fields.containsKey("end") && !add(fields, before)) {
-                    gaps.add(file + " has damaged lines");
+
+                if (fields.containsKey("end")) {
+                    awaitsEndLine = false;
+                } else if (!addLine(fields, earlierConsumers)) {
+                    problems.add(file + " has damaged lines");
                 }
             }
         }
-        if (isOpen) {
-            lacksEnd(file);
+
+        if (awaitsEndLine) {
+            reportMissingEnd(file);
         }
     }
 
-    private void lacksEnd(File file) {
-        gaps.add(file + " has no end: the witness was killed or still runs");
+    private void reportMissingEnd(File file) {
+        problems.add(file + " has no end: the witness was killed or still runs");
     }
 
-    /** Adds a line. Returns whether it could be read. @param before the number of consumers in other files */
-    private boolean add(Map<String, Object> line, int before) {
+    /**
+     * Adds a header, a group membership, a delivery or a commit. Returns false if the line is malformed.
+     *
+     * @param earlierConsumers the number of consumers in the ledgers before the current one
+     */
+    private boolean addLine(Map<String, Object> line, int earlierConsumers) {
         if (line.containsKey("ledger")) {
             consumers.add(new Consumer(String.valueOf(line.get("client")), new TreeSet<>(), new HashMap<>()));
             return true;
         }
-        int number = before + (int) LedgerReader.number(line, "consumer");
-        boolean isOfConsumer = number > before && number <= consumers.size();
-        if (isOfConsumer && line.get("group") instanceof String group) {
-            return consumers.get(number - 1).groups.add(group);
+
+        int consumerNumber = earlierConsumers + (int) LedgerReader.number(line, "consumer");
+        boolean namesConsumer = consumerNumber > earlierConsumers && consumerNumber <= consumers.size();
+        if (namesConsumer && line.get("group") instanceof String group) {
+            return consumers.get(consumerNumber - 1).groups().add(group);
         }
+
         int partition = (int) LedgerReader.number(line, "partition");
         if (!(line.get("topic") instanceof String topic) || partition < 0) {
             return false;
         }
         String topicId = line.get("topicId") instanceof String id ? id : null;
-        if (isOfConsumer) {
-            Optional<Range> range = range(line.get("delivered"));
-            range.ifPresent(r -> consumers
-                    .get(number - 1)
-                    .delivered
-                    .computeIfAbsent(topic, t -> new HashMap<>())
-                    .computeIfAbsent(partition, p -> new ArrayList<>())
-                    .add(new Delivery(topicId, r)));
-            return range.isPresent();
+
+        if (namesConsumer) {
+            Consumer consumer = consumers.get(consumerNumber - 1);
+            Optional<Range> delivered = parseRange(line.get("delivered"));
+            delivered.ifPresent(range -> consumer.addDelivery(topic, partition, new Delivery(topicId, range)));
+            return delivered.isPresent();
         }
         return line.get("group") instanceof String group
-                && committed(group, topic, topicId).add(line, partition);
+                && findOrAddCommits(group, topic, topicId).addLine(line, partition);
     }
 
-    /** Returns the offsets from one on that are before another, which are written as a pair. */
-    private static Optional<Range> range(Object value) {
-        boolean isPair = value instanceof List<?> pair
+    private GroupCommits findOrAddCommits(String group, String topic, String topicId) {
+        for (GroupCommits commits : allCommits) {
+            if (commits.matches(group, topic, topicId)) {
+                return commits;
+            }
+        }
+
+        GroupCommits commits = new GroupCommits(group, topic);
+        allCommits.add(commits);
+        return commits;
+    }
+
+    /** An unknown (null) topic ID matches any other ID. */
+    private static boolean mayBeSameTopic(String topicId, String otherTopicId) {
+        return topicId == null || otherTopicId == null || topicId.equals(otherTopicId);
+    }
+
+    /** Parses a JSON pair {@code [first, end]}, in which the end is exclusive. Returns empty if it is malformed. */
+    private static Optional<Range> parseRange(Object value) {
+        if (value instanceof List<?> pair
                 && pair.size() == 2
                 && pair.get(0) instanceof Number first
-                && pair.get(1) instanceof Number next
+                && pair.get(1) instanceof Number end
                 && first.longValue() >= 0
-                && next.longValue() >= first.longValue();
-        if (!isPair) {
-            return Optional.empty();
+                && end.longValue() >= first.longValue()) {
+            return Optional.of(new Range(first.longValue(), end.longValue() - 1));
         }
-        List<?> pair = (List<?>) value;
-        return Optional.of(new Range(((Number) pair.get(0)).longValue(), ((Number) pair.get(1)).longValue() - 1));
+        return Optional.empty();
     }
 }

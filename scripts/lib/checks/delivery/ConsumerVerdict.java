@@ -6,11 +6,11 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
 /**
- * What a check of a group's commits in a topic says.
+ * The result of checking one group's commits in one topic.
  *
- * @param clients the names of its consumers
- * @param committed how many offsets it committed past
- * @param neverRead how many offsets were before the first that it asked for, having committed nothing
+ * @param clients the client IDs of the group's consumers
+ * @param committed the number of offsets that the group committed past
+ * @param neverRead the number of unread offsets before the group's starting offset, if it had no earlier commit
  */
 public record ConsumerVerdict(
         Verdict.Outcome<ConsumerAnomaly> outcome,
@@ -46,6 +46,7 @@ public record ConsumerVerdict(
                 .counts()
                 .keySet()
                 .forEach(kind -> columns.with(kind.words().toUpperCase(Locale.ROOT), kind.field()));
+
         return List.of(
                 Verdict.table(outcome.findings().partitions(), columns),
                 Verdict.table(outcome.findings().rows(), Findings.columns().with("TIME", "timestamp")));
@@ -73,11 +74,12 @@ public record ConsumerVerdict(
 
     @Override
     public String limits() {
-        String ahead = count(ConsumerAnomaly.AHEAD) == 0 ? "" : explanation(ConsumerAnomaly.AHEAD) + "\n";
-        String notRead = neverRead == 0
+        String aheadAdvice = count(ConsumerAnomaly.AHEAD) == 0 ? "" : explanation(ConsumerAnomaly.AHEAD) + "\n";
+        String neverReadAdvice = neverRead == 0
                 ? ""
                 : "Group " + group + " had committed nothing before, and began after " + neverRead + " offsets of "
                         + topic + " that it never reads: auto.offset.reset=earliest begins with them.\n";
-        return ahead + notRead + "What was delivered need not have been processed: that is not on the wire.";
+        return aheadAdvice + neverReadAdvice
+                + "What was delivered need not have been processed: that is not on the wire.";
     }
 }

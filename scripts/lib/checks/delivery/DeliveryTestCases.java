@@ -6,60 +6,68 @@ import java.util.*;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.JUnitReport.TestCase;
 
-/** What a check of ledgers answers: a build server has these cases even if the check breaks off. */
+/** Lists the JUnit test cases of a delivery check, so that the report contains them even if the check aborts. */
 public final class DeliveryTestCases {
-    /** What a check of a load can find: its records have no identity. */
-    private static final Set<Anomaly> OF_LOAD =
+    /** A load test's records carry no identity, so its check can't detect the other anomalies. */
+    private static final Set<Anomaly> LOAD_ANOMALIES =
             EnumSet.of(Anomaly.LOST, Anomaly.UNSEEN, Anomaly.EXPIRED, Anomaly.INCONSISTENT);
 
     private DeliveryTestCases() {}
 
-    /** Returns what is asked of the topics and groups in these ledgers that count. */
+    /** Returns the test cases for all producers and groups in the ledgers whose topics match the filter. */
     public static List<TestCase> of(String check, List<File> ledgers, TopicFilter topics) throws IOException {
-        Set<TestCase> questions = new LinkedHashSet<>();
+        Set<TestCase> testCases = new LinkedHashSet<>();
         for (File ledger : ledgers) {
             if (LoadLedger.isLoadLedger(ledger)) {
-                Map<String, LoadChecker> loads = new LinkedHashMap<>();
-                LoadLedger.read(ledger, loads);
-                loads.keySet().stream()
+                loadTopics(ledger).stream()
                         .filter(topics::include)
-                        .forEach(topic -> questions.addAll(ofLoad(check, topic)));
-            } else if (DeliveryCheck.isWitnessed(ledger)) {
-                for (ProducerLedger producer : LedgerReader.read(ledger)) {
-                    if (topics.include(producer.topic)) {
-                        questions.addAll(ofProducer(check, producer.topic));
-                    }
-                }
+                        .forEach(topic -> testCases.addAll(ofLoad(check, topic)));
             } else {
-                String topic = LedgerReader.headOf(ledger).topic;
-                if (topics.include(topic)) {
-                    questions.addAll(ofProducer(check, topic));
-                }
+                producerTopics(ledger).stream()
+                        .filter(topics::include)
+                        .forEach(topic -> testCases.addAll(ofProducer(check, topic)));
             }
         }
+
         if (DeliveryCheck.isWitnessed(ledgers.get(0))) {
             ConsumerLedger consumers = ConsumerLedger.read(ledgers);
             consumers.committed().stream()
-                    .filter(committed -> topics.include(committed.topic))
-                    .filter(committed -> !new CommitChecker(committed, consumers).isEmpty())
-                    .forEach(committed -> questions.addAll(ofGroup(check, committed.topic, committed.group)));
+                    .filter(commits -> topics.include(commits.topic))
+                    .filter(commits -> !new CommitChecker(commits, consumers).hasNothingToCheck())
+                    .forEach(commits -> testCases.addAll(forGroup(check, commits.topic, commits.group)));
         }
-        return List.copyOf(questions);
+        return List.copyOf(testCases);
     }
 
-    /** Returns what is asked of what producers wrote to a topic. */
+    /** Returns the test cases for the records that producers wrote to a topic. */
     public static List<TestCase> ofProducer(String check, String topic) {
         return JUnitReport.questions(JUnitReport.subject(check, topic), EnumSet.allOf(Anomaly.class));
     }
 
-    /** Returns what is asked of the load of a topic. */
+    /** Returns the test cases for the records that a load test wrote to a topic. */
     public static List<TestCase> ofLoad(String check, String topic) {
-        return JUnitReport.questions(JUnitReport.subject(check, topic), OF_LOAD);
+        return JUnitReport.questions(JUnitReport.subject(check, topic), LOAD_ANOMALIES);
     }
 
-    /** Returns what is asked of what a group has committed in a topic. */
-    public static List<TestCase> ofGroup(String check, String topic, String group) {
-        String subject = JUnitReport.subject(check, topic) + "." + group;
-        return JUnitReport.questions(subject, EnumSet.allOf(ConsumerAnomaly.class));
+    /** Returns the test cases for a group's commits in a topic. */
+    public static List<TestCase> forGroup(String check, String topic, String group) {
+        String className = JUnitReport.subject(check, topic) + "." + group;
+        return JUnitReport.questions(className, EnumSet.allOf(ConsumerAnomaly.class));
+    }
+
+    private static Set<String> loadTopics(File ledger) throws IOException {
+        Map<String, LoadChecker> checkersByTopic = new LinkedHashMap<>();
+        LoadLedger.read(ledger, checkersByTopic);
+        return checkersByTopic.keySet();
+    }
+
+    /** Only a witness ledger can cover several topics. For other ledgers, reading the header is enough. */
+    private static List<String> producerTopics(File ledger) throws IOException {
+        if (DeliveryCheck.isWitnessed(ledger)) {
+            return LedgerReader.read(ledger).stream()
+                    .map(producer -> producer.topic)
+                    .toList();
+        }
+        return Collections.singletonList(LedgerReader.headOf(ledger).topic);
     }
 }

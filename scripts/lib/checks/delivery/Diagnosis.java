@@ -9,103 +9,106 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 
-/** Why so many records are lost, or there twice, and what helps. Its texts are in the reader's language. */
+/** A cause of lost or duplicated records and the number of records that it explains, with translated advice. */
 public record Diagnosis(AnomalyCause cause, long records) {
-    /** The texts, for those who speak several languages. */
+    /** The name of the message bundle, for callers that load it in the user's language. */
     public static final String MESSAGES = "delivery-messages";
 
     static final Messages ENGLISH = Messages.of("en", MESSAGES);
 
-    /** Returns why the records of these producers are lost, or there twice, with how many of them each cause has. */
-    static List<Diagnosis> of(List<Evidence> producers) {
-        Map<AnomalyCause, Long> records = new EnumMap<>(AnomalyCause.class);
+    /** Attributes the producers' lost and duplicated records to causes, and returns one diagnosis per cause. */
+    static List<Diagnosis> diagnose(List<Evidence> producers) {
+        Map<AnomalyCause, Long> recordsByCause = new EnumMap<>(AnomalyCause.class);
         for (Evidence producer : producers) {
-            Map<Anomaly, Long> unexplained = new HashMap<>(producer.found());
+            Map<Anomaly, Long> unexplained = new HashMap<>(producer.anomalyCounts());
             for (AnomalyCause cause : AnomalyCause.values()) {
-                long found = unexplained.getOrDefault(cause.of, 0L);
-                long explained = Math.min(found, cause.explained(producer));
+                long remaining = unexplained.getOrDefault(cause.of, 0L);
+                long explained = Math.min(remaining, cause.maxExplainedRecords(producer));
                 if (explained == 0) {
                     continue;
                 }
-                records.merge(cause, explained, Long::sum);
-                unexplained.put(cause.of, found - explained);
+                recordsByCause.merge(cause, explained, Long::sum);
+                unexplained.put(cause.of, remaining - explained);
             }
         }
-        return reasons(records);
+        return toDiagnoses(recordsByCause);
     }
 
     /**
-     * Returns why records are lost of whose producer only this is known.
+     * Diagnoses lost records when nothing is known about the producer except its acks setting.
      *
-     * @param acks who had to have them; null: unknown
-     * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+     * @param acks the producer's acks setting, or null if it is unknown
+     * @param mayAllHaveLostPower whether at least min.insync.replicas nodes were without power at the same time
      */
     public static List<Diagnosis> ofLoss(long lost, String acks, boolean mayAllHaveLostPower) {
-        Map<Anomaly, Long> found = Map.of(Anomaly.LOST, lost);
-        return of(List.of(new Evidence(acks, null, found, Evidence.Unacknowledged.NONE, 0, mayAllHaveLostPower)));
+        Map<Anomaly, Long> anomalyCounts = Map.of(Anomaly.LOST, lost);
+        Evidence producer =
+                new Evidence(acks, null, anomalyCounts, Evidence.Unacknowledged.NONE, 0, mayAllHaveLostPower);
+        return diagnose(List.of(producer));
     }
 
-    /** Reads what {@link #fields} writes; nothing if a later release has written another cause. */
+    /** Parses one entry that {@link #fields} wrote. Returns empty for an unknown cause from a later release. */
     public static Optional<Diagnosis> of(Event fields) {
         return Stream.of(AnomalyCause.values())
-                .filter(cause -> cause.name.equals(fields.value("cause")))
+                .filter(cause -> cause.key.equals(fields.value("cause")))
                 .map(cause -> new Diagnosis(cause, fields.whole("records", 0)))
                 .findFirst();
     }
 
-    /** Returns each cause once, with the records of all. */
-    public static List<Diagnosis> sum(Stream<Diagnosis> reasons) {
-        Map<AnomalyCause, Long> records = new EnumMap<>(AnomalyCause.class);
-        reasons.forEach(reason -> records.merge(reason.cause, reason.records, Long::sum));
-        return reasons(records);
+    /** Merges diagnoses that have the same cause by adding up their records. */
+    public static List<Diagnosis> sum(Stream<Diagnosis> diagnoses) {
+        Map<AnomalyCause, Long> recordsByCause = new EnumMap<>(AnomalyCause.class);
+        diagnoses.forEach(diagnosis -> recordsByCause.merge(diagnosis.cause, diagnosis.records, Long::sum));
+        return toDiagnoses(recordsByCause);
     }
 
-    /** Returns whether it explains a loss, and not that records are there twice. */
+    /** Returns true if the diagnosis explains lost records, and false if it explains duplicates. */
     public boolean isOfLoss() {
         return cause.of == Anomaly.LOST;
     }
 
-    /** Returns why. */
-    public String text(Messages words) {
-        return words.text("reason." + cause.name, records);
+    /** Returns the cause and the number of records as text. */
+    public String explanation(Messages messages) {
+        return messages.text("reason." + cause.key, records);
     }
 
-    /** Returns what helps. */
-    public String advice(Messages words) {
-        return words.text("advice." + cause.name);
+    public String advice(Messages messages) {
+        return messages.text("advice." + cause.key);
     }
 
-    /** Returns both, as sentences. */
-    public String sentences(Messages words) {
-        return text(words) + " " + advice(words);
+    /** Returns the explanation followed by the advice. */
+    public String sentences(Messages messages) {
+        return explanation(messages) + " " + advice(messages);
     }
 
-    /** Returns both for who has just said how many records it is about. */
-    public String sentencesOfThose(Messages words) {
-        return words.text("those." + cause.name) + " " + advice(words);
+    /** Returns the cause and the advice, for callers that have just stated the number of lost records. */
+    public String sentencesOfThose(Messages messages) {
+        return messages.text("those." + cause.key) + " " + advice(messages);
     }
 
-    private static List<Diagnosis> reasons(Map<AnomalyCause, Long> records) {
-        return records.entrySet().stream()
-                .map(cause -> new Diagnosis(cause.getKey(), cause.getValue()))
-                .toList();
+    public static String sentences(List<Diagnosis> diagnoses, Messages messages) {
+        return diagnoses.stream()
+                .map(diagnosis -> diagnosis.sentences(messages))
+                .collect(Collectors.joining(" "));
     }
 
-    public static String sentences(List<Diagnosis> reasons, Messages words) {
-        return reasons.stream().map(reason -> reason.sentences(words)).collect(Collectors.joining(" "));
+    /** Returns the JSON fields of each diagnosis. */
+    public static List<EventFields> fields(List<Diagnosis> diagnoses, Messages messages) {
+        return diagnoses.stream().map(diagnosis -> diagnosis.fields(messages)).toList();
     }
 
-    /** Returns reasons for JSON. */
-    public static List<EventFields> fields(List<Diagnosis> reasons, Messages words) {
-        return reasons.stream().map(reason -> reason.fields(words)).toList();
-    }
-
-    private EventFields fields(Messages words) {
+    private EventFields fields(Messages messages) {
         return new EventFields()
-                .with("cause", cause.name)
+                .with("cause", cause.key)
                 .with("of", cause.of.field())
                 .with("records", records)
-                .with("reason", text(words))
-                .with("advice", advice(words));
+                .with("reason", explanation(messages))
+                .with("advice", advice(messages));
+    }
+
+    private static List<Diagnosis> toDiagnoses(Map<AnomalyCause, Long> recordsByCause) {
+        return recordsByCause.entrySet().stream()
+                .map(entry -> new Diagnosis(entry.getKey(), entry.getValue()))
+                .toList();
     }
 }

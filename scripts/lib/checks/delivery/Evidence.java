@@ -3,51 +3,54 @@ package scripts.lib.checks.delivery;
 import java.util.Map;
 
 /**
- * What is known of a producer, and may decide why its records are lost, or there twice.
+ * The facts about one producer that help to explain why its records were lost or duplicated.
  *
- * @param acks who had to have its records; null: unknown
- * @param client how else it is set up; null: unknown
- * @param found how much of each kind was found of its records
- * @param withReusedNumber how many of the lost ones had the number of a batch that the client had sent before
- * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+ * @param acks the producer's acks setting, or null if it is unknown
+ * @param client the settings that the witness proxy observed, or null if the producer didn't use the proxy
+ * @param anomalyCounts how many of the producer's records have each anomaly
+ * @param lostWithReusedSequence how many lost records were in a batch that reused an earlier batch's sequence number
+ * @param mayAllHaveLostPower whether at least min.insync.replicas nodes were without power at the same time
  */
 record Evidence(
         String acks,
         ClientSettings client,
-        Map<Anomaly, Long> found,
-        Unacknowledged inVain,
-        long withReusedNumber,
+        Map<Anomaly, Long> anomalyCounts,
+        Unacknowledged unacknowledged,
+        long lostWithReusedSequence,
         boolean mayAllHaveLostPower) {
     /**
-     * Records that were never acknowledged.
+     * Counts the records that were never acknowledged.
      *
-     * @param refused those that a broker refused, and that did not come again
-     * @param absent those that had no answer, and are not in the log
-     * @param atEnd those that had no answer yet when the client left
+     * @param rejected records that a broker rejected and the client didn't retry
+     * @param absent records that got no response and aren't in the log
+     * @param pendingAtExit records that were still waiting for a response when the client disconnected
      */
-    record Unacknowledged(long refused, long absent, long atEnd) {
+    record Unacknowledged(long rejected, long absent, long pendingAtExit) {
         static final Unacknowledged NONE = new Unacknowledged(0, 0, 0);
     }
 
     Evidence afterPowerCut() {
-        return new Evidence(acks, client, found, inVain, withReusedNumber, true);
+        return new Evidence(acks, client, anomalyCounts, unacknowledged, lostWithReusedSequence, true);
     }
 
-    boolean writesWith(String expected) {
+    boolean usesAcks(String expected) {
         return expected.equals(acks);
     }
 
-    /** Returns whether the client hears what became of its records. */
-    boolean isAnswered() {
+    /** A broker doesn't respond to Produce requests with acks=0. */
+    boolean receivesResponses() {
         return client != null && !client.acks().equals("0");
     }
 
-    /** Returns whether it is known that the client is idempotent, or that it is not. */
-    boolean isIdempotent(boolean expected) {
-        return client != null && client.isIdempotent() == expected;
+    boolean isKnownIdempotent() {
+        return client != null && client.isIdempotent();
+    }
+
+    boolean isKnownNonIdempotent() {
+        return client != null && !client.isIdempotent();
     }
 
     boolean has(Anomaly anomaly) {
-        return found.getOrDefault(anomaly, 0L) > 0;
+        return anomalyCounts.getOrDefault(anomaly, 0L) > 0;
     }
 }

@@ -1,6 +1,6 @@
 package scripts.lib.checks.delivery;
 
-/** When the first and the last lost record were acknowledged, in milliseconds. */
+/** The acknowledgement times of the first and the last lost record, in epoch milliseconds. */
 record LossTimes(long from, long to) {
     static final LossTimes NONE = new LossTimes(-1, -1);
 
@@ -8,7 +8,11 @@ record LossTimes(long from, long to) {
         return from >= 0;
     }
 
-    LossTimes and(long time) {
-        return areKnown() ? new LossTimes(Math.min(from, time), Math.max(to, time)) : new LossTimes(time, time);
+    /** Returns this interval, widened to include the given time. */
+    LossTimes and(long timeMs) {
+        if (!areKnown()) {
+            return new LossTimes(timeMs, timeMs);
+        }
+        return new LossTimes(Math.min(from, timeMs), Math.max(to, timeMs));
     }
 }

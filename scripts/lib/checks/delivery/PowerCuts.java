@@ -9,53 +9,60 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
 
-/** Answers from a run's events whether as many nodes were without power at once as have to have a record. */
+/**
+ * Determines from a run's events whether at least min.insync.replicas nodes were without power at the same time. Such a
+ * power cut can destroy every replica of an acknowledged record.
+ */
 public final class PowerCuts {
-    /** What the lab calls its ledgers. */
-    private static final Set<String> OF_THE_LAB = Set.of("ledger.jsonl", "load-ledger.jsonl", "consumers.jsonl");
+    private static final Set<String> LAB_LEDGER_NAMES = Set.of("ledger.jsonl", "load-ledger.jsonl", "consumers.jsonl");
 
-    private final Set<Long> withoutPower = new HashSet<>();
-    private int most;
-    private boolean isOfLab;
-    /** Kafka's default, where the events do not say it. */
-    private long minInSync = 1;
+    /** Kafka's default applies unless the events contain the setting. */
+    private static final long DEFAULT_MIN_IN_SYNC_REPLICAS = 1;
+
+    private final Set<Long> nodesWithoutPower = new HashSet<>();
+    private int maxNodesWithoutPower;
+    private boolean isLabRun;
+    private long minInSyncReplicas = DEFAULT_MIN_IN_SYNC_REPLICAS;
 
     public void accept(Event event) {
         switch (event.text("type", "")) {
             case "experiment" -> {
-                isOfLab = true;
-                minInSync = event.whole("minInSync", minInSync);
+                isLabRun = true;
+                minInSyncReplicas = event.whole("minInSync", minInSyncReplicas);
             }
-            case "power-cut" -> withoutPower.add(event.whole("node"));
-            case "restored", "power-cut-undone" -> withoutPower.remove(event.whole("node"));
+            case "power-cut" -> nodesWithoutPower.add(event.whole("node"));
+            case "restored", "power-cut-undone" -> nodesWithoutPower.remove(event.whole("node"));
             default -> {}
         }
-        most = Math.max(most, withoutPower.size());
+        maxNodesWithoutPower = Math.max(maxNodesWithoutPower, nodesWithoutPower.size());
     }
 
     public boolean mayAllHaveLostPower() {
-        return most >= minInSync;
+        return maxNodesWithoutPower >= minInSyncReplicas;
     }
 
     /**
-     * Returns the same of a lab's run. Of other events it is not known how many nodes have to have a record.
+     * Reads a run's events and looks for such a power cut. Returns false unless the events come from the lab, because
+     * other event streams don't record min.insync.replicas.
      *
-     * @param eventsFrom null: those beside the ledger, if it is in a run's folder
+     * @param eventsFrom the events file, or null to use the one next to the ledger if the lab wrote that ledger
      */
     public static boolean mayAllHaveLostPower(File ledger, File eventsFrom) {
-        if (eventsFrom == null && !OF_THE_LAB.contains(ledger.getName())) {
+        if (eventsFrom == null && !LAB_LEDGER_NAMES.contains(ledger.getName())) {
             return false;
         }
         File events = eventsFrom == null ? new File(ledger.getParentFile(), "events.jsonl") : eventsFrom;
         if (!events.isFile()) {
             return false;
         }
-        PowerCuts cuts = new PowerCuts();
+
+        PowerCuts powerCuts = new PowerCuts();
         try (InputStream in = TextFile.open(events)) {
-            new EventReader(cuts::accept, damage -> {}).readAll(in);
-        } catch (IOException unreadable) {
-            return false; // the verdict needs only the ledger
+            new EventReader(powerCuts::accept, damage -> {}).readAll(in);
+        } catch (IOException e) {
+            // The events only help to explain a loss. The verdict itself needs just the ledger.
+            return false;
         }
-        return cuts.isOfLab && cuts.mayAllHaveLostPower();
+        return powerCuts.isLabRun && powerCuts.mayAllHaveLostPower();
     }
 }

@@ -4,17 +4,17 @@ import java.util.*;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 
-/** The option --topic of checks that find their topics in ledgers: those that count. */
+/** The --topic option, which restricts a check to some of the topics in its ledgers. */
 public final class TopicFilter {
     @Option(
             names = "--topic",
             split = " *, *",
-            hideParamSyntax = true, // it would repeat the label
+            hideParamSyntax = true, // The label already shows that the option takes a list.
             paramLabel = "TOPIC,...",
             description = "Judge only these topics (default: all that were written or read); may be repeated.")
     Set<String> topics = new LinkedHashSet<>();
 
-    /** Returns those that were named. */
+    /** Returns the topics that the user specified. An empty set selects all topics. */
     public Set<String> named() {
         return topics;
     }
@@ -23,20 +23,22 @@ public final class TopicFilter {
         return topics.isEmpty() || topics.contains(topic);
     }
 
-    /** Refuses topics that nothing is known of: a misspelt one would pass. */
+    /** Rejects topics that aren't in the ledgers, because the check of a misspelled topic would pass. */
     void requireKnown(Collection<String> known) {
         List<String> unknown =
                 topics.stream().filter(topic -> !known.contains(topic)).toList();
         if (unknown.isEmpty()) {
             return;
         }
+
+        String ending = known.isEmpty() ? "." : ": there is " + Cli.printable(String.join(", ", known)) + ".";
         throw new Cli.Exit(
                 Cli.INCOMPLETE,
                 "Nothing was written to " + Cli.printable(String.join(", ", unknown)) + ", and no group committed there"
-                        + (known.isEmpty() ? "." : ": there is " + Cli.printable(String.join(", ", known)) + "."));
+                        + ending);
     }
 
-    /** Returns the option as it is typed, with a blank behind it; empty if it was not given. */
+    /** Returns the option as command-line text with a trailing space, or an empty string if it wasn't given. */
     public String typed() {
         return topics.isEmpty() ? "" : "--topic " + String.join(",", topics) + " ";
     }

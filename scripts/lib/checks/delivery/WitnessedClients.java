@@ -7,76 +7,75 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
 /**
- * What is known of those who wrote to a topic. How they are set up is known only of the clients of a witness.
+ * The evidence about all producers that wrote to a topic. Client settings are known only for producers that connected
+ * through the witness proxy.
  *
- * @param madeTopic the topic, if a question for it has made it
+ * @param autoCreatedTopic the topic's name, if a client's Metadata request created the topic
  */
 record WitnessedClients(List<Evidence> producers, Optional<String> madeTopic) {
     static WitnessedClients of(String topic, List<ProducerCheck> producers) {
-        boolean isMade = producers.stream().anyMatch(producer -> producer.ledger.isTopicMadeByAsking);
+        boolean wasAutoCreated = producers.stream().anyMatch(producer -> producer.ledger.isTopicMadeByAsking);
         return new WitnessedClients(
-                producers.stream().map(WitnessedClients::evidence).toList(),
-                Optional.of(topic).filter(name -> isMade));
+                producers.stream().map(WitnessedClients::collectEvidence).toList(),
+                Optional.of(topic).filter(name -> wasAutoCreated));
     }
 
-    private static Evidence evidence(ProducerCheck producer) {
-        ProducerLedger.Counts sent = producer.counts();
+    private static Evidence collectEvidence(ProducerCheck producer) {
+        ProducerLedger.Counts counts = producer.counts();
         WitnessedRecords witnessed = producer.ledger.witnessed;
-        long atEnd = witnessed == null ? 0 : witnessed.unansweredAtEnd;
+        long pendingAtExit = witnessed == null ? 0 : witnessed.unansweredAtEnd;
         long aborted = witnessed == null ? 0 : producer.ledger.onlyFailed(witnessed.aborted);
+        long rejected = counts.failed() - aborted + producer.refusedAndAbsent();
+
         return new Evidence(
                 producer.ledger.acks,
                 producer.ledger.client,
                 Map.copyOf(producer.found),
-                new Evidence.Unacknowledged(
-                        sent.failed() - aborted + producer.refusedAndAbsent(), sent.absent(), atEnd),
+                new Evidence.Unacknowledged(rejected, counts.absent(), pendingAtExit),
                 producer.withReusedNumber,
                 false);
     }
 
-    /** Returns the same where as many nodes lost their power as have to have a record. */
+    /** Returns a copy that records a simultaneous power cut of at least min.insync.replicas nodes. */
     WitnessedClients afterPowerCut() {
         return new WitnessedClients(
                 producers.stream().map(Evidence::afterPowerCut).toList(), madeTopic);
     }
 
     List<Diagnosis> reasons() {
-        return Diagnosis.of(producers);
+        return Diagnosis.diagnose(producers);
     }
 
-    private static Stream<ClientSettings> settings(Stream<Evidence> producers) {
-        return producers.map(Evidence::client).filter(Objects::nonNull).distinct();
-    }
-
+    /** Returns the known client settings, without duplicates. */
     List<ClientSettings> all() {
-        return settings(producers.stream()).toList();
+        return distinctSettings(producers.stream()).toList();
     }
 
-    /** Returns the fewest acknowledgements that a client asks for: of those that lost records, if any did. */
+    /** Returns the weakest acks setting among the clients that lost records, or among all clients if none did. */
     Optional<String> acks() {
-        return settings(producers.stream().filter(producer -> producer.has(Anomaly.LOST)))
-                .map(ClientSettings::acks)
-                .min(String::compareTo)
-                .or(() -> all().stream().map(ClientSettings::acks).min(String::compareTo));
+        Stream<Evidence> producersWithLoss = producers.stream().filter(producer -> producer.has(Anomaly.LOST));
+        return weakestAcks(distinctSettings(producersWithLoss)).or(() -> weakestAcks(all().stream()));
     }
 
-    /** Returns what was promised to nobody, and may be missed all the same, each with a question or its reason. */
-    List<String> warnings(Messages words) {
-        Map<String, Long> records = new LinkedHashMap<>();
+    /** Returns warnings about unacknowledged records. They don't fail the check, but the user may still need them. */
+    List<String> warnings(Messages messages) {
+        Map<String, Long> recordsByWarning = new LinkedHashMap<>();
         for (Evidence producer : producers) {
             if (producer.client() == null) {
                 continue;
             }
-            if (producer.isAnswered()) {
-                records.merge("refused", producer.inVain().refused(), Long::sum);
-                records.merge("unanswered", producer.inVain().atEnd(), Long::sum);
+            Evidence.Unacknowledged unacknowledged = producer.unacknowledged();
+            if (producer.receivesResponses()) {
+                recordsByWarning.merge("refused", unacknowledged.rejected(), Long::sum);
+                recordsByWarning.merge("unanswered", unacknowledged.pendingAtExit(), Long::sum);
             } else {
-                records.merge("unheard", producer.inVain().absent(), Long::sum);
+                recordsByWarning.merge("unheard", unacknowledged.absent(), Long::sum);
             }
         }
-        return records.entrySet().stream()
-                .filter(kind -> kind.getValue() > 0)
-                .map(kind -> words.text("warning." + kind.getKey(), kind.getValue()))
+
+        return recordsByWarning.entrySet().stream()
+                .filter(warning -> warning.getValue() > 0)
+                .map(warning -> messages.text("warning." + warning.getKey(), warning.getValue()))
                 .toList();
     }
 
@@ -88,14 +87,24 @@ record WitnessedClients(List<Evidence> producers, Optional<String> madeTopic) {
         return all().stream().map(ClientSettings::fields).toList();
     }
 
-    /** Returns how they are set up; nothing if that is not known. */
+    /** Describes the clients' settings in one sentence. Returns empty if no settings are known. */
     Optional<String> inWords() {
-        List<ClientSettings> all = all();
-        if (all.isEmpty()) {
+        List<ClientSettings> clients = all();
+        if (clients.isEmpty()) {
             return Optional.empty();
         }
-        String clients = all.size() == 1 ? "The client writes" : all.size() + " kinds of clients write";
-        String settings = all.stream().map(ClientSettings::toString).collect(Collectors.joining("; "));
-        return Optional.of(clients + " with " + settings + ".");
+
+        String opening = clients.size() == 1 ? "The client writes" : clients.size() + " kinds of clients write";
+        String descriptions = clients.stream().map(ClientSettings::toString).collect(Collectors.joining("; "));
+        return Optional.of(opening + " with " + descriptions + ".");
+    }
+
+    private static Stream<ClientSettings> distinctSettings(Stream<Evidence> producers) {
+        return producers.map(Evidence::client).filter(Objects::nonNull).distinct();
+    }
+
+    /** The values "0", "1" and "all" sort from weakest to strongest. */
+    private static Optional<String> weakestAcks(Stream<ClientSettings> clients) {
+        return clients.map(ClientSettings::acks).min(String::compareTo);
     }
 }

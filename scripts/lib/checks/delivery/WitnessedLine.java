@@ -4,85 +4,112 @@ import java.nio.ByteBuffer;
 import java.util.*;
 
 /**
- * A line of a witness's ledger: the outcome of records whose sequences follow each other.
+ * One line of a witness ledger, which gives the outcome of records with consecutive sequence numbers.
  *
- * @param offset of the first; -1: not acknowledged
- * @param at when the client was told, in microseconds since 1970
- * @param hasReusedNumber whether the client had given the number of their batch to other records before
+ * @param firstSeq the number that the ledger assigns to the first record
+ * @param firstOffset the offset of the first record, or -1 if the records weren't acknowledged
+ * @param timeMicros when the client received the outcome, in epoch microseconds
+ * @param hasReusedSequence whether the client had already used the batch's producer sequence for other records
+ * @param checksums the checksum of each record's key and value
  */
 record WitnessedLine(
-        int seq, int partition, long offset, long at, Outcome outcome, boolean hasReusedNumber, long[] records) {
+        int firstSeq,
+        int partition,
+        long firstOffset,
+        long timeMicros,
+        Outcome outcome,
+        boolean hasReusedSequence,
+        long[] records) {
+    private static final long NO_OFFSET = -1;
+    private static final long MICROS_PER_MS = 1000;
+
+    /** Witnessed records carry no attempt number, so a failure uses a number that matches no record in the log. */
+    private static final int NO_ATTEMPT = 0;
+
     private enum Outcome {
         ACKNOWLEDGED,
-        UNANSWERED,
-        /** An error after which it may be in the log. */
-        UNSURE,
-        REFUSED,
+        NO_RESPONSE,
+        /** The broker returned an error, but it may have written the records anyway. */
+        AMBIGUOUS_ERROR,
+        REJECTED,
         ABORTED;
 
-        static Outcome of(Map<String, Object> line) {
+        static Outcome parse(Map<String, Object> line) {
             if (!line.containsKey("outcome")) {
                 return ACKNOWLEDGED;
             }
             if (!"failed".equals(line.get("outcome"))) {
-                return line.containsKey("error") ? UNSURE : UNANSWERED;
+                return line.containsKey("error") ? AMBIGUOUS_ERROR : NO_RESPONSE;
             }
-            return "TRANSACTION_ABORTABLE".equals(line.get("error")) ? ABORTED : REFUSED;
+            return "TRANSACTION_ABORTABLE".equals(line.get("error")) ? ABORTED : REJECTED;
         }
     }
 
-    /** Returns what the fields of a line say; nothing if it is damaged. */
+    /** Parses the fields of a line. Returns empty if the line is malformed. */
     static Optional<WitnessedLine> of(Map<String, Object> line) {
-        boolean isWhole = line.get("seq") instanceof Integer seq
+        if (!hasRequiredFields(line)) {
+            return Optional.empty();
+        }
+
+        try {
+            return Optional.of(new WitnessedLine(
+                    (int) line.get("seq"),
+                    (int) line.get("partition"),
+                    line.get("offset") instanceof Number offset ? offset.longValue() : NO_OFFSET,
+                    (long) line.get("at"),
+                    Outcome.parse(line),
+                    Boolean.TRUE.equals(line.get("reusedNumber")),
+                    decodeChecksums((String) line.get("records"))));
+        } catch (IllegalArgumentException invalidBase64) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean hasRequiredFields(Map<String, Object> line) {
+        return line.get("seq") instanceof Integer seq
                 && seq > 0
                 && line.get("partition") instanceof Integer partition
                 && partition >= 0
                 && partition <= ProducerLedger.MAX_PARTITION
                 && line.get("at") instanceof Long
                 && line.get("records") instanceof String;
-        if (!isWhole) {
-            return Optional.empty();
-        }
-        try {
-            ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode((String) line.get("records")));
-            long[] records = new long[bytes.remaining() / Long.BYTES];
-            bytes.asLongBuffer().get(records);
-            return Optional.of(new WitnessedLine(
-                    (int) line.get("seq"),
-                    (int) line.get("partition"),
-                    line.get("offset") instanceof Number offset ? offset.longValue() : -1,
-                    (long) line.get("at"),
-                    Outcome.of(line),
-                    Boolean.TRUE.equals(line.get("reusedNumber")),
-                    records));
-        } catch (IllegalArgumentException damaged) {
-            return Optional.empty();
-        }
+    }
+
+    private static long[] decodeChecksums(String base64) {
+        ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+        long[] decoded = new long[bytes.remaining() / Long.BYTES];
+        bytes.asLongBuffer().get(decoded);
+        return decoded;
     }
 
     void addTo(ProducerLedger ledger) {
-        boolean hasFailed = outcome == Outcome.REFUSED || outcome == Outcome.ABORTED;
+        WitnessedRecords witnessed = ledger.witnessed;
+        boolean isAcknowledged = firstOffset >= 0;
+        boolean hasFailed = outcome == Outcome.REJECTED || outcome == Outcome.ABORTED;
+
         for (int i = 0; i < records.length; i++) {
-            ledger.witnessed.add(seq + i, records[i]);
-            if (hasReusedNumber) {
-                ledger.witnessed.withReusedNumber.set(seq + i);
+            int seq = firstSeq + i;
+            witnessed.add(seq, records[i]);
+            if (hasReusedSequence) {
+                witnessed.withReusedNumber.set(seq);
             }
-            ledger.witnessed.refusedLast.set(seq + i, outcome == Outcome.UNSURE);
+            witnessed.refusedLast.set(seq, outcome == Outcome.AMBIGUOUS_ERROR);
             if (outcome == Outcome.ABORTED) {
-                ledger.witnessed.aborted.set(seq + i);
+                witnessed.aborted.set(seq);
             }
-            if (offset < 0) {
-                ledger.witnessed.addInVain(seq + i, partition, hasFailed);
-            }
-            if (offset >= 0) {
-                ledger.acknowledged(seq + i, partition, offset + i, at / 1000);
+
+            if (isAcknowledged) {
+                ledger.acknowledged(seq, partition, firstOffset + i, timeMicros / MICROS_PER_MS);
             } else if (hasFailed) {
-                ledger.failed(seq + i, 0); // no record has the number of its attempt
+                witnessed.markRejected(seq, partition);
+                ledger.failed(seq, NO_ATTEMPT);
             } else {
-                ledger.indeterminate(seq + i);
+                witnessed.markIndeterminate(seq, partition);
+                ledger.indeterminate(seq);
             }
         }
-        if (offset < 0) {
+
+        if (!isAcknowledged) {
             ledger.withUnacknowledged.add(partition);
         }
     }

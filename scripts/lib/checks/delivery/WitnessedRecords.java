@@ -4,103 +4,142 @@ import java.util.*;
 import scripts.lib.core.util.Checksum;
 
 /**
- * The records of a client that a witness saw. They have no identity of ours, and are found by checksums: a record that
- * is where it was acknowledged is that one; elsewhere there may be copies of those that the client sent again.
+ * Matches the records in the log with the records that the witness proxy saw one client send.
+ *
+ * <p>These records carry no identity from the lab, so they are matched by checksum. A record at an acknowledged offset
+ * is the acknowledged record if the checksums agree. A record at any other offset may be a copy of a record that the
+ * client retried. In this class, {@code seq} is a record's number in the ledger, not Kafka's producer sequence.
  */
 final class WitnessedRecords {
-    /** Whether the ledger is of an earlier release, whose checksums have 32 bits for a value. */
-    private final boolean isInHalves;
-    /** By sequence. */
-    private long[] checksums = new long[1024];
-    /** By partition and checksum, the sequences of what went unanswered at least once. Equal ones take turns. */
-    private final Map<Long, Set<Integer>> unanswered = new HashMap<>();
-    /** The same of what a broker refused to write: of equal records, those in the log are not these. */
-    private final Map<Long, Set<Integer>> refused = new HashMap<>();
-    /** Sequences whose batch had a number that the client had given to other records before. */
-    final BitSet withReusedNumber = new BitSet();
-    /** Sequences whose transaction was aborted: that is the program's own will, or another took over its id. */
-    final BitSet aborted = new BitSet();
-    /** Sequences that were answered with an error at last, after which they may be in the log or not. */
-    final BitSet refusedLast = new BitSet();
-    /** How many records had no answer yet when the client left. */
-    long unansweredAtEnd;
-    /** By partition: before which offset programs have deleted records themselves. */
-    private final Map<Integer, Long> deleted = new HashMap<>();
-    /** By partition: the acknowledgement that the reader passes next. */
-    private final Map<Integer, Acknowledgements.Cursor> next = new HashMap<>();
+    private static final int NO_MATCH = -1;
+    private static final int INITIAL_CAPACITY = 1024;
 
-    WitnessedRecords(boolean isInHalves) {
-        this.isInHalves = isInHalves;
+    /** A prime that mixes the partition into a lookup key. */
+    private static final long PARTITION_MULTIPLIER = 1_000_003L;
+
+    /** Ledgers from earlier releases use 32 bits of the checksum for the key and 32 bits for the value. */
+    private final boolean usesLegacyChecksums;
+
+    private long[] checksumsBySeq = new long[INITIAL_CAPACITY];
+
+    /** The records that had an unknown outcome at least once, by {@link #lookupKey}. */
+    private final Map<Long, Set<Integer>> indeterminate = new HashMap<>();
+
+    /** The records that a broker rejected, by {@link #lookupKey}. They match only if no other equal record does. */
+    private final Map<Long, Set<Integer>> rejected = new HashMap<>();
+
+    /** The records in batches whose producer sequence the client had already used for other records. */
+    final BitSet withReusedNumber = new BitSet();
+
+    /** The records whose transaction was aborted, either by the program or because another producer fenced it. */
+    final BitSet aborted = new BitSet();
+
+    /** The records whose last response was an error that leaves open whether the broker wrote them. */
+    final BitSet refusedLast = new BitSet();
+
+    /** The number of records that were still waiting for a response when the client disconnected. */
+    long unansweredAtEnd;
+
+    /** The offset before which a client deleted the records with a DeleteRecords request, by partition. */
+    private final Map<Integer, Long> deletedBefore = new HashMap<>();
+
+    /** The next acknowledgement that the log reader will reach, by partition. */
+    private final Map<Integer, Acknowledgements.Cursor> cursors = new HashMap<>();
+
+    WitnessedRecords(boolean usesLegacyChecksums) {
+        this.usesLegacyChecksums = usesLegacyChecksums;
     }
 
-    /** Returns what a record of the log is known by in the ledger. @param key the checksum of its key */
-    long checksum(long key, long value) {
-        return isInHalves ? Checksum.inHalves(key, value) : Checksum.of(key, value);
+    /** Combines the checksums of a record's key and value in the same way as the ledger does. */
+    long checksum(long keyChecksum, long valueChecksum) {
+        return usesLegacyChecksums
+                ? Checksum.inHalves(keyChecksum, valueChecksum)
+                : Checksum.of(keyChecksum, valueChecksum);
     }
 
     long checksumOf(int seq) {
-        return checksums[seq];
+        return checksumsBySeq[seq];
     }
 
     void add(int seq, long checksum) {
-        if (seq >= checksums.length) {
-            checksums = Arrays.copyOf(checksums, 2 * seq);
+        if (seq >= checksumsBySeq.length) {
+            checksumsBySeq = Arrays.copyOf(checksumsBySeq, 2 * seq);
         }
-        checksums[seq] = checksum;
+        checksumsBySeq[seq] = checksum;
     }
 
-    /** Notes that a record that was added was not acknowledged in a partition. */
-    void addInVain(int seq, int partition, boolean wasRefused) {
-        (wasRefused ? refused : unanswered)
-                .computeIfAbsent(inPartition(partition, checksums[seq]), c -> new LinkedHashSet<>())
-                .add(seq);
+    /** Records that a broker rejected the record. Call {@link #add} first. */
+    void markRejected(int seq, int partition) {
+        addCandidate(rejected, seq, partition);
     }
 
-    void delete(int partition, long before) {
-        deleted.merge(partition, before, Math::max);
+    /** Records that an attempt to write the record had an unknown outcome. Call {@link #add} first. */
+    void markIndeterminate(int seq, int partition) {
+        addCandidate(indeterminate, seq, partition);
+    }
+
+    /** Records that a client deleted the partition's records before the offset. */
+    void delete(int partition, long beforeOffset) {
+        deletedBefore.merge(partition, beforeOffset, Math::max);
     }
 
     boolean isDeleted(int partition, long offset) {
-        return offset < deleted.getOrDefault(partition, 0L);
+        return offset < deletedBefore.getOrDefault(partition, 0L);
     }
 
-    /** Begins with the first records again. */
+    /** Prepares for another pass over the log. */
     void rewind() {
-        next.clear();
-    }
-
-    private static long inPartition(int partition, long checksum) {
-        return 1_000_003L * partition + checksum;
-    }
-
-    /** Returns the sequence of what was acknowledged here, or -1. Records come in the order of their offsets. */
-    int acknowledged(int partition, Acknowledgements acknowledgements, long offset, long checksum) {
-        Acknowledgements.Cursor ack = next.computeIfAbsent(partition, p -> acknowledgements.cursor());
-        while (ack.offset() < offset) {
-            ack.advance();
-        }
-        for (; ack.offset() == offset; ack.advance()) {
-            if (checksums[ack.seq()] == checksum) {
-                return ack.seq();
-            }
-        }
-        return -1;
+        cursors.clear();
     }
 
     /**
-     * Returns the sequence of an equal record that went unanswered, and may be there more than once, or -1.
-     *
-     * @param wasRefused looks for one that a broker refused, and that should not be there
+     * Returns the number of the record that was acknowledged at this offset with this checksum, or -1. Within a
+     * partition, calls must come in offset order.
      */
-    int mayBeHere(int partition, long checksum, boolean wasRefused) {
-        Set<Integer> equal = (wasRefused ? refused : unanswered).get(inPartition(partition, checksum));
-        return equal == null ? -1 : equal.iterator().next();
+    int acknowledged(int partition, Acknowledgements acknowledgements, long offset, long checksum) {
+        Acknowledgements.Cursor ack = cursors.computeIfAbsent(partition, p -> acknowledgements.cursor());
+        while (ack.offset() < offset) {
+            ack.advance();
+        }
+
+        while (ack.offset() == offset) {
+            if (checksumsBySeq[ack.seq()] == checksum) {
+                return ack.seq();
+            }
+            ack.advance();
+        }
+        return NO_MATCH;
     }
 
-    /** Notes that such a record was found, so that the next one is taken for another. */
-    void isHere(int partition, int seq, boolean wasRefused) {
-        Set<Integer> equal = (wasRefused ? refused : unanswered).get(inPartition(partition, checksums[seq]));
-        equal.remove(seq);
-        equal.add(seq);
+    /**
+     * Returns the number of a record with this checksum that had an unacknowledged attempt, or -1.
+     *
+     * @param wasRejected true to search the rejected records, which shouldn't be in the log; false to search the
+     *     indeterminate records, which may be in the log more than once
+     */
+    int mayBeHere(int partition, long checksum, boolean wasRejected) {
+        Set<Integer> candidates = candidates(partition, checksum, wasRejected);
+        return candidates == null ? NO_MATCH : candidates.iterator().next();
+    }
+
+    /** Moves a matched record behind all equal records, so that the next copy in the log matches a different one. */
+    void isHere(int partition, int seq, boolean wasRejected) {
+        Set<Integer> candidates = candidates(partition, checksumsBySeq[seq], wasRejected);
+        candidates.remove(seq);
+        candidates.add(seq);
+    }
+
+    private void addCandidate(Map<Long, Set<Integer>> index, int seq, int partition) {
+        index.computeIfAbsent(lookupKey(partition, checksumsBySeq[seq]), key -> new LinkedHashSet<>())
+                .add(seq);
+    }
+
+    private Set<Integer> candidates(int partition, long checksum, boolean wasRejected) {
+        Map<Long, Set<Integer>> index = wasRejected ? rejected : indeterminate;
+        return index.get(lookupKey(partition, checksum));
+    }
+
+    private static long lookupKey(int partition, long checksum) {
+        return PARTITION_MULTIPLIER * partition + checksum;
     }
 }

@@ -6,19 +6,19 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 
-/** A topic as it is on a cluster. */
+/** Reads a topic from a running cluster. */
 final class ClusterTopic implements TopicSource {
     private final Cli.Common common;
     private final Admin admin;
-    private final TopicQuery topic;
-    private final LogEnds ends;
+    private final TopicQuery query;
+    private final LogEnds logEnds;
 
-    /** @param id that the topic had before; null: unknown */
-    ClusterTopic(Cli.Common common, Admin admin, String name, String id) {
+    /** @param expectedId the ID that the topic had when it was written, or null if it is unknown */
+    ClusterTopic(Cli.Common common, Admin admin, String name, String expectedId) {
         this.common = common;
         this.admin = admin;
-        topic = new TopicQuery(admin, name, id);
-        ends = new LogEnds(admin, topic, common.timeout);
+        this.query = new TopicQuery(admin, name, expectedId);
+        this.logEnds = new LogEnds(admin, query, common.timeout);
     }
 
     @Override
@@ -28,19 +28,21 @@ final class ClusterTopic implements TopicSource {
 
     @Override
     public Offsets offsets() throws Exception {
-        Set<TopicPartition> partitions = topic.require(common);
-        ListOffsetsResult earliest = topic.ask(partitions, OffsetSpec.earliest(), new ListOffsetsOptions());
-        ListOffsetsResult latest = topic.ask(partitions, OffsetSpec.latest(), new ListOffsetsOptions());
+        Set<TopicPartition> partitions = query.require(common);
+
+        ListOffsetsResult earliest = query.ask(partitions, OffsetSpec.earliest(), new ListOffsetsOptions());
+        ListOffsetsResult latest = query.ask(partitions, OffsetSpec.latest(), new ListOffsetsOptions());
         Map<TopicPartition, Long> starts = TopicQuery.answers(earliest, partitions);
         Map<TopicPartition, Long> ends = TopicQuery.answers(latest, partitions);
-        ListOffsetsOptions committed = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
-        Map<TopicPartition, Long> stable =
-                TopicQuery.answers(topic.ask(partitions, OffsetSpec.latest(), committed), partitions);
-        return new Offsets(partitions, starts, ends, stable);
+
+        ListOffsetsOptions readCommitted = new ListOffsetsOptions(IsolationLevel.READ_COMMITTED);
+        ListOffsetsResult lastStable = query.ask(partitions, OffsetSpec.latest(), readCommitted);
+        return new Offsets(partitions, starts, ends, TopicQuery.answers(lastStable, partitions));
     }
 
     @Override
-    public void read(LogCheck view, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> to) throws Exception {
-        new LogConsumer(common, view, ends).read(starts, to);
+    public void read(LogCheck check, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends)
+            throws Exception {
+        new LogConsumer(common, check, logEnds).read(starts, ends);
     }
 }

@@ -4,28 +4,33 @@ import java.util.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.core.cli.Cli;
 
-/** Where all topics of a cluster end at a moment, but internal ones. A partition that does not answer is left out. */
+/** A snapshot of the end offsets of all non-internal topics. It omits partitions whose leader didn't respond. */
 public record EndOffsets(Map<TopicPartition, Long> offsets) {
     public static EndOffsets now(Cli.Common common) throws Exception {
         try (Admin admin = common.admin()) {
             Set<String> names = admin.listTopics().names().get();
-            Map<TopicPartition, OffsetSpec> wanted = new HashMap<>();
-            admin.describeTopics(names)
-                    .allTopicNames()
-                    .get()
-                    .forEach((name, topic) -> topic.partitions()
-                            .forEach(p -> wanted.put(new TopicPartition(name, p.partition()), OffsetSpec.latest())));
-            return new EndOffsets(TopicQuery.answers(admin.listOffsets(wanted), wanted.keySet()));
+            Map<String, TopicDescription> topics =
+                    admin.describeTopics(names).allTopicNames().get();
+
+            Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+            topics.forEach((name, topic) -> {
+                for (TopicPartitionInfo partition : topic.partitions()) {
+                    request.put(new TopicPartition(name, partition.partition()), OffsetSpec.latest());
+                }
+            });
+            return new EndOffsets(TopicQuery.answers(admin.listOffsets(request), request.keySet()));
         }
     }
 
-    /** Returns the topics that have more records than at an earlier moment. */
-    public Set<String> grownSince(EndOffsets before) {
+    /** Returns the topics in which an end offset has advanced since the earlier snapshot. */
+    public Set<String> topicsGrownSince(EndOffsets earlier) {
         return offsets.entrySet().stream()
-                .filter(end -> end.getValue() > before.offsets.getOrDefault(end.getKey(), 0L))
+                .filter(end -> end.getValue() > earlier.offsets.getOrDefault(end.getKey(), 0L))
                 .map(end -> end.getKey().topic())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -5,12 +5,12 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 
-/** What a check reads: a topic of a cluster; in tests, also one whose contents are known. */
+/** Supplies a topic's offsets and records to a check. Tests substitute an in-memory topic for the cluster. */
 public interface TopicSource {
     /**
-     * Where the partitions begin and end. One that does not answer is not in all of the maps.
+     * The offset bounds of each partition. A partition whose leader didn't respond is missing from at least one map.
      *
-     * @param stable the last stable offsets: those after them are in open transactions
+     * @param stable the last stable offsets, beyond which transactions may still be open
      */
     record Offsets(
             Set<TopicPartition> partitions,
@@ -22,6 +22,11 @@ public interface TopicSource {
 
     Offsets offsets() throws Exception;
 
-    /** Gives a view of the log to a check, from where that wants it. @param to the offsets that are to be reached */
-    void read(LogCheck view, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> to) throws Exception;
+    /**
+     * Passes the records to the check, which chooses the isolation level and where to start in each partition.
+     *
+     * @param starts the log start offsets
+     * @param ends the offsets to read up to
+     */
+    void read(LogCheck check, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) throws Exception;
 }

@@ -2,35 +2,48 @@ package scripts.lib.checks.processing;
 
 import java.util.*;
 
-/** The commits of a partition that were beyond all earlier ones, in 16 bytes each: there may be one for each record. */
+/**
+ * The commits that advanced a partition's offset beyond all earlier commits. A group may commit after every record, so
+ * the commits are stored in primitive arrays at 16 bytes each.
+ */
 final class CommitAdvances {
+    /** A packed line holds the file index in its low bits and the line number in the remaining bits. */
     private static final int FILE_BITS = 16;
 
+    private static final int FILE_MASK = (1 << FILE_BITS) - 1;
+    private static final int MIN_CAPACITY = 4;
+
     private long[] offsets = {};
-    private long[] lines = {};
+    private long[] packedLines = {};
     private int count;
 
+    /** Adds a commit, unless an earlier commit has the same or a higher offset. */
     void add(ProcessedRange.Line line, long offset) {
         if (count > 0 && offset <= offsets[count - 1]) {
             return;
         }
+
         if (count == offsets.length) {
-            int length = Math.max(4, count + count / 4);
-            offsets = Arrays.copyOf(offsets, length);
-            lines = Arrays.copyOf(lines, length);
+            int capacity = Math.max(MIN_CAPACITY, count + count / 4);
+            offsets = Arrays.copyOf(offsets, capacity);
+            packedLines = Arrays.copyOf(packedLines, capacity);
         }
+
         offsets[count] = offset;
-        lines[count++] = (long) line.number() << FILE_BITS | line.file();
+        packedLines[count] = ((long) line.number() << FILE_BITS) | line.file();
+        count++;
     }
 
-    /** Returns where the first commit past an offset stands. */
+    /** Returns the ledger line of the first commit past the offset. */
     Optional<ProcessedRange.Line> past(long offset) {
-        int found = Arrays.binarySearch(offsets, 0, count, offset + 1);
-        int index = found < 0 ? -found - 1 : found;
+        int searchResult = Arrays.binarySearch(offsets, 0, count, offset + 1);
+        int index = searchResult < 0 ? -searchResult - 1 : searchResult;
         if (index == count) {
             return Optional.empty();
         }
-        int file = (int) (lines[index] & (1 << FILE_BITS) - 1);
-        return Optional.of(new ProcessedRange.Line((int) (lines[index] >> FILE_BITS), file));
+
+        int lineNumber = (int) (packedLines[index] >> FILE_BITS);
+        int file = (int) (packedLines[index] & FILE_MASK);
+        return Optional.of(new ProcessedRange.Line(lineNumber, file));
     }
 }

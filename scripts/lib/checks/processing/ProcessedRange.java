@@ -1,21 +1,30 @@
 package scripts.lib.checks.processing;
 
-/** Records that a member processed, as a line of the ledger has them. @param batch member:number; null: none */
+/**
+ * Consecutive records that a group member processed, as recorded in one ledger line.
+ *
+ * @param batch the batch or transaction that contains the records, as "member:number", or null if there is none
+ */
 record ProcessedRange(String member, Line line, Span span, String batch) {
-    /** Where the ledger says something. The lines of several files are in the order of their time. */
+    /** A position in the ledger. If the ledger consists of several files, their lines are numbered in time order. */
     record Line(int number, int file) {
         boolean isBefore(Line other) {
             return number < other.number;
         }
     }
 
-    /** Consecutive records. @param epoch of the leader that appended them; -1: unknown */
+    /**
+     * The records from offset {@code first} to offset {@code last}, inclusive.
+     *
+     * @param epoch the epoch of the leader that appended the records, or -1 if it is unknown
+     * @param hash a hash of the records' keys and timestamps
+     */
     record Span(long first, long last, int epoch, long hash) {
         long records() {
             return last - first + 1;
         }
 
-        /** Returns the same with all that follows. */
+        /** Returns this span, extended to cover all later offsets. */
         Span toEnd() {
             return new Span(first, Long.MAX_VALUE, epoch, hash);
         }

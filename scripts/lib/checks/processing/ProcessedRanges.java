@@ -4,25 +4,27 @@ import java.util.*;
 import java.util.function.Predicate;
 
 /**
- * What was processed of a partition. A member that works slowly notes its records one by one: those that follow each
- * other take 12 bytes each.
+ * Stores the processed ranges of one partition. A slow member writes a separate ledger line for each record, so
+ * consecutive single-record ranges are stored in primitive arrays at 12 bytes each.
  */
 final class ProcessedRanges {
-    /** A range, and further ones of a record each that the same member processed next. */
+    private static final int MIN_CAPACITY = 4;
+
+    /** One range, followed by a tail of single-record ranges that the same member processed next. */
     private static final class Run {
         private final ProcessedRange first;
-        private long[] hashes = {};
-        private int[] lines = {};
-        private int further;
+        private long[] tailHashes = {};
+        private int[] tailLineNumbers = {};
+        private int tailLength;
 
         Run(ProcessedRange first) {
             this.first = first;
         }
 
-        boolean continuesWith(ProcessedRange range) {
+        boolean canAppend(ProcessedRange range) {
             ProcessedRange.Span span = range.span();
             return span.records() == 1
-                    && span.first() == first.span().last() + further + 1
+                    && span.first() == first.span().last() + tailLength + 1
                     && span.epoch() == first.span().epoch()
                     && range.member().equals(first.member())
                     && range.line().file() == first.line().file()
@@ -30,28 +32,33 @@ final class ProcessedRanges {
                     && range.batch() == null;
         }
 
-        void add(ProcessedRange range) {
-            if (further == hashes.length) {
-                int length = Math.max(4, further + further / 4);
-                hashes = Arrays.copyOf(hashes, length);
-                lines = Arrays.copyOf(lines, length);
+        void append(ProcessedRange range) {
+            if (tailLength == tailHashes.length) {
+                int capacity = Math.max(MIN_CAPACITY, tailLength + tailLength / 4);
+                tailHashes = Arrays.copyOf(tailHashes, capacity);
+                tailLineNumbers = Arrays.copyOf(tailLineNumbers, capacity);
             }
-            hashes[further] = range.span().hash();
-            lines[further++] = range.line().number();
+
+            tailHashes[tailLength] = range.span().hash();
+            tailLineNumbers[tailLength] = range.line().number();
+            tailLength++;
         }
 
+        /** Returns the first range for index 0, and reconstructs a range of the tail for any higher index. */
         ProcessedRange get(int index) {
             if (index == 0) {
                 return first;
             }
+
             long offset = first.span().last() + index;
-            var span = new ProcessedRange.Span(offset, offset, first.span().epoch(), hashes[index - 1]);
-            var line = new ProcessedRange.Line(lines[index - 1], first.line().file());
+            var span = new ProcessedRange.Span(offset, offset, first.span().epoch(), tailHashes[index - 1]);
+            var line = new ProcessedRange.Line(
+                    tailLineNumbers[index - 1], first.line().file());
             return new ProcessedRange(first.member(), line, span, null);
         }
     }
 
-    /** A place in a run. */
+    /** Steps through the ranges of one run. */
     private static final class Cursor {
         private final Run run;
         private int index;
@@ -59,18 +66,24 @@ final class ProcessedRanges {
 
         Cursor(Run run) {
             this.run = run;
-            range = run.first;
+            this.range = run.first;
         }
 
         long offset() {
             return range.span().first();
         }
 
+        int lineNumber() {
+            return range.line().number();
+        }
+
+        /** Moves to the next range. Returns false at the end of the run. */
         boolean advance() {
-            if (index == run.further) {
+            if (index == run.tailLength) {
                 return false;
             }
-            range = run.get(++index);
+            index++;
+            range = run.get(index);
             return true;
         }
     }
@@ -78,21 +91,22 @@ final class ProcessedRanges {
     private final List<Run> runs = new ArrayList<>();
 
     void add(ProcessedRange range) {
-        Run last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
-        if (last != null && last.continuesWith(range)) {
-            last.add(range);
+        Run lastRun = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+        if (lastRun != null && lastRun.canAppend(range)) {
+            lastRun.append(range);
         } else {
             runs.add(new Run(range));
         }
     }
 
-    /** Returns the ranges in the order of their first offsets, without those of batches that were aborted. */
+    /** Returns the ranges sorted by first offset and then by ledger line, omitting the ranges of aborted batches. */
     Iterator<ProcessedRange> inOrder(Predicate<String> isAborted) {
-        PriorityQueue<Cursor> cursors = new PriorityQueue<>(Comparator.comparingLong(Cursor::offset)
-                .thenComparingInt(c -> c.range.line().number()));
+        PriorityQueue<Cursor> cursors =
+                new PriorityQueue<>(Comparator.comparingLong(Cursor::offset).thenComparingInt(Cursor::lineNumber));
         runs.stream()
                 .filter(run -> run.first.batch() == null || !isAborted.test(run.first.batch()))
                 .forEach(run -> cursors.add(new Cursor(run)));
+
         return new Iterator<>() {
             @Override
             public boolean hasNext() {

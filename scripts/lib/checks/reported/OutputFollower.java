@@ -7,134 +7,144 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Listens to a program while it runs: to what it prints, or to the log that it writes. */
+/** Follows a running program's stdout and stderr, or its log file, and collects the records that it reports. */
 public final class OutputFollower {
-    /** How long a log is left alone before it is read on: lines that come together look as if they were held back. */
-    private static final long LOOK_MS = 2;
-    /** How often it is asked how many processes the program has. */
-    private static final long COUNT_NANOS = 200_000_000;
+    /** This must be short, because reading several lines at once makes the program look as if it buffers its output. */
+    private static final long POLL_INTERVAL_MS = 2;
 
-    private final List<ReportedRecords> said;
+    private static final long PROCESS_COUNT_INTERVAL_NANOS = 200_000_000;
+
+    private final List<ReportedRecords> collectors;
     private final List<ProgramOutput> outputs = new ArrayList<>();
     private final List<Thread> readers = new ArrayList<>();
-    private volatile boolean hasEnded;
+    private volatile boolean hasProgramExited;
     private volatile boolean hasSeveralWriters;
 
-    public OutputFollower(List<ReportedRecords> said) {
-        this.said = said;
+    public OutputFollower(List<ReportedRecords> collectors) {
+        this.collectors = collectors;
     }
 
-    /** Listens to what it prints, and passes that on. */
-    void hear(Process program, OutputStream out, OutputStream err) {
-        read(new Printed(program, program.getInputStream()), out);
-        read(new Printed(program, program.getErrorStream()), err);
+    /** Follows the program's stdout and stderr, and copies them to the given streams. */
+    void followOutput(Process program, OutputStream out, OutputStream err) {
+        startReader(new ProcessStream(program, program.getInputStream()), out);
+        startReader(new ProcessStream(program, program.getErrorStream()), err);
     }
 
-    /** Listens to what comes to its log from now on. */
+    /** Follows the lines that are appended to the log file from now on. The file doesn't have to exist yet. */
     public void follow(Path log) throws IOException {
-        read(new Followed(log, Files.exists(log) ? Files.size(log) : 0), OutputStream.nullOutputStream());
+        long startPosition = Files.exists(log) ? Files.size(log) : 0;
+        startReader(new GrowingFileStream(log, startPosition), OutputStream.nullOutputStream());
     }
 
-    private void read(InputStream in, OutputStream copy) {
-        ProgramOutput output = new ProgramOutput(said, true);
-        Thread reader = new Thread(
-                () -> {
-                    try (in) {
-                        output.read(in, copy);
-                    } catch (IOException ended) {
-                        // with the program
-                    }
-                },
-                "program-output");
+    private void startReader(InputStream in, OutputStream copy) {
+        ProgramOutput output = new ProgramOutput(collectors, ProgramOutput.Source.LIVE);
+        Runnable readToEnd = () -> {
+            try (in) {
+                output.read(in, copy);
+            } catch (IOException ignored) {
+                // The stream closes when the program exits.
+            }
+        };
+
+        Thread reader = new Thread(readToEnd, "program-output");
         reader.setDaemon(true);
         reader.start();
         outputs.add(output);
         readers.add(reader);
     }
 
-    /** Reads the rest, after the program has ended. What it has left running may print for ever. */
-    public void end(long patienceMs) throws InterruptedException {
-        hasEnded = true;
+    /**
+     * Reads the remaining output after the program has exited.
+     *
+     * @param timeoutMs limits the wait for each stream, because a leftover child process may keep printing forever
+     */
+    public void end(long timeoutMs) throws InterruptedException {
+        hasProgramExited = true;
         for (Thread reader : readers) {
-            reader.join(patienceMs);
+            reader.join(timeoutMs);
         }
     }
 
-    /** Has lines count as lost that a process may have held back: several are known to print. */
+    /** Records that several processes write to the output. Any one of them may have buffered lines and lost them. */
     public void noteSeveralWriters() {
         hasSeveralWriters = true;
     }
 
-    /** Returns why the last lines of a program that was killed may be missing; null: they are not. */
+    /** Returns why a killed program's last lines may be missing, or null if every line was written immediately. */
     public String whyLinesMayBeLost() {
         if (hasSeveralWriters) {
             return "several processes print: lines of one that was killed may be lost";
         }
-        return outputs.stream().allMatch(ProgramOutput::isAtOnce)
+        return outputs.stream().allMatch(ProgramOutput::isUnbuffered)
                 ? null
                 : "the program is not seen to write each line at once: if it was killed, its last ones may be lost";
     }
 
-    /** Returns whether several of a program's processes may print: a shell that has started one only waits for it. */
+    /** Returns true if more than one process may print. A parent, such as a shell, is assumed only to wait. */
     public static boolean areSeveral(Stream<ProcessHandle> processes) {
-        return processes
-                        .filter(process -> process.children().findAny().isEmpty())
-                        .count()
-                > 1;
+        long leafProcesses = processes
+                .filter(process -> process.children().findAny().isEmpty())
+                .count();
+        return leafProcesses > 1;
     }
 
-    /** What a program prints. */
-    private final class Printed extends FilterInputStream {
+    /** A program's stdout or stderr. While it is read, it periodically checks how many processes may write to it. */
+    private final class ProcessStream extends FilterInputStream {
         private final Process program;
-        private long counted = System.nanoTime() - COUNT_NANOS;
+        private long lastCountNanos = System.nanoTime() - PROCESS_COUNT_INTERVAL_NANOS;
 
-        Printed(Process program, InputStream in) {
+        ProcessStream(Process program, InputStream in) {
             super(in);
             this.program = program;
         }
 
         @Override
-        public int read(byte[] bytes, int from, int length) throws IOException {
-            int count = super.read(bytes, from, length);
-            if (System.nanoTime() - counted > COUNT_NANOS) {
-                counted = System.nanoTime();
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            int bytesRead = super.read(bytes, offset, length);
+
+            if (System.nanoTime() - lastCountNanos > PROCESS_COUNT_INTERVAL_NANOS) {
+                lastCountNanos = System.nanoTime();
                 hasSeveralWriters |= areSeveral(program.descendants());
             }
-            return count;
+            return bytesRead;
         }
     }
 
-    /** A log that is read on as it grows, until the program has ended. */
-    private final class Followed extends InputStream {
-        private final Path log;
-        private final long start;
+    /** Reads a growing file, like {@code tail -f}, until the program has exited. */
+    private final class GrowingFileStream extends InputStream {
+        private final Path file;
+        private final long startPosition;
         private InputStream in;
 
-        Followed(Path log, long start) {
-            this.log = log;
-            this.start = start;
+        GrowingFileStream(Path file, long startPosition) {
+            this.file = file;
+            this.startPosition = startPosition;
         }
 
         @Override
         public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+            byte[] singleByte = new byte[1];
+            return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
         }
 
         @Override
-        public int read(byte[] bytes, int from, int length) throws IOException {
+        public int read(byte[] bytes, int offset, int length) throws IOException {
             while (true) {
-                boolean isLast = hasEnded;
-                if (in == null && Files.exists(log)) {
-                    in = Files.newInputStream(log);
-                    in.skipNBytes(start);
+                // Check the flag before reading, so that the last attempt sees all of the program's output.
+                boolean isLastAttempt = hasProgramExited;
+                if (in == null && Files.exists(file)) {
+                    in = Files.newInputStream(file);
+                    in.skipNBytes(startPosition);
                 }
-                int count = in == null ? -1 : in.read(bytes, from, length);
-                if (count > 0 || isLast) {
-                    return count;
+
+                int bytesRead = in == null ? -1 : in.read(bytes, offset, length);
+                if (bytesRead > 0 || isLastAttempt) {
+                    return bytesRead;
                 }
+
+                // Java has no portable way to wait for a file to grow.
                 try {
-                    Thread.sleep(LOOK_MS); // Java cannot wait for a file to grow on all systems
+                    Thread.sleep(POLL_INTERVAL_MS);
                 } catch (InterruptedException e) {
                     return -1;
                 }

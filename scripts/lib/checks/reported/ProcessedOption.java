@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.RegexConverter;
 
-/** The option that finds in what consumers print which records they have processed. */
+/** The --processed option, which finds the IDs of processed records in a consumer's output. */
 public final class ProcessedOption {
     @Option(
             names = "--processed",
@@ -19,7 +19,7 @@ public final class ProcessedOption {
         return pattern != null;
     }
 
-    /** Returns an empty list of what is said; empty if the option was not given. */
+    /** Creates a new collector for the reported IDs. Returns empty if the option wasn't given. */
     public Optional<ReportedRecords> said() {
         return Optional.ofNullable(pattern).map(given -> new ReportedRecords("--processed", given));
     }

@@ -8,111 +8,142 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 
 /**
- * Reads what a program prints: passes it on as it comes, and looks in each line for what is said of records.
+ * Reads one output stream of a program, forwards it immediately, and searches each line for reported records.
  *
- * <p>It also finds out whether lines are written at once. A program that holds them back writes blocks of 4096 bytes or
- * more, or what has come together in some time; if it is killed, the last lines are lost. One that does not is read a
- * line at a time, or, where it is faster than we are, several times in a row.
+ * <p>It also detects whether the program buffers its output, because a killed program loses its buffered lines. A
+ * buffering program writes blocks of at least 4096 bytes, or flushes on a timer. An unbuffered program's output arrives
+ * one line per read or, if the program is faster than the reader, in reads that follow each other immediately.
  */
 public final class ProgramOutput {
-    private static final int BLOCK = 4096;
-    /** So few writes prove nothing: a program that holds lines back may have ended as often. */
-    private static final int FEW = 10;
-
-    private static final long IN_A_ROW_NANOS = 5_000_000;
-
-    private static final int LONGEST_LINE = 1 << 20;
-
-    private final List<ReportedRecords> said;
-    private final boolean isLive;
-    private byte[] buffer = new byte[1 << 17];
-    private int length;
-    private boolean hasSaid;
-    /** When something was read last. */
-    private long lastRead;
-    /** How often something was read as it is if lines are written at once. */
-    private long atOnce;
-    /** How many bytes say something. */
-    private long bytes;
-
-    /** @param isLive whether it is printed while it is read */
-    ProgramOutput(List<ReportedRecords> said, boolean isLive) {
-        this.said = said;
-        this.isLive = isLive;
+    /** Live output is read as the program prints it, so its lines get timestamps. Lines of recorded output don't. */
+    enum Source {
+        LIVE,
+        RECORDED
     }
 
-    /** Reads what was written to a log after it had so many bytes. */
-    public static void readLog(Path log, long start, ReportedRecords said) throws IOException {
+    private static final int MIN_BUFFERED_BLOCK_BYTES = 4096;
+
+    /** A buffering program also flushes when it exits, so a few small writes don't prove that it is unbuffered. */
+    private static final int MAX_INCONCLUSIVE_READS = 10;
+
+    private static final long BACK_TO_BACK_READ_NANOS = 5_000_000;
+    private static final int INITIAL_BUFFER_BYTES = 128 * 1024;
+    private static final int MAX_LINE_BYTES = 1024 * 1024;
+
+    private final List<ReportedRecords> collectors;
+    private final Source source;
+
+    /** Starts with the incomplete last line, which is {@link #pendingBytes} long. */
+    private byte[] buffer = new byte[INITIAL_BUFFER_BYTES];
+
+    private int pendingBytes;
+    private boolean hasReportedRecords;
+    private long lastReadNanos;
+
+    /** The number of reads that reported records and looked like unbuffered output. */
+    private long unbufferedReads;
+
+    /** The total size of the reads that reported records. */
+    private long reportingBytes;
+
+    ProgramOutput(List<ReportedRecords> collectors, Source source) {
+        this.collectors = collectors;
+        this.source = source;
+    }
+
+    /** Reads a finished log file, starting at the given byte position. */
+    public static void readLog(Path log, long startPosition, ReportedRecords reported) throws IOException {
         try (InputStream in = Files.newInputStream(log)) {
-            in.skipNBytes(start);
-            new ProgramOutput(List.of(said), false).read(in, OutputStream.nullOutputStream());
+            in.skipNBytes(startPosition);
+            readRecorded(in, reported);
         }
     }
 
-    /** Reads a log that was written. @param log - is stdin */
-    public static void readLog(File log, ReportedRecords said) {
+    /** Reads a finished log file, or stdin if the file's name is "-". */
+    public static void readLog(File log, ReportedRecords reported) {
         try (InputStream in = log.getPath().equals("-") ? TextFile.plain(System.in) : TextFile.open(log)) {
-            new ProgramOutput(List.of(said), false).read(in, OutputStream.nullOutputStream());
+            readRecorded(in, reported);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(log) + ": " + TextFile.reason(e) + ".");
         }
     }
 
-    /** Reads to the end. @param copy gets everything as it comes */
+    private static void readRecorded(InputStream in, ReportedRecords reported) throws IOException {
+        new ProgramOutput(List.of(reported), Source.RECORDED).read(in, OutputStream.nullOutputStream());
+    }
+
+    /** Reads the stream to its end, and writes every chunk to {@code copy} as soon as it arrives. */
     void read(InputStream in, OutputStream copy) throws IOException {
-        for (int count; (count = in.read(buffer, length, buffer.length - length)) >= 0; ) {
-            copy.write(buffer, length, count);
+        int bytesRead;
+        while ((bytesRead = in.read(buffer, pendingBytes, buffer.length - pendingBytes)) >= 0) {
+            copy.write(buffer, pendingBytes, bytesRead);
             copy.flush();
-            take(count);
+            processChunk(bytesRead);
         }
-        if (length > 0) {
-            take(RecordId.text(buffer, 0, length));
+
+        if (pendingBytes > 0) {
+            processLine(RecordId.decode(buffer, 0, pendingBytes));
         }
     }
 
-    private synchronized void take(int count) {
-        int start = 0;
-        int saying = 0;
-        for (int i = length; i < length + count; i++) {
+    /** Returns true if the output is demonstrably unbuffered, or if this stream hasn't reported any records. */
+    synchronized boolean isUnbuffered() {
+        long maxReadsIfBuffered = MAX_INCONCLUSIVE_READS + reportingBytes / MIN_BUFFERED_BLOCK_BYTES;
+        return !hasReportedRecords || unbufferedReads > maxReadsIfBuffered;
+    }
+
+    private synchronized void processChunk(int bytesRead) {
+        int end = pendingBytes + bytesRead;
+        int lineStart = 0;
+        int reportingLines = 0;
+        for (int i = pendingBytes; i < end; i++) {
             if (buffer[i] != '\n') {
                 continue;
             }
-            if (take(RecordId.text(buffer, start, i - start))) {
-                saying++;
+            if (processLine(RecordId.decode(buffer, lineStart, i - lineStart))) {
+                reportingLines++;
             }
-            start = i + 1;
+            lineStart = i + 1;
         }
-        length += count - start;
-        System.arraycopy(buffer, start, buffer, 0, length);
-        if (length >= LONGEST_LINE) {
-            length = 0; // no line that says anything
-        } else if (length == buffer.length) {
-            buffer = Arrays.copyOf(buffer, 2 * length);
+
+        keepIncompleteLine(lineStart, end);
+        trackBuffering(bytesRead, reportingLines);
+    }
+
+    /** Returns true if the line reports at least one record. */
+    private boolean processLine(String line) {
+        long printedAtMs = source == Source.LIVE ? System.currentTimeMillis() : ReportedRecords.UNKNOWN_TIME;
+        boolean reportsRecord = false;
+        for (ReportedRecords collector : collectors) {
+            reportsRecord |= collector.acceptLine(line.stripTrailing(), printedAtMs);
         }
-        long now = System.nanoTime();
-        boolean isInARow = now - lastRead < IN_A_ROW_NANOS;
-        lastRead = now;
-        if (saying == 0) {
+        return reportsRecord;
+    }
+
+    private void keepIncompleteLine(int lineStart, int end) {
+        pendingBytes = end - lineStart;
+        System.arraycopy(buffer, lineStart, buffer, 0, pendingBytes);
+
+        if (pendingBytes >= MAX_LINE_BYTES) {
+            // A line of this length isn't a report about a record, so discard it.
+            pendingBytes = 0;
+        } else if (pendingBytes == buffer.length) {
+            buffer = Arrays.copyOf(buffer, 2 * pendingBytes);
+        }
+    }
+
+    private void trackBuffering(int bytesRead, int reportingLines) {
+        long nowNanos = System.nanoTime();
+        boolean isBackToBack = nowNanos - lastReadNanos < BACK_TO_BACK_READ_NANOS;
+        lastReadNanos = nowNanos;
+        if (reportingLines == 0) {
             return;
         }
-        hasSaid = true;
-        bytes += count;
-        if (saying == 1 || isInARow) {
-            atOnce++;
-        }
-    }
 
-    private boolean take(String line) {
-        long at = isLive ? System.currentTimeMillis() : 0;
-        boolean isSaid = false;
-        for (ReportedRecords one : said) {
-            isSaid |= one.accept(line.stripTrailing(), at);
+        hasReportedRecords = true;
+        reportingBytes += bytesRead;
+        if (reportingLines == 1 || isBackToBack) {
+            unbufferedReads++;
         }
-        return isSaid;
-    }
-
-    /** Returns whether lines are proved to be written at once, or nothing was said here. */
-    synchronized boolean isAtOnce() {
-        return !hasSaid || atOnce > FEW + bytes / BLOCK;
     }
 }

@@ -8,46 +8,56 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a program calls a record: its key, or the whole value of a record without a key.
+ * Extracts the ID by which a program refers to a record. By default, the ID is the key, or the whole value if the
+ * record has no key.
  *
- * @param inValue finds it in the value instead; null: it is not there
+ * @param valuePattern finds the ID in the value instead, or null to use the default
  */
-public record RecordId(Pattern inValue) {
-    /** Returns the id of a record; null: it has none. */
-    String of(byte[] key, String value) {
-        if (inValue != null) {
-            return value == null ? null : group(inValue.matcher(value));
+public record RecordId(Pattern valuePattern) {
+    /** The UTF-8 decoder substitutes this character for malformed input. */
+    private static final char REPLACEMENT_CHARACTER = '\ufffd';
+
+    /** Returns the record's ID, or null if the record doesn't contain one. */
+    String extract(byte[] key, String value) {
+        if (valuePattern != null) {
+            return value == null ? null : findIn(value, valuePattern);
         }
-        return key != null ? ofKey(key) : value;
+        return key != null ? formatKey(key) : value;
     }
 
-    /** Returns a key as a log has it, in which serializers of whole numbers write digits. */
-    private static String ofKey(byte[] key) {
-        boolean isBinary = false;
-        for (byte one : key) {
-            isBinary |= one >= 0 && one < ' ';
+    /** Formats a key as a program would print it. The output of IntegerSerializer and LongSerializer becomes digits. */
+    static String formatKey(byte[] key) {
+        boolean hasControlCharacter = false;
+        for (byte b : key) {
+            hasControlCharacter |= b >= 0 && b < ' ';
         }
-        if (isBinary && key.length == Integer.BYTES) {
-            return "" + ByteBuffer.wrap(key).getInt();
+
+        if (hasControlCharacter && key.length == Integer.BYTES) {
+            return String.valueOf(ByteBuffer.wrap(key).getInt());
         }
-        if (isBinary && key.length == Long.BYTES) {
-            return "" + ByteBuffer.wrap(key).getLong();
+        if (hasControlCharacter && key.length == Long.BYTES) {
+            return String.valueOf(ByteBuffer.wrap(key).getLong());
         }
-        return text(key, 0, key.length);
+        return decode(key, 0, key.length);
     }
 
-    /** Returns text that need not be UTF-8. Logs and topics are read alike, so that equal bytes are equal text. */
-    static String text(byte[] bytes, int from, int length) {
-        String text = new String(bytes, from, length, UTF_8);
-        return text.indexOf('\ufffd') < 0 ? text : new String(bytes, from, length, ISO_8859_1);
+    /**
+     * Decodes UTF-8, falling back to ISO-8859-1 for malformed input. Both the program's output and the records are
+     * decoded here, so that equal bytes yield equal IDs.
+     */
+    static String decode(byte[] bytes, int offset, int length) {
+        String text = new String(bytes, offset, length, UTF_8);
+        return text.indexOf(REPLACEMENT_CHARACTER) < 0 ? text : new String(bytes, offset, length, ISO_8859_1);
     }
 
-    /** Returns the first group that has found something; null: none. */
-    static String group(Matcher matcher) {
-        return matcher.find() ? foundBy(matcher) : null;
+    /** Returns the ID that the pattern's first match captures, or null if there is none. */
+    static String findIn(String text, Pattern pattern) {
+        Matcher matcher = pattern.matcher(text);
+        return matcher.find() ? firstCapturedGroup(matcher) : null;
     }
 
-    static String foundBy(Matcher matcher) {
+    /** Returns the first group that took part in the current match, or null if no group did. */
+    static String firstCapturedGroup(Matcher matcher) {
         for (int i = 1; i <= matcher.groupCount(); i++) {
             if (matcher.group(i) != null) {
                 return matcher.group(i);

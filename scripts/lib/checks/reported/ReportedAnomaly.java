@@ -2,7 +2,7 @@ package scripts.lib.checks.reported;
 
 import scripts.lib.checks.verdict.Findings;
 
-/** What can be wrong with what a program says of its records; docs/verifier.md defines each kind. */
+/** Mismatches between the records that a program reports and the log. See docs/verifier.md for definitions. */
 public enum ReportedAnomaly implements Findings.Kind {
     NOT_STORED("saidNotStored", "said to be stored, but not in the log"),
     MORE_OFTEN("storedMoreOften", "more in the log than it says"),
@@ -11,8 +11,8 @@ public enum ReportedAnomaly implements Findings.Kind {
 
     private final Findings.Name name;
 
-    ReportedAnomaly(String field, String words) {
-        name = new Findings.Name(field, words);
+    ReportedAnomaly(String field, String description) {
+        name = new Findings.Name(field, description);
     }
 
     @Override

@@ -4,38 +4,39 @@ import java.util.*;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TolerantTopicReader;
+import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.OffsetRanges;
 
-/** Looks in a topic for records that a group has committed, and that a program does not say to be processed. */
+/** Finds records that a group committed past although the program never reported them as processed. */
 public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     private final Map<Integer, OffsetRanges> committed;
     private final Findings<ReportedAnomaly> findings =
             new Findings<>(EnumSet.of(ReportedAnomaly.NOT_PROCESSED, ReportedAnomaly.PROCESSED_TWICE));
 
-    private ReportedProcessedCheck(CommittedOffsets group, ReportedRecords said, RecordId id) {
-        super(group.topic(), said, id);
-        committed = group.partitions();
+    private ReportedProcessedCheck(CommittedOffsets commits, ReportedRecords reported, RecordId recordId) {
+        super(commits.topic(), reported, recordId);
+        this.committed = commits.partitions();
     }
 
     /**
      * Emits a verdict for each group and topic.
      *
-     * @param whyLinesMayBeLost null: all lines are there that the program has printed
+     * @param whyLinesMayBeLost why the program's output may be incomplete, or null if it is known to be complete
      */
     public static List<ReportedVerdict> of(
             Cli.Common common,
-            ReportedRecords said,
-            RecordId id,
-            List<CommittedOffsets> groups,
+            ReportedRecords reported,
+            RecordId recordId,
+            List<CommittedOffsets> allCommits,
             String whyLinesMayBeLost)
             throws Exception {
+        Reader reader = check -> TolerantTopicReader.read(common, check);
         List<ReportedVerdict> verdicts = new ArrayList<>();
-        for (CommittedOffsets group : groups) {
-            ReportedVerdict verdict =
-                    check(group, said, id, whyLinesMayBeLost, check -> TolerantTopicReader.read(common, check));
+        for (CommittedOffsets commits : allCommits) {
+            ReportedVerdict verdict = checkGroup(commits, reported, recordId, whyLinesMayBeLost, reader);
             common.emit("said-verdict", verdict.fields().toArray());
             verdicts.add(verdict);
             if (verdict.outcome().interrupted()) {
@@ -45,48 +46,55 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         return verdicts;
     }
 
-    static ReportedVerdict check(
-            CommittedOffsets group, ReportedRecords said, RecordId id, String whyLinesMayBeLost, Reader reader)
+    static ReportedVerdict checkGroup(
+            CommittedOffsets commits,
+            ReportedRecords reported,
+            RecordId recordId,
+            String whyLinesMayBeLost,
+            Reader reader)
             throws Exception {
-        ReportedProcessedCheck check = new ReportedProcessedCheck(group, said, id);
-        if (said.count() == 0) {
-            check.incomplete.add(said.whyNothing());
+        ReportedProcessedCheck check = new ReportedProcessedCheck(commits, reported, recordId);
+        if (reported.count() == 0) {
+            check.incomplete.add(reported.describeNoMatches());
         } else {
             reader.read(check);
         }
-        return check.verdict(group.group(), whyLinesMayBeLost);
+        return check.verdict(commits.group(), whyLinesMayBeLost);
     }
 
     private ReportedVerdict verdict(String group, String whyLinesMayBeLost) {
-        said.endTopic();
-        Optional<String> elsewhere = whyNoneIsKnown();
-        elsewhere.ifPresent(incomplete::add);
-        if (elsewhere.isEmpty()) {
-            said.all().forEach(this::countTwice);
+        reported.finishTopic();
+        Optional<String> idMismatch = describeIdMismatch();
+        if (idMismatch.isPresent()) {
+            incomplete.add(idMismatch.get());
+        } else {
+            reported.all().forEach(this::countRepeatedReports);
         }
-        said.forgetFound();
-        boolean isMissing = findings.of(ReportedAnomaly.NOT_PROCESSED) > 0;
-        if (isMissing && whyLinesMayBeLost != null) {
+        // The check of the next group reuses the same reported records.
+        reported.resetLogCounts();
+
+        boolean hasUnreportedRecords = findings.of(ReportedAnomaly.NOT_PROCESSED) > 0;
+        if (hasUnreportedRecords && whyLinesMayBeLost != null) {
             incomplete.add(whyLinesMayBeLost);
         }
-        boolean isProved = incomplete.isEmpty();
-        Set<ReportedAnomaly> failed = findings.found(kind -> isProved && kind == ReportedAnomaly.NOT_PROCESSED);
-        return new ReportedVerdict(outcome(findings, failed, true), topic, group, said.count());
+
+        boolean isConclusive = incomplete.isEmpty();
+        Set<ReportedAnomaly> failed = findings.found(kind -> isConclusive && kind == ReportedAnomaly.NOT_PROCESSED);
+        return new ReportedVerdict(outcome(findings, failed, true), topic, group, reported.count());
     }
 
-    private void countTwice(ReportedRecords.ReportedRecord one) {
-        int more = one.found == 0 ? 0 : one.times - one.found;
-        if (more <= 0) {
+    private void countRepeatedReports(ReportedRecord record) {
+        int extraReports = record.timesReported - record.timesInLog;
+        if (record.timesInLog == 0 || extraReports <= 0) {
             return;
         }
+
         findings.add(
                 ReportedAnomaly.PROCESSED_TWICE,
-                -1,
-                more,
-                () -> ReportedStoredCheck.example(ReportedAnomaly.PROCESSED_TWICE, one));
+                NO_PARTITION,
+                extraReports,
+                () -> example(ReportedAnomaly.PROCESSED_TWICE, record));
     }
-
-    // ---- The log ----
 
     @Override
     public long startOf(int partition) {
@@ -101,20 +109,20 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     }
 
     @Override
-    boolean isMeant(ConsumerRecord<byte[], Long> record) {
+    boolean isInScope(ConsumerRecord<byte[], Long> record) {
         OffsetRanges offsets = committed.get(record.partition());
         return offsets != null && offsets.contains(record.offset());
     }
 
     @Override
-    void notSaid(ConsumerRecord<byte[], Long> record, String id) {
+    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, String displayId) {
         findings.add(
                 ReportedAnomaly.NOT_PROCESSED,
                 record.partition(),
                 1,
                 () -> new EventFields()
                         .with("anomaly", ReportedAnomaly.NOT_PROCESSED.field())
-                        .with("id", id)
+                        .with("id", displayId)
                         .with("partition", record.partition())
                         .with("offset", record.offset())
                         .with("in", record.partition())

@@ -5,46 +5,53 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.Cli;
 
-/** What a program says of its records: the ids that a pattern finds in its lines. */
+/** Collects the record IDs that a pattern finds in a program's output, and counts how often each is in the log. */
 public final class ReportedRecords {
-    private static final Pattern COLOURS = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
+    static final long UNKNOWN_TIME = 0;
 
-    /** A record that something was said of. */
+    private static final char ESCAPE = '\u001b';
+    private static final Pattern ANSI_ESCAPE_SEQUENCE = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
+    private static final int MAX_DISPLAY_LENGTH = 100;
+
+    /** A record ID that the program reported at least once. */
     static final class ReportedRecord {
         final String id;
-        /** Where it was said first. */
-        final long line;
-        /** When it was said first, in milliseconds since 1970; 0: unknown. */
-        final long at;
+        final long firstLineNumber;
 
-        /** How often it was said. */
-        int times;
-        /** How many records have the id, in the topic that has the most of them. */
-        int found;
+        /** The time of the first report in epoch milliseconds, or {@link #UNKNOWN_TIME}. */
+        final long firstReportedAtMs;
 
-        private int inTopic;
+        int timesReported;
 
-        private ReportedRecord(String id, long line, long at) {
+        /** The number of records with this ID. If several topics were read, this is the highest count in one topic. */
+        int timesInLog;
+
+        private int timesInCurrentTopic;
+
+        private ReportedRecord(String id, long firstLineNumber, long firstReportedAtMs) {
             this.id = id;
-            this.line = line;
-            this.at = at;
+            this.firstLineNumber = firstLineNumber;
+            this.firstReportedAtMs = firstReportedAtMs;
         }
     }
 
     private final String option;
     private final Pattern pattern;
-    private final Map<String, ReportedRecord> byId = new LinkedHashMap<>();
-    private long lines;
-    private String lastLine = "";
+    private final Map<String, ReportedRecord> recordsById = new LinkedHashMap<>();
+    private long lineCount;
+    private String lastNonBlankLine = "";
 
-    /** @param option that gave the pattern, whose first group that finds something is the id */
+    /**
+     * @param option the name of the option that supplied the pattern, for use in messages
+     * @param pattern matches a report; the first group that takes part in the match is the record's ID
+     */
     public ReportedRecords(String option, Pattern pattern) {
-        requireGroup(option, pattern);
+        requireCapturingGroup(option, pattern);
         this.option = option;
         this.pattern = pattern;
     }
 
-    static void requireGroup(String option, Pattern pattern) {
+    static void requireCapturingGroup(String option, Pattern pattern) {
         if (pattern.matcher("").groupCount() > 0) {
             return;
         }
@@ -55,76 +62,83 @@ public final class ReportedRecords {
     }
 
     /**
-     * Takes a line. Returns whether it says something.
+     * Searches one line of output. Returns true if the line reports at least one record.
      *
-     * @param at when it was printed, in milliseconds since 1970; 0: unknown
+     * @param printedAtMs when the line was printed in epoch milliseconds, or {@link #UNKNOWN_TIME}
      */
-    synchronized boolean accept(String line, long at) {
-        lines++;
-        String plain = line.indexOf('\u001b') < 0 ? line : COLOURS.matcher(line).replaceAll("");
-        if (!plain.isBlank()) {
-            lastLine = plain.strip();
+    synchronized boolean acceptLine(String line, long printedAtMs) {
+        lineCount++;
+        String plainText = line.indexOf(ESCAPE) < 0
+                ? line
+                : ANSI_ESCAPE_SEQUENCE.matcher(line).replaceAll("");
+        if (!plainText.isBlank()) {
+            lastNonBlankLine = plainText.strip();
         }
-        boolean isSaid = false;
-        for (Matcher matcher = pattern.matcher(plain); matcher.find(); ) {
-            String id = RecordId.foundBy(matcher);
+
+        boolean reportsRecord = false;
+        Matcher matcher = pattern.matcher(plainText);
+        while (matcher.find()) {
+            String id = RecordId.firstCapturedGroup(matcher);
             if (id == null) {
                 continue;
             }
-            isSaid = true;
-            byId.computeIfAbsent(id, i -> new ReportedRecord(i, lines, at)).times++;
+            reportsRecord = true;
+            ReportedRecord record =
+                    recordsById.computeIfAbsent(id, key -> new ReportedRecord(key, lineCount, printedAtMs));
+            record.timesReported++;
         }
-        return isSaid;
+        return reportsRecord;
     }
 
-    /** Returns of how many records something was said. */
+    /** Returns the number of distinct IDs that the program reported. */
     public synchronized long count() {
-        return byId.size();
+        return recordsById.size();
     }
 
-    /** Returns them in the order in which they were said first. */
+    /** Returns the records in the order of their first report. */
     Collection<ReportedRecord> all() {
-        return byId.values();
+        return recordsById.values();
     }
 
-    /** Returns when each was said to be stored first, in milliseconds since 1970, in the order of saying it. */
+    /** Returns the time of each ID's first report in epoch milliseconds, in the order of those reports. */
     public synchronized Map<String, Long> times() {
-        Map<String, Long> times = new LinkedHashMap<>();
-        byId.values().forEach(said -> times.put(said.id, said.at));
-        return times;
+        Map<String, Long> timesById = new LinkedHashMap<>();
+        recordsById.values().forEach(record -> timesById.put(record.id, record.firstReportedAtMs));
+        return timesById;
     }
 
-    /** Notes a record of the topic that is read. Returns whether something was said of it. */
-    boolean found(String id) {
-        ReportedRecord said = byId.get(id);
-        if (said != null) {
-            said.inTopic++;
+    /** Counts a record of the topic that is being read. Returns false if the program never reported its ID. */
+    boolean countLogRecord(String id) {
+        ReportedRecord record = recordsById.get(id);
+        if (record == null) {
+            return false;
         }
-        return said != null;
+        record.timesInCurrentTopic++;
+        return true;
     }
 
-    /** Begins with another topic, which may have the same records. */
-    void endTopic() {
-        for (ReportedRecord said : byId.values()) {
-            said.found = Math.max(said.found, said.inTopic);
-            said.inTopic = 0;
-        }
-    }
-
-    /** Forgets what was found. */
-    void forgetFound() {
-        for (ReportedRecord said : byId.values()) {
-            said.found = 0;
+    /** Ends the current topic. Counts aren't summed across topics, because one record may be written to several. */
+    void finishTopic() {
+        for (ReportedRecord record : recordsById.values()) {
+            record.timesInLog = Math.max(record.timesInLog, record.timesInCurrentTopic);
+            record.timesInCurrentTopic = 0;
         }
     }
 
-    /** Returns why nothing was said. */
-    String whyNothing() {
-        String last = lastLine.isEmpty() ? "" : ", of which the last is '" + shortened(lastLine) + "'";
-        return option + " '" + pattern + "' finds nothing in " + lines + " lines" + last;
+    void resetLogCounts() {
+        for (ReportedRecord record : recordsById.values()) {
+            record.timesInLog = 0;
+        }
     }
 
-    static String shortened(String text) {
-        return text.length() <= 100 ? text : text.substring(0, 100) + "...";
+    /** Returns the message for a pattern that matched no line. It quotes the last line to help with the pattern. */
+    String describeNoMatches() {
+        String lastLine =
+                lastNonBlankLine.isEmpty() ? "" : ", of which the last is '" + abbreviate(lastNonBlankLine) + "'";
+        return option + " '" + pattern + "' finds nothing in " + lineCount + " lines" + lastLine;
+    }
+
+    static String abbreviate(String text) {
+        return text.length() <= MAX_DISPLAY_LENGTH ? text : text.substring(0, MAX_DISPLAY_LENGTH) + "...";
     }
 }

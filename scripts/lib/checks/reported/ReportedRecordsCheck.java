@@ -1,131 +1,167 @@
 package scripts.lib.checks.reported;
 
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import scripts.lib.checks.log.LogCheck;
+import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
+import scripts.lib.core.events.EventFields;
 
-/** Reads the records of a topic by the ids that a program may have said. */
+/** The base class for checks that match the records of a topic with the IDs that a program reported. */
 abstract class ReportedRecordsCheck extends LogCheck {
-    /** Where a check reads its topic. */
+    /** Passes the records of the check's topic to the check. Tests read from an in-memory topic. */
     interface Reader {
         void read(LogCheck check) throws Exception;
     }
 
-    /** How many records that nothing was said of are kept, to find out where they have their ids. */
-    private static final int KEPT = 100;
+    /** The partition of a finding that refers to the program's output and not to a position in the log. */
+    static final int NO_PARTITION = -1;
 
-    /** @param id null: it has none */
-    private record Unknown(byte[] key, String value, String id) {}
+    /** Limits both the unreported records and the reported IDs that are examined to suggest an ID pattern. */
+    private static final int MAX_SAMPLES = 100;
 
-    final ReportedRecords said;
-    private final RecordId id;
-    /** The values of records that are about to be passed on, by number. */
-    private final Map<Long, String> values = new HashMap<>();
+    private record UnreportedRecord(byte[] key, String value) {}
 
-    private final List<Unknown> unknown = new ArrayList<>();
-    private long numbers;
-    private long known;
+    final ReportedRecords reported;
+    private final RecordId recordId;
 
-    ReportedRecordsCheck(String topic, ReportedRecords said, RecordId id) {
+    /** The values that were deserialized but haven't reached {@link #record} yet, by handle. */
+    private final Map<Long, String> pendingValues = new HashMap<>();
+
+    private final List<UnreportedRecord> unreportedSamples = new ArrayList<>();
+    private long lastValueHandle;
+    private long matchedRecords;
+
+    ReportedRecordsCheck(String topic, ReportedRecords reported, RecordId recordId) {
         this.topic = topic;
-        this.said = said;
-        this.id = id;
+        this.reported = reported;
+        this.recordId = recordId;
     }
 
-    /** Returns a number in place of the value, since a check gets no more than that. */
+    /** A {@link LogCheck} receives each value as a Long, so this stores the text and returns a handle to it. */
     @Override
     protected Long valueOf(ByteBuffer data) {
         if (data == null) {
             return null;
         }
+
         byte[] bytes = new byte[data.remaining()];
         data.duplicate().get(bytes);
-        values.put(++numbers, RecordId.text(bytes, 0, bytes.length));
-        return numbers;
+        lastValueHandle++;
+        pendingValues.put(lastValueHandle, RecordId.decode(bytes, 0, bytes.length));
+        return lastValueHandle;
     }
 
     @Override
     public final void record(ConsumerRecord<byte[], Long> record) {
-        String value = record.value() == null ? null : values.remove(record.value());
-        if (!isMeant(record)) {
+        String value = record.value() == null ? null : pendingValues.remove(record.value());
+        if (!isInScope(record)) {
             return;
         }
-        String found = id.of(record.key(), value);
-        if (found != null) {
-            identified(record.partition(), found);
+
+        String id = recordId.extract(record.key(), value);
+        if (id != null) {
+            onIdentifiedRecord(record.partition(), id);
+            if (reported.countLogRecord(id)) {
+                matchedRecords++;
+                return;
+            }
         }
-        if (found != null && said.found(found)) {
-            known++;
-            return;
+
+        if (unreportedSamples.size() < MAX_SAMPLES) {
+            unreportedSamples.add(new UnreportedRecord(record.key(), value));
         }
-        if (unknown.size() < KEPT) {
-            unknown.add(new Unknown(record.key(), value, found));
-        }
-        notSaid(record, found == null ? "without an id" : ReportedRecords.shortened(found));
+        onUnreportedRecord(record, id == null ? "without an id" : ReportedRecords.abbreviate(id));
     }
 
-    /** Returns whether a record counts. */
-    boolean isMeant(ConsumerRecord<byte[], Long> record) {
+    /** Returns false for records that the check ignores. */
+    boolean isInScope(ConsumerRecord<byte[], Long> record) {
         return true;
     }
 
-    /** Takes each record that has an id, whether something was said of it or not. */
-    void identified(int partition, String id) {}
+    /** Receives every record that has an ID, whether or not the program reported it. */
+    void onIdentifiedRecord(int partition, String id) {}
 
-    /** Takes a record that nothing was said of. */
-    void notSaid(ConsumerRecord<byte[], Long> record, String id) {}
+    /** Receives every record that the program didn't report. */
+    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, String displayId) {}
 
-    // ---- Ids that are elsewhere ----
-
-    /** Returns why nothing was said of any record, though there are some; empty if that is not so. */
-    final Optional<String> whyNoneIsKnown() {
-        if (known > 0 || unknown.isEmpty() || said.count() == 0) {
-            return Optional.empty();
+    /** Returns an example about a reported ID. Examples are sorted by "offset", so that field holds the line number. */
+    static EventFields example(ReportedAnomaly anomaly, ReportedRecord record) {
+        EventFields example = new EventFields()
+                .with("anomaly", anomaly.field())
+                .with("id", ReportedRecords.abbreviate(record.id))
+                .with("partition", NO_PARTITION)
+                .with("offset", record.firstLineNumber)
+                .with("line", record.firstLineNumber);
+        if (record.firstReportedAtMs == ReportedRecords.UNKNOWN_TIME) {
+            return example;
         }
-        Unknown first = unknown.get(0);
-        String where = id.inValue() != null
-                ? "--id-in-value finds none of them in " + topic
-                : "none of them is the key of a record of " + topic + ", or the value of one without a key";
-        String key = first.key == null ? "" : "key " + new RecordId(null).of(first.key, null) + " and ";
-        String firstSaid = said.all().iterator().next().id;
-        return Optional.of(
-                where + ": it says " + ReportedRecords.shortened(firstSaid) + ", and the first record has " + key
-                        + "value " + ReportedRecords.shortened("" + first.value)
-                        + place().map(pattern -> "; try --id-in-value '" + pattern + "'")
-                                .orElse(""));
+        return example.with("at", Instant.ofEpochMilli(record.firstReportedAtMs).toString());
     }
 
-    /** Returns a pattern for the place where values have what was said; empty if they do not have it. */
-    private Optional<String> place() {
-        return unknown.stream()
-                .map(Unknown::value)
+    /**
+     * Returns a message if the topic contains records but none of them matches a reported ID. That usually means that
+     * the check looks for the ID in the wrong part of the record.
+     */
+    final Optional<String> describeIdMismatch() {
+        if (matchedRecords > 0 || unreportedSamples.isEmpty() || reported.count() == 0) {
+            return Optional.empty();
+        }
+
+        String problem = recordId.valuePattern() != null
+                ? "--id-in-value finds none of them in " + topic
+                : "none of them is the key of a record of " + topic + ", or the value of one without a key";
+        String firstId = ReportedRecords.abbreviate(reported.all().iterator().next().id);
+
+        UnreportedRecord sample = unreportedSamples.get(0);
+        String key = sample.key() == null ? "" : "key " + RecordId.formatKey(sample.key()) + " and ";
+        String value = ReportedRecords.abbreviate(String.valueOf(sample.value()));
+        String hint = suggestIdPattern()
+                .map(pattern -> "; try --id-in-value '" + pattern + "'")
+                .orElse("");
+
+        return Optional.of(
+                problem + ": it says " + firstId + ", and the first record has " + key + "value " + value + hint);
+    }
+
+    /** Returns a pattern for --id-in-value if one of the sampled values contains a reported ID. */
+    private Optional<String> suggestIdPattern() {
+        return unreportedSamples.stream()
+                .map(UnreportedRecord::value)
                 .filter(Objects::nonNull)
-                .flatMap(value -> said.all().stream().limit(KEPT).flatMap(one -> place(value, one.id)))
+                .flatMap(value -> reported.all().stream()
+                        .limit(MAX_SAMPLES)
+                        .flatMap(record -> patternThatExtracts(record.id, value).stream()))
                 .findFirst();
     }
 
-    private static Stream<String> place(String value, String id) {
+    /**
+     * Builds a pattern from the text around the ID. The prefix reaches back to the last comma or opening brace, which
+     * in JSON is where the field starts. The group ends at the character that follows the ID.
+     */
+    private static Optional<String> patternThatExtracts(String id, String value) {
         if (value.equals(id)) {
-            return Stream.of("(.+)");
+            return Optional.of("(.+)");
         }
-        Matcher whole =
+        Matcher wholeWord =
                 Pattern.compile("(?<!\\w)" + Pattern.quote(id) + "(?!\\w)").matcher(value);
-        if (!whole.find()) {
-            return Stream.empty();
+        if (!wholeWord.find()) {
+            return Optional.empty();
         }
-        String before = value.substring(0, whole.start()).replaceFirst("(?s).*[,{]\\s*", "");
-        int end = whole.end();
-        String rest = end == value.length() ? "(.+)" : "([^" + quoted(value.substring(end, end + 1)) + "]+)";
-        String pattern = quoted(before) + rest;
-        boolean isFound = id.equals(RecordId.group(Pattern.compile(pattern).matcher(value)));
-        return isFound ? Stream.of(pattern) : Stream.empty();
+
+        String prefix = value.substring(0, wholeWord.start()).replaceFirst("(?s).*[,{]\\s*", "");
+        int end = wholeWord.end();
+        String group = end == value.length() ? "(.+)" : "([^" + escapeRegex(value.substring(end, end + 1)) + "]+)";
+        String pattern = escapeRegex(prefix) + group;
+
+        boolean extractsId = id.equals(RecordId.findIn(value, Pattern.compile(pattern)));
+        return extractsId ? Optional.of(pattern) : Optional.empty();
     }
 
-    private static String quoted(String text) {
+    private static String escapeRegex(String text) {
         return text.replaceAll("[\\\\\\[\\](){}.*+?^$|]", "\\\\$0");
     }
 }

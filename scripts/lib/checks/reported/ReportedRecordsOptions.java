@@ -11,13 +11,13 @@ import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.core.cli.Cli;
 
-/** The options with which a program's own word is compared with the log, while it runs. */
+/** The options that collect the records that a running program reports, and then compare them with the Kafka log. */
 public final class ReportedRecordsOptions {
     @Mixin
-    private StoredOptions options = new StoredOptions();
+    private StoredOptions storedOptions = new StoredOptions();
 
     @Mixin
-    private ProcessedOption processedLines = new ProcessedOption();
+    private ProcessedOption processedOption = new ProcessedOption();
 
     @Option(
             names = "--log",
@@ -27,90 +27,103 @@ public final class ReportedRecordsOptions {
 
     private ReportedRecords stored;
     private ReportedRecords processed;
-    private OutputFollower listener;
-    private EndOffsets before;
+    private OutputFollower follower;
+    private EndOffsets endOffsetsAtStart;
 
-    /** Refuses options that cannot work. @param isPrinting whether the program prints where it can be heard */
-    public void requireUsable(boolean isPrinting) {
-        if (options.stored != null) {
-            stored = new ReportedRecords("--stored", options.stored);
+    /**
+     * Validates the options and sets up the collectors. Call this before any other method.
+     *
+     * @param canCaptureOutput whether this command starts the program, and so can read its stdout and stderr
+     */
+    public void requireUsable(boolean canCaptureOutput) {
+        if (storedOptions.stored != null) {
+            stored = new ReportedRecords("--stored", storedOptions.stored);
         }
-        processed = processedLines.said().orElse(null);
-        options.requireUsable(isAsked());
+        processed = processedOption.said().orElse(null);
+
+        storedOptions.requireUsable(isAsked());
         if (log != null && !isAsked()) {
             throw new Cli.Exit(Cli.USAGE, "--log is where the lines of --stored or --processed are: add one of them.");
         }
-        if (log == null && isAsked() && !isPrinting) {
+        if (log == null && isAsked() && !canCaptureOutput) {
             throw new Cli.Exit(Cli.USAGE, "--listen needs --log FILE: where the program writes those lines.");
         }
-        listener = new OutputFollower(
+
+        follower = new OutputFollower(
                 Stream.of(stored, processed).filter(Objects::nonNull).toList());
     }
 
-    /** Returns whether anything is asked of the program. */
+    /** Returns true if --stored or --processed was given. */
     public boolean isAsked() {
         return stored != null || processed != null;
     }
 
-    /** Notes where topics and the program's log end, before it begins. */
+    /** Records the current end of all topics and of the program's log file. Call this before the program starts. */
     public void begin(Cli.Common common) throws Exception {
         if (stored != null) {
-            before = EndOffsets.now(common);
+            endOffsetsAtStart = EndOffsets.now(common);
         }
         if (log != null) {
-            listener.follow(log);
+            follower.follow(log);
         }
     }
 
-    /** Returns whether what the program prints has to come through here. */
+    /** Returns true if the reports come from the program's stdout and stderr instead of a log file. */
     public boolean hearsOutput() {
         return isAsked() && log == null;
     }
 
-    /** Has the program print to us, and at once, even if its language holds lines back that go to no terminal. */
+    /** Pipes the program's output to this process, and stops Python from buffering output that isn't a terminal. */
     public void prepare(ProcessBuilder program) {
         program.redirectOutput(ProcessBuilder.Redirect.PIPE).redirectError(ProcessBuilder.Redirect.PIPE);
         program.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
     }
 
-    /** Listens to what the program prints, and passes that on. */
+    /** Follows the program's stdout and stderr, and copies them to the given streams. */
     public void hear(Process program, OutputStream out, OutputStream err) {
-        listener.hear(program, out, err);
+        follower.followOutput(program, out, err);
     }
 
-    /** Reads the rest of what the program has written. */
+    /** Reads the remaining output after the program has exited. */
     public void end(Cli.Common common) throws InterruptedException {
-        listener.end(common.timeout.toMillis());
+        follower.end(common.timeout.toMillis());
     }
 
-    /** Returns whether it says that something is stored. */
-    public boolean saysStored() {
+    public boolean hasReportedStoredRecords() {
         return stored != null && stored.count() > 0;
     }
 
     /**
-     * Compares what was said with the log, and emits the verdicts.
+     * Compares the reported records with the Kafka log, and emits the verdicts.
      *
-     * @param written the topics that it was seen to write to; without any, those count that have grown
+     * @param writtenTopics the topics that the witness proxy saw the program write to
      */
-    public List<ReportedVerdict> check(Cli.Common common, Set<String> written, File ledger, TopicFilter topics)
+    public List<ReportedVerdict> check(Cli.Common common, Set<String> writtenTopics, File ledger, TopicFilter filter)
             throws Exception {
+        RecordId recordId = storedOptions.id();
         List<ReportedVerdict> verdicts = new ArrayList<>();
         if (stored != null) {
-            Set<String> all = written;
-            if (all.isEmpty()) {
-                all = topics.named();
-            }
-            if (all.isEmpty()) {
-                all = EndOffsets.now(common).grownSince(before);
-            }
-            verdicts.add(ReportedStoredCheck.of(common, stored, options.id(), all, before.offsets()));
+            Set<String> topics = topicsToSearch(common, writtenTopics, filter);
+            verdicts.add(ReportedStoredCheck.of(common, stored, recordId, topics, endOffsetsAtStart.offsets()));
         }
+
         if (processed != null) {
-            List<CommittedOffsets> groups = CommittedOffsets.read(List.of(ledger), topics);
+            List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger), filter);
             verdicts.addAll(
-                    ReportedProcessedCheck.of(common, processed, options.id(), groups, listener.whyLinesMayBeLost()));
+                    ReportedProcessedCheck.of(common, processed, recordId, commits, follower.whyLinesMayBeLost()));
         }
         return verdicts;
+    }
+
+    /** If the proxy saw no writes, falls back to --topic, and then to all topics that grew while the program ran. */
+    private Set<String> topicsToSearch(Cli.Common common, Set<String> writtenTopics, TopicFilter filter)
+            throws Exception {
+        if (!writtenTopics.isEmpty()) {
+            return writtenTopics;
+        }
+        if (!filter.named().isEmpty()) {
+            return filter.named();
+        }
+        return EndOffsets.now(common).topicsGrownSince(endOffsetsAtStart);
     }
 }

@@ -1,217 +1,234 @@
 package scripts.lib.checks.reported;
 
-import java.time.Instant;
 import java.util.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.log.TopicQuery;
+import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventFields;
 
 /**
- * Looks in topics for what a program says to be stored. A line that was lost with the program makes it say less, which
- * accuses nobody. What is missing is proved only where everything was read, and the log is proved to end there.
+ * Checks that the topics contain every record that a program reported as stored.
+ *
+ * <p>If the program was killed and lost some of its output, fewer records are checked, which can't cause a false
+ * positive. A missing record fails the check only if every partition was read up to its confirmed end.
  */
 public final class ReportedStoredCheck {
-    /** Gets the records of a log that have an id, those of a partition in their order. */
+    /** Receives every record in the log that has an ID. Within a partition, the records arrive in offset order. */
     public interface Reading {
         void record(int partition, String id);
     }
 
-    private final ReportedRecords said;
-    private final RecordId id;
-    private final Map<TopicPartition, Long> starts;
+    private final ReportedRecords reported;
+    private final RecordId recordId;
+    private final Map<TopicPartition, Long> startOffsets;
     private final ReportedRecordsCheck.Reader reader;
-    private final Reading reading;
+    private final Reading listener;
     private final Findings<ReportedAnomaly> findings =
             new Findings<>(EnumSet.of(ReportedAnomaly.NOT_STORED, ReportedAnomaly.MORE_OFTEN));
-    private final Set<String> incomplete = new LinkedHashSet<>();
-    /** Why what is missing may have been there. */
-    private final Set<String> doubts = new LinkedHashSet<>();
+    private final Set<String> incompleteReasons = new LinkedHashSet<>();
+
+    /** The reasons why a stored record might not be readable. They matter only if a record is missing. */
+    private final Set<String> caveats = new LinkedHashSet<>();
 
     private boolean isInterrupted;
 
     ReportedStoredCheck(
-            ReportedRecords said, RecordId id, Map<TopicPartition, Long> starts, ReportedRecordsCheck.Reader reader) {
-        this(said, id, starts, reader, (partition, found) -> {});
+            ReportedRecords reported,
+            RecordId recordId,
+            Map<TopicPartition, Long> startOffsets,
+            ReportedRecordsCheck.Reader reader) {
+        this(reported, recordId, startOffsets, reader, (partition, id) -> {});
     }
 
     ReportedStoredCheck(
-            ReportedRecords said,
-            RecordId id,
-            Map<TopicPartition, Long> starts,
+            ReportedRecords reported,
+            RecordId recordId,
+            Map<TopicPartition, Long> startOffsets,
             ReportedRecordsCheck.Reader reader,
-            Reading reading) {
-        this.said = said;
-        this.id = id;
-        this.starts = starts;
+            Reading listener) {
+        this.reported = reported;
+        this.recordId = recordId;
+        this.startOffsets = startOffsets;
         this.reader = reader;
-        this.reading = reading;
+        this.listener = listener;
     }
 
     /**
-     * Emits a verdict on all topics together: a program does not say where a record is.
+     * Emits a single verdict for all topics, because the program's output doesn't name each record's topic.
      *
-     * @param starts where partitions ended before the program began; what is not in it is read from its beginning
+     * @param startOffsets the end offsets before the program started; other partitions are read from the beginning
      */
     public static ReportedVerdict of(
-            Cli.Common common, ReportedRecords said, RecordId id, Set<String> topics, Map<TopicPartition, Long> starts)
+            Cli.Common common,
+            ReportedRecords reported,
+            RecordId recordId,
+            Set<String> topics,
+            Map<TopicPartition, Long> startOffsets)
             throws Exception {
         ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
-        ReportedVerdict verdict = new ReportedStoredCheck(said, id, starts, reader).check(topics);
+        ReportedVerdict verdict = new ReportedStoredCheck(reported, recordId, startOffsets, reader).check(topics);
         common.emit("said-verdict", verdict.fields().toArray());
         return verdict;
     }
 
-    /** Returns the verdict on a topic that is the program's alone, and was empty when it began. */
+    /** Checks a topic that was empty at the start and that only the program wrote to. It doesn't emit the verdict. */
     public static ReportedVerdict of(
-            Cli.Common common, ReportedRecords said, RecordId id, String topic, Reading reading) throws Exception {
+            Cli.Common common, ReportedRecords reported, RecordId recordId, String topic, Reading listener)
+            throws Exception {
         ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
-        return new ReportedStoredCheck(said, id, Map.of(), reader, reading).check(Set.of(topic));
+        return new ReportedStoredCheck(reported, recordId, Map.of(), reader, listener).check(Set.of(topic));
     }
 
     ReportedVerdict check(Set<String> topics) throws Exception {
-        if (said.count() == 0) {
-            incomplete.add(said.whyNothing());
+        if (reported.count() == 0) {
+            incompleteReasons.add(reported.describeNoMatches());
         }
-        List<Topic> read = new ArrayList<>();
-        List<String> elsewhere = new ArrayList<>();
-        for (String name : said.count() == 0 ? Set.<String>of() : topics) {
-            Topic topic = new Topic(name);
-            read(topic);
-            read.add(topic);
-            topic.whyNoneIsKnown().ifPresent(elsewhere::add);
+
+        Set<String> topicsToRead = reported.count() == 0 ? Set.of() : topics;
+        List<TopicScan> scans = new ArrayList<>();
+        List<String> idMismatches = new ArrayList<>();
+        for (String topic : topicsToRead) {
+            TopicScan scan = new TopicScan(topic);
+            read(scan);
+            scans.add(scan);
+            scan.describeIdMismatch().ifPresent(idMismatches::add);
         }
-        boolean isNoneKnown = !elsewhere.isEmpty() && missing() == said.count();
-        if (isNoneKnown) {
-            incomplete.addAll(elsewhere);
+
+        // If no ID matches any record, a misconfigured ID is more likely than the loss of every record.
+        boolean isIdMisconfigured = !idMismatches.isEmpty() && countMissing() == reported.count();
+        if (isIdMisconfigured) {
+            incompleteReasons.addAll(idMismatches);
         }
-        if (missing() > 0 && incomplete.isEmpty()) {
-            for (Topic topic : read) {
-                read(new Rest(topic));
+
+        if (countMissing() > 0 && incompleteReasons.isEmpty()) {
+            for (TopicScan scan : scans) {
+                read(new TailScan(scan));
             }
         }
-        if (!isNoneKnown) {
-            said.all().forEach(this::judge);
+
+        if (!isIdMisconfigured) {
+            reported.all().forEach(this::checkRecord);
         }
         if (findings.of(ReportedAnomaly.NOT_STORED) > 0) {
-            incomplete.addAll(doubts);
+            incompleteReasons.addAll(caveats);
         }
         return verdict(String.join(", ", topics));
     }
 
-    private void read(Topic topic) throws Exception {
+    private void read(TopicScan scan) throws Exception {
         if (isInterrupted) {
             return;
         }
-        reader.read(topic);
-        said.endTopic();
-        isInterrupted |= topic.interrupted;
-        incomplete.addAll(topic.incomplete);
+
+        reader.read(scan);
+        reported.finishTopic();
+        isInterrupted |= scan.interrupted;
+        incompleteReasons.addAll(scan.incomplete);
     }
 
-    private long missing() {
-        return said.all().stream().filter(one -> one.found == 0).count();
+    private long countMissing() {
+        return reported.all().stream().filter(record -> record.timesInLog == 0).count();
     }
 
-    private void judge(ReportedRecords.ReportedRecord one) {
-        if (one.found == 0) {
-            findings.add(ReportedAnomaly.NOT_STORED, -1, 1, () -> example(ReportedAnomaly.NOT_STORED, one));
+    private void checkRecord(ReportedRecord record) {
+        if (record.timesInLog == 0) {
+            addFinding(ReportedAnomaly.NOT_STORED, 1, record);
         }
-        int more = one.found - one.times;
-        if (more > 0) {
-            findings.add(ReportedAnomaly.MORE_OFTEN, -1, more, () -> example(ReportedAnomaly.MORE_OFTEN, one));
+
+        int extraCopies = record.timesInLog - record.timesReported;
+        if (extraCopies > 0) {
+            addFinding(ReportedAnomaly.MORE_OFTEN, extraCopies, record);
         }
     }
 
-    static EventFields example(ReportedAnomaly anomaly, ReportedRecords.ReportedRecord one) {
-        EventFields example = new EventFields()
-                .with("anomaly", anomaly.field())
-                .with("id", ReportedRecords.shortened(one.id))
-                .with("partition", -1)
-                .with("offset", one.line)
-                .with("line", one.line);
-        return one.at == 0 ? example : example.with("at", "" + Instant.ofEpochMilli(one.at));
+    private void addFinding(ReportedAnomaly anomaly, int count, ReportedRecord record) {
+        findings.add(
+                anomaly, ReportedRecordsCheck.NO_PARTITION, count, () -> ReportedRecordsCheck.example(anomaly, record));
     }
 
-    private ReportedVerdict verdict(String topics) {
+    private ReportedVerdict verdict(String topicNames) {
+        boolean isConclusive = incompleteReasons.isEmpty();
         Set<ReportedAnomaly> failed =
-                incomplete.isEmpty() ? findings.found(kind -> kind == ReportedAnomaly.NOT_STORED) : Set.of();
-        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), incomplete.isEmpty());
+                isConclusive ? findings.found(kind -> kind == ReportedAnomaly.NOT_STORED) : Set.of();
+        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), isConclusive);
+
         Verdict.Outcome<ReportedAnomaly> outcome =
-                new Verdict.Outcome<>(result, findings, failed, List.copyOf(incomplete), isInterrupted);
-        return new ReportedVerdict(outcome, topics, null, said.count());
+                new Verdict.Outcome<>(result, findings, failed, List.copyOf(incompleteReasons), isInterrupted);
+        return new ReportedVerdict(outcome, topicNames, null, reported.count());
     }
 
-    // ---- The log ----
-
-    /** What a topic has since the program began. */
-    private class Topic extends ReportedRecordsCheck {
-        Topic(String name) {
-            super(name, ReportedStoredCheck.this.said, ReportedStoredCheck.this.id);
+    /** Reads the records that were appended to one topic after the program started. */
+    private class TopicScan extends ReportedRecordsCheck {
+        TopicScan(String name) {
+            super(name, ReportedStoredCheck.this.reported, ReportedStoredCheck.this.recordId);
         }
 
         @Override
-        void identified(int partition, String id) {
-            reading.record(partition, id);
+        void onIdentifiedRecord(int partition, String id) {
+            listener.record(partition, id);
         }
 
         @Override
         public long startOf(int partition) {
-            return starts.getOrDefault(new TopicPartition(topic, partition), 0L);
+            return startOffsets.getOrDefault(new TopicPartition(topic, partition), 0L);
         }
 
         @Override
-        public void begins(Admin admin, Map<TopicPartition, Long> from, Map<TopicPartition, Long> ends)
+        public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends)
                 throws Exception {
             if (new TopicQuery(admin, topic).isCompacted().orElse(false)) {
-                doubts.add(topic + " is compacted: what is missing may have been replaced");
+                caveats.add(topic + " is compacted: what is missing may have been replaced");
             }
         }
 
         @Override
         public void expired(int partition, long from, long to) {
             if (to > startOf(partition)) {
-                doubts.add("partition " + partition + " of " + topic + " begins at offset " + to
+                caveats.add("partition " + partition + " of " + topic + " begins at offset " + to
                         + ": what was before is unknown");
             }
         }
 
         @Override
         public void open(int partition, long from) {
-            doubts.add("a transaction is open in partition " + partition + " of " + topic + ", from offset " + from);
+            caveats.add("a transaction is open in partition " + partition + " of " + topic + ", from offset " + from);
         }
     }
 
     /**
-     * What may come behind that, looked for as long as the log is not proved to end: a record that only the leader has
-     * is not shown yet.
+     * Continues where an earlier scan stopped, and waits for more records or for confirmation that the log ends there.
+     * A record that only the leader has is above the high watermark, so the earlier scan couldn't see it.
      */
-    private final class Rest extends Topic {
-        private final Topic before;
+    private final class TailScan extends TopicScan {
+        private final TopicScan previous;
 
-        private Rest(Topic before) {
-            super(before.topic);
-            this.before = before;
+        private TailScan(TopicScan previous) {
+            super(previous.topic);
+            this.previous = previous;
         }
 
         @Override
         public long startOf(int partition) {
-            return before.position(partition);
+            return previous.position(partition);
         }
 
         @Override
         public long highestOf(int partition) {
-            return before.position(partition);
+            return previous.position(partition);
         }
 
         @Override
-        public void expired(int partition, long from, long to) {}
+        public void expired(int partition, long from, long to) {
+            // The earlier scan has already checked the log start offset.
+        }
 
         @Override
-        public void ended(int partition) {}
+        public void ended(int partition) {
+            // This scan asks for an offset beyond the known end, so reaching the end doesn't indicate truncation.
+        }
     }
 }

@@ -5,11 +5,11 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
 /**
- * Whether what a program says of its records is so.
+ * The result of comparing the records that a program reported as stored or processed with the log.
  *
- * @param topic where they were looked for; several are joined by commas
- * @param group that has committed them; null: they were only to be stored
- * @param said of how many records it says something
+ * @param topic the topics that were searched, separated by commas
+ * @param group the group that committed the records, or null for a check of stored records
+ * @param reportedCount the number of distinct IDs that the program reported
  */
 public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String topic, String group, long said)
         implements Verdict<ReportedAnomaly> {
@@ -33,38 +33,41 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
             columns.with("PARTITION", "in").with("OFFSET", "from");
         }
         columns.with("SAID IN LINE", "line").with("AT", "at");
+
         return List.of(Verdict.table(outcome.findings().rows(), columns));
     }
 
     @Override
     public String sentence() {
-        List<String> parts = new ArrayList<>(List.of(group == null ? ofStored() : ofProcessed()));
+        List<String> parts = new ArrayList<>(List.of(group == null ? describeStored() : describeProcessed()));
         parts.addAll(incomplete());
         return String.join("; ", parts);
     }
 
-    private String ofStored() {
-        String where = topic.isEmpty() ? "any topic" : topic;
+    private String describeStored() {
+        String topics = topic.isEmpty() ? "any topic" : topic;
         long missing = count(ReportedAnomaly.NOT_STORED);
-        long more = count(ReportedAnomaly.MORE_OFTEN);
-        String what = "records said to be stored: " + said;
+        long extraCopies = count(ReportedAnomaly.MORE_OFTEN);
+
+        String summary = "records said to be stored: " + said;
         if (missing > 0) {
-            what += "; not in " + where + ": " + missing;
+            summary += "; not in " + topics + ": " + missing;
         } else if (outcome.result() == Result.PASS) {
-            what += "; all are in " + where;
+            summary += "; all are in " + topics;
         }
-        return more == 0 ? what : what + "; more there than said: " + more;
+        return extraCopies == 0 ? summary : summary + "; more there than said: " + extraCopies;
     }
 
-    private String ofProcessed() {
+    private String describeProcessed() {
         long missing = count(ReportedAnomaly.NOT_PROCESSED);
-        long twice = count(ReportedAnomaly.PROCESSED_TWICE);
-        String what = "records of " + topic + " said to be processed: " + said;
+        long extraReports = count(ReportedAnomaly.PROCESSED_TWICE);
+
+        String summary = "records of " + topic + " said to be processed: " + said;
         if (missing > 0) {
-            what += "; others that group " + group + " committed: " + missing;
+            summary += "; others that group " + group + " committed: " + missing;
         } else if (outcome.result() == Result.PASS) {
-            what += "; group " + group + " committed no others";
+            summary += "; group " + group + " committed no others";
         }
-        return twice == 0 ? what : what + "; said again: " + twice;
+        return extraReports == 0 ? summary : summary + "; said again: " + extraReports;
     }
 }

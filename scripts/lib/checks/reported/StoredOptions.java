@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.RegexConverter;
 
-/** The options that find in a program's log what it says to be stored. */
+/** The --stored and --id-in-value options, which match a program's reports of stored records with the log. */
 public final class StoredOptions {
     @Option(
             names = "--stored",
@@ -23,15 +23,20 @@ public final class StoredOptions {
                     + " the whole value of a record without a key).")
     public Pattern idInValue;
 
-    /** Refuses patterns that cannot work, before anything runs. @param isIdNeeded whether ids are looked for */
+    /**
+     * Validates the patterns before anything runs.
+     *
+     * @param isIdNeeded whether any requested check uses record IDs
+     */
     public void requireUsable(boolean isIdNeeded) {
         if (stored != null) {
-            ReportedRecords.requireGroup("--stored", stored);
+            ReportedRecords.requireCapturingGroup("--stored", stored);
         }
         if (idInValue == null) {
             return;
         }
-        ReportedRecords.requireGroup("--id-in-value", idInValue);
+
+        ReportedRecords.requireCapturingGroup("--id-in-value", idInValue);
         if (!isIdNeeded) {
             throw new Cli.Exit(Cli.USAGE, "--id-in-value says where the ids of --stored are: add that.");
         }

@@ -10,11 +10,12 @@ import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 
-/** The option --junit: writes verdicts as build servers read them, a test case for each question. */
+/** Implements --junit, which writes verdicts as JUnit XML for CI servers, with one test case per kind of anomaly. */
 public final class JUnitReport {
-    private static final String BEGINNING = "<?xml";
-    /** The question that every check has. */
-    private static final String KNOWN = "everything is known";
+    private static final String XML_PREFIX = "<?xml";
+
+    /** The name of the test case that every check has. It passes unless the check is incomplete. */
+    private static final String COMPLETENESS_TEST = "everything is known";
 
     @Option(
             names = "--junit",
@@ -22,70 +23,80 @@ public final class JUnitReport {
             description = "Write the verdict as JUnit's XML, a test case for each question, for a build server.")
     Path file;
 
-    /** What build servers know of a test, from good to bad. */
+    /** The JUnit statuses, from best to worst. */
     private enum Status {
         PASSED,
         SKIPPED,
         ERROR,
         FAILURE;
 
-        private String word() {
+        private String elementName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
 
-    /** A question that a check answers: a test case, to a build server. @param subject what it is asked of */
-    public record TestCase(String subject, String text) {}
+    /**
+     * Identifies a JUnit test case.
+     *
+     * @param className the "classname" attribute, which names the check and usually its topic and group
+     */
+    public record TestCase(String className, String name) {}
 
-    /** @param text of one that has not passed */
-    private record TestResult(Status status, String text) {
-        /** Returns the worse answer: a topic that was made again is asked of twice. */
-        private TestResult and(TestResult other) {
+    /** The result of a test case. The report includes the message only if the test case didn't pass. */
+    private record TestResult(Status status, String message) {
+        /** A recreated topic is checked twice under the same name, so one test case can have two results. */
+        private TestResult worse(TestResult other) {
             return other.status.compareTo(status) > 0 ? other : this;
         }
     }
 
-    private final Map<TestCase, TestResult> answers = new LinkedHashMap<>();
-    private Callable<List<TestCase>> expected = List::of;
+    private final Map<TestCase, TestResult> results = new LinkedHashMap<>();
+    private Callable<List<TestCase>> expectedTestCases = List::of;
 
-    /** Refuses a file that cannot be written, or has something else. */
+    /** Exits with a usage error if the file isn't writable, or if it exists and contains something other than XML. */
     public void requireUsable() throws IOException {
         if (file == null) {
             return;
         }
-        Path folder = file.toAbsolutePath().getParent();
-        if (!Files.isDirectory(folder)) {
-            throw new Cli.Exit(Cli.USAGE, "There is no folder " + folder + " for --junit " + file + ".");
+
+        Path directory = file.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            throw new Cli.Exit(Cli.USAGE, "There is no folder " + directory + " for --junit " + file + ".");
         }
-        if (!Files.isWritable(Files.exists(file) ? file : folder)) {
+        if (!Files.isWritable(Files.exists(file) ? file : directory)) {
             throw new Cli.Exit(Cli.USAGE, "Cannot write --junit " + file + ": not allowed; name another file.");
         }
-        OwnFiles.requireOurs(Files.exists(file) ? file.toRealPath() : file, "JUnit's XML", BEGINNING);
+        OwnFiles.requireOurs(Files.exists(file) ? file.toRealPath() : file, "JUnit's XML", XML_PREFIX);
     }
 
     /**
-     * Names the questions of a check, so that the report has them whatever becomes of it: build servers compare the
-     * cases of one build with those of the last.
+     * Declares the test cases that the report must contain even if the check aborts. CI servers compare each build's
+     * test cases with the previous build's.
      *
-     * @param questions is asked if one may have no answer
+     * @param supplier lists the test cases; it is called only if some of them may lack a result
      */
-    public void expect(Callable<List<TestCase>> questions) {
-        expected = questions;
+    public void expect(Callable<List<TestCase>> supplier) {
+        expectedTestCases = supplier;
     }
 
-    /** Returns what is asked of a subject: a question for each kind of finding, and whether everything is known. */
-    public static List<TestCase> questions(String subject, Collection<? extends Findings.Kind> kinds) {
-        List<TestCase> questions = new ArrayList<>();
+    /** Returns one test case for each kind of anomaly, and one for the completeness of the check. */
+    public static List<TestCase> questions(String className, Collection<? extends Findings.Kind> kinds) {
+        List<TestCase> cases = new ArrayList<>();
         for (Findings.Kind kind : kinds) {
-            questions.add(new TestCase(subject, kind.words()));
+            cases.add(new TestCase(className, kind.words()));
         }
-        questions.add(new TestCase(subject, KNOWN));
-        return questions;
+        cases.add(new TestCase(className, COMPLETENESS_TEST));
+        return cases;
     }
 
-    /** Does a check, and writes what it says, or why it says nothing. */
-    public <V extends Verdict<?>> List<V> of(String check, Callable<List<V>> work) throws Exception {
-        return of(check, work, verdicts -> {
+    /** Returns the JUnit class name for a check of a topic. CI servers show the check as the package. */
+    public static String subject(String check, String topic) {
+        return check + "." + topic;
+    }
+
+    /** Runs a check and writes its verdicts. If the check throws, writes the error and rethrows it. */
+    public <V extends Verdict<?>> List<V> of(String check, Callable<List<V>> task) throws Exception {
+        return of(check, task, verdicts -> {
             for (Verdict<?> verdict : verdicts) {
                 add(check, verdict);
             }
@@ -95,125 +106,136 @@ public final class JUnitReport {
         });
     }
 
-    /** Does a check of another kind. @param adder adds what it says */
-    public <T> T of(String check, Callable<T> work, Consumer<T> adder) throws Exception {
+    /**
+     * Runs a check whose result isn't a list of verdicts, and writes the report.
+     *
+     * @param resultHandler adds the check's result to this report
+     */
+    public <T> T of(String check, Callable<T> task, Consumer<T> resultHandler) throws Exception {
         requireUsable();
+
         T result;
         try {
-            result = work.call();
+            result = task.call();
         } catch (Exception e) {
             answerRest(Cli.reason(e));
-            if (answers.isEmpty()) {
-                unknown(check, KNOWN, Cli.reason(e));
+            if (results.isEmpty()) {
+                unknown(check, COMPLETENESS_TEST, Cli.reason(e));
             }
             write(check);
             throw e;
         }
-        adder.accept(result);
+
+        resultHandler.accept(result);
         write(check);
         return result;
     }
 
-    /** Adds the questions that were expected, and have no answer. */
-    public void answerRest(String why) {
+    /** Reports an error for every expected test case that has no result yet. */
+    public void answerRest(String reason) {
         if (file == null) {
             return;
         }
+
         try {
-            for (TestCase question : expected.call()) {
-                answers.putIfAbsent(question, new TestResult(Status.ERROR, why));
+            for (TestCase testCase : expectedTestCases.call()) {
+                results.putIfAbsent(testCase, new TestResult(Status.ERROR, reason));
             }
-        } catch (Exception unreadable) {
-            // What a check needs to name its questions is missing: that is why it has broken off.
+        } catch (Exception ignored) {
+            // The input that lists the test cases is unreadable, which is also why the check aborted.
         }
     }
 
-    /** Adds what a check says of a topic, and of a group. */
+    /** Adds a verdict under a class name that consists of the check, the topic and the group, if there is one. */
     public void add(String check, Verdict<?> verdict) {
         Map<String, Object> fields = verdict.fields().asMap();
-        String group = fields.containsKey("group") ? "." + fields.get("group") : "";
-        addAs(subject(check, "" + fields.getOrDefault("topic", "")) + group, verdict);
+        String topic = String.valueOf(fields.getOrDefault("topic", ""));
+        String groupSuffix = fields.containsKey("group") ? "." + fields.get("group") : "";
+        addAs(subject(check, topic) + groupSuffix, verdict);
     }
 
-    /** Returns what the questions on a topic are asked of: a class of a package, to a build server. */
-    public static String subject(String check, String topic) {
-        return check + "." + topic;
-    }
-
-    /** Adds a question for each kind of finding, and one on whether everything is known. */
-    public <K extends Enum<K> & Findings.Kind> void addAs(String subject, Verdict<K> verdict) {
-        verdict.outcome().findings().counts().forEach((kind, n) -> {
-            boolean fails = verdict.outcome().failed().contains(kind);
-            Status found = fails ? Status.FAILURE : Status.SKIPPED; // a build server's word for what fails nothing
-            String why = verdict.explanation(kind);
-            String text = verdict.sentence() + (why.isEmpty() ? "" : ". " + why);
-            answer(new TestCase(subject, kind.words()), n == 0 ? Status.PASSED : found, text);
+    /** Adds one result for each kind of anomaly, and one for the completeness of the check. */
+    public <K extends Enum<K> & Findings.Kind> void addAs(String className, Verdict<K> verdict) {
+        verdict.outcome().findings().counts().forEach((kind, count) -> {
+            // JUnit has no status for warnings, so an anomaly that doesn't fail the check appears as skipped.
+            Status statusIfFound = verdict.outcome().failed().contains(kind) ? Status.FAILURE : Status.SKIPPED;
+            String explanation = verdict.explanation(kind);
+            String message = verdict.sentence() + (explanation.isEmpty() ? "" : ". " + explanation);
+            mergeResult(new TestCase(className, kind.words()), count == 0 ? Status.PASSED : statusIfFound, message);
         });
-        boolean isKnown = verdict.incomplete().isEmpty() && verdict.outcome().result() != Verdict.Result.INCOMPLETE;
-        answer(new TestCase(subject, KNOWN), isKnown ? Status.PASSED : Status.ERROR, verdict.sentence());
+
+        boolean isComplete = verdict.incomplete().isEmpty() && verdict.outcome().result() != Verdict.Result.INCOMPLETE;
+        Status completeness = isComplete ? Status.PASSED : Status.ERROR;
+        mergeResult(new TestCase(className, COMPLETENESS_TEST), completeness, verdict.sentence());
     }
 
-    /** Adds a question. @param problem null: nothing is wrong */
-    public void answer(TestCase question, String problem) {
-        answer(question, problem == null ? Status.PASSED : Status.FAILURE, problem);
+    /** Adds a test case, which passes if the failure message is null and fails otherwise. */
+    public void answer(TestCase testCase, String failureMessage) {
+        mergeResult(testCase, failureMessage == null ? Status.PASSED : Status.FAILURE, failureMessage);
     }
 
-    /** Adds a question that has no answer. */
-    public void unknown(TestCase question, String why) {
-        answer(question, Status.ERROR, why);
+    /** Adds a test case whose result couldn't be determined. */
+    public void unknown(TestCase testCase, String reason) {
+        mergeResult(testCase, Status.ERROR, reason);
     }
 
-    public void unknown(String subject, String question, String why) {
-        unknown(new TestCase(subject, question), why);
+    public void unknown(String className, String name, String reason) {
+        unknown(new TestCase(className, name), reason);
     }
 
-    private void answer(TestCase question, Status status, String text) {
-        answers.merge(question, new TestResult(status, text), TestResult::and);
+    private void mergeResult(TestCase testCase, Status status, String message) {
+        results.merge(testCase, new TestResult(status, message), TestResult::worse);
     }
 
-    // ---- The file ----
-
-    /** Writes it, if it was asked for. */
+    /** Writes the report if --junit was given. */
     public void write(String suite) throws IOException {
         if (file == null) {
             return;
         }
+
         StringWriter xml = new StringWriter();
         try {
-            XMLStreamWriter out = XMLOutputFactory.newInstance().createXMLStreamWriter(xml);
-            out.writeStartDocument("UTF-8", "1.0");
-            out.writeStartElement("testsuite");
-            out.writeAttribute("name", "kraft-lab " + suite);
-            out.writeAttribute("tests", "" + answers.size());
-            out.writeAttribute("failures", "" + count(Status.FAILURE));
-            out.writeAttribute("errors", "" + count(Status.ERROR));
-            out.writeAttribute("skipped", "" + count(Status.SKIPPED));
-            for (Map.Entry<TestCase, TestResult> one : answers.entrySet()) {
-                write(one.getKey(), one.getValue(), out);
-            }
-            out.writeEndDocument();
+            writeSuite(suite, XMLOutputFactory.newInstance().createXMLStreamWriter(xml));
         } catch (XMLStreamException e) {
             throw new IOException(e);
         }
         Files.writeString(file, xml + "\n");
     }
 
+    private void writeSuite(String suite, XMLStreamWriter out) throws XMLStreamException {
+        out.writeStartDocument("UTF-8", "1.0");
+        out.writeStartElement("testsuite");
+        out.writeAttribute("name", "kraft-lab " + suite);
+        out.writeAttribute("tests", String.valueOf(results.size()));
+        out.writeAttribute("failures", String.valueOf(count(Status.FAILURE)));
+        out.writeAttribute("errors", String.valueOf(count(Status.ERROR)));
+        out.writeAttribute("skipped", String.valueOf(count(Status.SKIPPED)));
+
+        for (Map.Entry<TestCase, TestResult> entry : results.entrySet()) {
+            writeTestCase(entry.getKey(), entry.getValue(), out);
+        }
+        out.writeEndDocument();
+    }
+
     private long count(Status status) {
-        return answers.values().stream()
-                .filter(answer -> answer.status == status)
+        return results.values().stream()
+                .filter(result -> result.status == status)
                 .count();
     }
 
-    private static void write(TestCase question, TestResult answer, XMLStreamWriter out) throws XMLStreamException {
+    private static void writeTestCase(TestCase testCase, TestResult result, XMLStreamWriter out)
+            throws XMLStreamException {
         out.writeCharacters("\n  ");
         out.writeStartElement("testcase");
-        out.writeAttribute("classname", Cli.printable(question.subject));
-        out.writeAttribute("name", Cli.printable(question.text));
-        if (answer.status != Status.PASSED) {
-            String text = Cli.printable(answer.text);
-            out.writeStartElement(answer.status.word());
-            out.writeAttribute("message", text);
-            out.writeCharacters(text); // some servers show only the one, others the other
+        out.writeAttribute("classname", Cli.printable(testCase.className));
+        out.writeAttribute("name", Cli.printable(testCase.name));
+
+        if (result.status != Status.PASSED) {
+            // Some CI servers show only the attribute, and others show only the element's text.
+            String message = Cli.printable(result.message);
+            out.writeStartElement(result.status.elementName());
+            out.writeAttribute("message", message);
+            out.writeCharacters(message);
             out.writeEndElement();
         }
         out.writeEndElement();

@@ -13,231 +13,255 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.verdict.Verdict;
 
-/** Plants what a witness may note of consumers, and expects what they skipped to be found by offset. */
+/** Checks hand-written witness ledgers, and verifies that skipped records are found at the right offsets. */
 class CommitCheckerTest {
-    private static final String HEAD = "{\"ledger\":3,\"run\":\"r\",\"consumer\":%d,\"client\":\"c%<d\"}\n";
-    private static final String OF_GROUP = "{\"consumer\":%d,\"group\":\"%s\"}\n";
+    private static final String HEADER = "{\"ledger\":3,\"run\":\"r\",\"consumer\":%d,\"client\":\"c%<d\"}\n";
+    private static final String MEMBERSHIP = "{\"consumer\":%d,\"group\":\"%s\"}\n";
     private static final String DELIVERED = "{\"consumer\":%d,\"topic\":\"t\",\"partition\":0,\"delivered\":[%d,%d]}\n";
     private static final String COMMITTED = "{\"group\":\"g\",\"topic\":\"t\",\"partition\":0,\"committed\":[%d,%d]}\n";
     private static final String END = "{\"end\":true,\"consumers\":1}\n";
 
     @TempDir
-    Path folder;
+    Path directory;
 
-    private CommitChecker check(String... lines) throws IOException {
-        Path file = folder.resolve("ledger");
+    private CommitChecker checkerFor(String... lines) throws IOException {
+        Path file = directory.resolve("ledger");
         Files.writeString(file, String.join("", lines));
         ConsumerLedger ledger = ConsumerLedger.read(List.of(file.toFile()));
-        return new CommitChecker(ledger.committed().iterator().next(), ledger);
+        return new CommitChecker(ledger.committed().get(0), ledger);
     }
 
-    /** Returns the verdict if the log has a record at each of these offsets. */
-    private static ConsumerVerdict read(CommitChecker check, long start, long end) {
+    /** Returns the verdict for a log that has a record at every offset from start (inclusive) to end (exclusive). */
+    private static ConsumerVerdict readLog(CommitChecker checker, long start, long end) {
         TopicPartition partition = new TopicPartition("t", 0);
-        check.begins(null, Map.of(partition, start), Map.of(partition, end));
-        check.expired(0, 0, start);
+        checker.begins(null, Map.of(partition, start), Map.of(partition, end));
+        checker.expired(0, 0, start);
         for (long offset = start; offset < end; offset++) {
-            check.record(new ConsumerRecord<>("t", 0, offset, new byte[0], 0L));
+            checker.record(new ConsumerRecord<>("t", 0, offset, new byte[0], 0L));
         }
-        return check.verdict();
+        return checker.verdict();
     }
 
-    private static Map<ConsumerAnomaly, Long> found(ConsumerVerdict verdict) {
-        Map<ConsumerAnomaly, Long> found =
+    private static Map<ConsumerAnomaly, Long> anomalies(ConsumerVerdict verdict) {
+        Map<ConsumerAnomaly, Long> counts =
                 new EnumMap<>(verdict.outcome().findings().counts());
-        found.values().removeIf(n -> n == 0);
-        return found;
+        counts.values().removeIf(count -> count == 0);
+        return counts;
     }
 
     @Test
-    void whatWasDeliveredInAnyOrderAndPlaceIsNotSkipped() throws IOException {
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                HEAD.formatted(2),
-                OF_GROUP.formatted(1, "g"),
-                OF_GROUP.formatted(2, "g"),
+    void acceptsDeliveriesInAnyOrderToAnyMember() throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                HEADER.formatted(2),
+                MEMBERSHIP.formatted(1, "g"),
+                MEMBERSHIP.formatted(2, "g"),
                 DELIVERED.formatted(2, 40, 100),
                 DELIVERED.formatted(1, 0, 40),
                 COMMITTED.formatted(0, 100),
                 END);
-        ConsumerVerdict verdict = check.verdict();
+
+        ConsumerVerdict verdict = checker.verdict();
+
         assertEquals(Verdict.Result.PASS, verdict.outcome().result());
-        assertEquals(Map.of(), found(verdict));
+        assertEquals(Map.of(), anomalies(verdict));
         assertEquals(100, verdict.committed());
-        assertEquals(Long.MAX_VALUE, check.startOf(0), "nothing of the log has to be read");
+        assertEquals(Long.MAX_VALUE, checker.startOf(0), "the log should not be read");
     }
 
-    /** As after auto.offset.reset=latest. */
+    /** An offset reset with auto.offset.reset=latest leaves such a gap. */
     @Test
-    void whatLiesBetweenTwoDeliveriesIsSkippedIfThereAreRecords() throws IOException {
+    void reportsGapAsSkippedOnlyIfItContainsRecords() throws IOException {
         String[] lines = {
-            HEAD.formatted(1),
-            OF_GROUP.formatted(1, "g"),
+            HEADER.formatted(1),
+            MEMBERSHIP.formatted(1, "g"),
             DELIVERED.formatted(1, 0, 40),
             DELIVERED.formatted(1, 70, 100),
             COMMITTED.formatted(0, 100),
             END
         };
-        ConsumerVerdict verdict = read(check(lines), 0, 100);
+        ConsumerVerdict verdict = readLog(checkerFor(lines), 0, 100);
+
         assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
-        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 30L), found(verdict));
+        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 30L), anomalies(verdict));
         assertEquals(40L, verdict.outcome().findings().examples().get(0).get("offset"));
 
-        CommitChecker compacted = check(lines);
+        CommitChecker compacted = checkerFor(lines);
+
         assertEquals(40, compacted.startOf(0));
         assertEquals(70, compacted.endOf(0, 100));
-        assertEquals(Verdict.Result.PASS, compacted.verdict().outcome().result(), "no record is there");
+        assertEquals(Verdict.Result.PASS, compacted.verdict().outcome().result(), "the gap contains no records");
     }
 
     @Test
-    void whatExpiredProvesNothing() throws IOException {
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
+    void isIncompleteIfUndeliveredRecordsExpired() throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
                 DELIVERED.formatted(1, 50, 100),
                 COMMITTED.formatted(20, 100),
                 END);
-        ConsumerVerdict verdict = read(check, 50, 100);
+
+        ConsumerVerdict verdict = readLog(checker, 50, 100);
+
         assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
-        assertEquals(Map.of(ConsumerAnomaly.EXPIRED, 30L), found(verdict));
+        assertEquals(Map.of(ConsumerAnomaly.EXPIRED, 30L), anomalies(verdict));
     }
 
-    /** As by a program that commits its position + 1. */
+    /** A program that commits its position plus one causes this. */
     @Test
-    void aCommitAheadOfTheLogFails() throws IOException {
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
+    void failsCommitBeyondLogEnd() throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
                 DELIVERED.formatted(1, 0, 100),
                 COMMITTED.formatted(0, 101),
                 END);
-        ConsumerVerdict verdict = read(check, 0, 100);
+
+        ConsumerVerdict verdict = readLog(checker, 0, 100);
+
         assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
-        assertEquals(Map.of(ConsumerAnomaly.AHEAD, 1L), found(verdict));
+        assertEquals(Map.of(ConsumerAnomaly.AHEAD, 1L), anomalies(verdict));
         assertTrue(verdict.limits().contains("commit the offset of the last record that was processed, plus 1."));
     }
 
     @Test
-    void deliveriesAgainAreCountedAndFailNothing() throws IOException {
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
+    void countsRedeliveriesWithoutFailing() throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
                 DELIVERED.formatted(1, 0, 60),
                 DELIVERED.formatted(1, 50, 100),
                 COMMITTED.formatted(0, 100),
                 END);
-        ConsumerVerdict verdict = check.verdict();
+
+        ConsumerVerdict verdict = checker.verdict();
+
         assertEquals(Verdict.Result.PASS, verdict.outcome().result());
-        assertEquals(Map.of(ConsumerAnomaly.TWICE, 10L), found(verdict));
+        assertEquals(Map.of(ConsumerAnomaly.TWICE, 10L), anomalies(verdict));
     }
 
-    /** Who has no group may read for this one; who has another does not. */
+    /** A consumer without a known group may read for this group, but a member of another group can't. */
     @Test
-    void whatAnotherGroupWasDeliveredDoesNotCount() throws IOException {
+    void ignoresDeliveriesToAnotherGroup() throws IOException {
         String[] lines = {
-            HEAD.formatted(1),
-            HEAD.formatted(2),
-            OF_GROUP.formatted(1, "g"),
+            HEADER.formatted(1),
+            HEADER.formatted(2),
+            MEMBERSHIP.formatted(1, "g"),
             DELIVERED.formatted(1, 50, 100),
             DELIVERED.formatted(2, 0, 50),
             COMMITTED.formatted(0, 100),
             END
         };
-        assertEquals(Map.of(), found(read(check(lines), 0, 100)));
-        lines[2] += OF_GROUP.formatted(2, "other");
-        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 50L), found(read(check(lines), 0, 100)));
+
+        assertEquals(Map.of(), anomalies(readLog(checkerFor(lines), 0, 100)));
+
+        lines[2] += MEMBERSHIP.formatted(2, "other");
+
+        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 50L), anomalies(readLog(checkerFor(lines), 0, 100)));
     }
 
-    /** As by {@code cat a.jsonl b.jsonl}: each counts its consumers from 1. */
+    /** After {@code cat a.jsonl b.jsonl}, each of the two ledgers numbers its consumers from 1. */
     @Test
-    void ledgersThatWereJoinedAreReadAsTheyWere() throws IOException {
+    void readsConcatenatedLedgersSeparately() throws IOException {
         String[] lines = {
-            HEAD.formatted(1),
-            OF_GROUP.formatted(1, "other"),
+            HEADER.formatted(1),
+            MEMBERSHIP.formatted(1, "other"),
             DELIVERED.formatted(1, 0, 100),
             END,
-            HEAD.formatted(1),
-            OF_GROUP.formatted(1, "g"),
+            HEADER.formatted(1),
+            MEMBERSHIP.formatted(1, "g"),
             DELIVERED.formatted(1, 50, 100),
             COMMITTED.formatted(0, 100),
             END
         };
-        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 50L), found(read(check(lines), 0, 100)));
+
+        assertEquals(Map.of(ConsumerAnomaly.SKIPPED, 50L), anomalies(readLog(checkerFor(lines), 0, 100)));
+
         lines[3] = "";
+
         assertEquals(
-                Verdict.Result.INCOMPLETE, read(check(lines), 0, 100).outcome().result(), "the first has no end");
+                Verdict.Result.INCOMPLETE,
+                readLog(checkerFor(lines), 0, 100).outcome().result(),
+                "the first ledger lacks its end line");
     }
 
-    /** One of them may have read for the other group. */
+    /** One of the two deliveries may have been for the other group. */
     @Test
-    void deliveriesToANameInTwoGroupsAreNotCountedAgain() throws IOException {
-        for (String other : List.of("other", "")) {
-            CommitChecker check = check(
-                    HEAD.formatted(1),
-                    OF_GROUP.formatted(1, "g"),
-                    OF_GROUP.formatted(1, other),
+    void countsNoRedeliveriesForClientIdInTwoGroups() throws IOException {
+        for (String otherGroup : List.of("other", "")) {
+            CommitChecker checker = checkerFor(
+                    HEADER.formatted(1),
+                    MEMBERSHIP.formatted(1, "g"),
+                    MEMBERSHIP.formatted(1, otherGroup),
                     DELIVERED.formatted(1, 0, 100),
                     DELIVERED.formatted(1, 0, 100),
                     COMMITTED.formatted(0, 100),
                     END);
-            assertEquals(Map.of(), found(check.verdict()));
+            assertEquals(Map.of(), anomalies(checker.verdict()));
         }
     }
 
-    /** As with auto.offset.reset=latest, which is the default. */
+    /** A new group starts after the existing records with the default, auto.offset.reset=latest. */
     @Test
-    void whatWasThereBeforeAGroupBeganIsSaidAndFailsNothing() throws IOException {
-        String began = "{'group':'g','topic':'t','partition':0,'topicId':'x','began':50}\n".replace('\'', '"');
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
-                began,
-                began.replace("\"partition\":0", "\"partition\":1").replace("50", "7"),
+    void reportsRecordsBeforeStartOffsetWithoutFailing() throws IOException {
+        String startLine = "{'group':'g','topic':'t','partition':0,'topicId':'x','began':50}\n".replace('\'', '"');
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
+                startLine,
+                startLine.replace("\"partition\":0", "\"partition\":1").replace("50", "7"),
                 DELIVERED.formatted(1, 50, 100),
                 COMMITTED.formatted(50, 100),
                 END);
-        check.begins(null, Map.of(new TopicPartition("t", 1), 0L), Map.of());
-        ConsumerVerdict verdict = read(check, 20, 100);
+
+        checker.begins(null, Map.of(new TopicPartition("t", 1), 0L), Map.of());
+        ConsumerVerdict verdict = readLog(checker, 20, 100);
+
         assertEquals(Verdict.Result.PASS, verdict.outcome().result());
-        assertEquals(37, verdict.neverRead(), "the first 20 were deleted, and 7 are where it committed nothing");
+        assertEquals(37, verdict.neverRead(), "expected offsets 20 to 49 of partition 0, and 7 offsets of partition 1");
         assertTrue(verdict.limits().contains("began after 37 offsets of t that it never reads"), verdict.limits());
     }
 
     @ParameterizedTest
     @CsvSource({"40, INCOMPLETE", "60, PASS"})
-    void aCommitWhoseAnswerIsLostMayHaveLeftOutWhatWasNotDelivered(int delivered, Verdict.Result result)
+    void isIncompleteIfUncertainCommitCoversUndeliveredOffsets(int delivered, Verdict.Result result)
             throws IOException {
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
                 DELIVERED.formatted(1, 0, delivered),
                 COMMITTED.formatted(0, 40),
                 COMMITTED.formatted(40, 60).replace("committed", "unanswered"),
                 END);
-        assertEquals(result, check.verdict().outcome().result());
+
+        assertEquals(result, checker.verdict().outcome().result());
     }
 
     @Test
-    void aLedgerWithoutItsEndAccusesNobody() throws IOException {
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
+    void isIncompleteIfLedgerLacksEndLine() throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
                 DELIVERED.formatted(1, 0, 50),
                 COMMITTED.formatted(0, 100));
-        assertEquals(Verdict.Result.INCOMPLETE, read(check, 0, 100).outcome().result());
+
+        assertEquals(
+                Verdict.Result.INCOMPLETE, readLog(checker, 0, 100).outcome().result());
     }
 
-    /** Earlier releases noted no ids of topics with what was delivered. */
+    /** Earlier releases recorded deliveries without a topic ID. */
     @Test
-    void deliveriesOfATopicThatIsGoneProveNothingOfItsSuccessor() throws IOException {
+    void isIncompleteIfDeliveriesMayBelongToDeletedTopic() throws IOException {
         String committed = COMMITTED.formatted(0, 100).replace("}", ",\"topicId\":\"%s\"}");
-        CommitChecker check = check(
-                HEAD.formatted(1),
-                OF_GROUP.formatted(1, "g"),
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
                 DELIVERED.formatted(1, 0, 100),
                 committed.formatted("before"),
                 committed.formatted("now"),
                 END);
-        assertEquals(Verdict.Result.INCOMPLETE, check.verdict().outcome().result());
+
+        assertEquals(Verdict.Result.INCOMPLETE, checker.verdict().outcome().result());
     }
 }

@@ -8,14 +8,14 @@ import scripts.lib.checks.log.TopicReader;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 
-/** What the judges say of a ledger and of topics whose contents are known. */
+/** Runs the delivery and commit checks on a witness ledger, reading from in-memory topics instead of a cluster. */
 public final class ModelledVerdicts {
     /**
-     * A verdict.
+     * The parts of a verdict that tests compare with a simulation.
      *
-     * @param what the topic, or the group and the topic
-     * @param isGone whether it is of a topic that was deleted since
-     * @param counts by the names of anomalies, if there are any
+     * @param subject the topic, preceded by the group in a verdict about commits
+     * @param isTopicDeleted whether the topic was deleted before the check
+     * @param counts the nonzero counts, by the name of the anomaly's enum constant
      */
     public record Said(String what, boolean isGone, String verdict, Map<String, Long> counts, List<String> incomplete) {
         public long count(String anomaly) {
@@ -25,52 +25,56 @@ public final class ModelledVerdicts {
 
     private ModelledVerdicts() {}
 
-    /** @param topics by name */
-    public static List<Said> of(File ledger, Map<String, ModelledTopic> topics) throws Exception {
-        List<Said> said = new ArrayList<>();
+    /** Returns the verdicts for all producers, followed by the verdicts for all groups. */
+    public static List<Said> of(File ledger, Map<String, ModelledTopic> topicsByName) throws Exception {
+        List<Said> summaries = new ArrayList<>();
+
         Map<List<String>, DeliveryChecker> checkers = new LinkedHashMap<>();
         for (ProducerLedger producer : LedgerReader.read(ledger)) {
             checkers.computeIfAbsent(List.of(producer.topic, "" + producer.topicId), topic -> new DeliveryChecker())
                     .add(producer);
         }
         for (DeliveryChecker checker : checkers.values()) {
-            read(checker, topics);
-            said.add(said(checker.topic, isGone(checker, topics), checker.verdict()));
+            read(checker, topicsByName);
+            summaries.add(summarize(checker.topic, wasTopicDeleted(checker, topicsByName), checker.verdict()));
         }
+
         ConsumerLedger consumers = ConsumerLedger.read(List.of(ledger));
-        for (ConsumerLedger.Committed committed : consumers.committed()) {
-            CommitChecker check = new CommitChecker(committed, consumers);
-            if (check.isEmpty()) {
+        for (ConsumerLedger.GroupCommits commits : consumers.committed()) {
+            CommitChecker checker = new CommitChecker(commits, consumers);
+            if (checker.hasNothingToCheck()) {
                 continue;
             }
-            if (check.isToBeRead()) {
-                read(check, topics);
+            if (checker.needsLog()) {
+                read(checker, topicsByName);
             }
-            said.add(said(committed.group + " " + check.topic, isGone(check, topics), check.verdict()));
+            summaries.add(summarize(
+                    commits.group + " " + checker.topic, wasTopicDeleted(checker, topicsByName), checker.verdict()));
         }
-        return said;
+        return summaries;
     }
 
-    private static boolean isGone(LogCheck check, Map<String, ModelledTopic> topics) {
-        ModelledTopic topic = topics.get(check.topic);
-        return topic == null || check.topicId != null && !check.topicId.equals(topic.id());
+    private static boolean wasTopicDeleted(LogCheck check, Map<String, ModelledTopic> topicsByName) {
+        ModelledTopic topic = topicsByName.get(check.topic);
+        return topic == null || (check.topicId != null && !check.topicId.equals(topic.id()));
     }
 
-    private static void read(LogCheck check, Map<String, ModelledTopic> topics) throws Exception {
-        if (isGone(check, topics)) {
+    private static void read(LogCheck check, Map<String, ModelledTopic> topicsByName) throws Exception {
+        if (wasTopicDeleted(check, topicsByName)) {
             check.incomplete.add("the topic was deleted and made again since");
         } else {
-            TopicReader.read(topics.get(check.topic), check);
+            TopicReader.read(topicsByName.get(check.topic), check);
         }
     }
 
-    private static <K extends Enum<K> & Findings.Kind> Said said(String what, boolean isGone, Verdict<K> verdict) {
-        Map<String, Long> found = new TreeMap<>();
-        verdict.outcome().findings().counts().forEach((kind, n) -> {
-            if (n > 0) {
-                found.put(kind.name(), n);
+    private static <K extends Enum<K> & Findings.Kind> Said summarize(
+            String subject, boolean isDeleted, Verdict<K> verdict) {
+        Map<String, Long> counts = new TreeMap<>();
+        verdict.outcome().findings().counts().forEach((kind, count) -> {
+            if (count > 0) {
+                counts.put(kind.name(), count);
             }
         });
-        return new Said(what, isGone, verdict.verdict(), found, verdict.incomplete());
+        return new Said(subject, isDeleted, verdict.verdict(), counts, verdict.incomplete());
     }
 }

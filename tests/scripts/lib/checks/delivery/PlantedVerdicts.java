@@ -5,32 +5,29 @@ import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 
-/** Verdicts for tests of what is made of them. */
+/** Builds verdicts with given results, for tests of the code that reports them. */
 public final class PlantedVerdicts {
     private PlantedVerdicts() {}
 
-    /** Returns a verdict on ten records that were acknowledged, of which some are lost. */
+    /** Returns a verdict for ten acknowledged records, of which the given number were lost. */
     public static DeliveryVerdict lost(String topic, long lost) {
         return lost(topic, lost, 10);
     }
 
     public static DeliveryVerdict lost(String topic, long lost, long acknowledged) {
-        return lost(topic, acknowledged, evidence(null, lost));
+        return deliveryVerdict(topic, acknowledged, evidence(null, lost));
     }
 
     public static DeliveryVerdict afterPowerCut(String topic, long lost, long acknowledged) {
         return lost(topic, lost, acknowledged).afterPowerCut();
     }
 
-    /** Returns a verdict on a thousand records of clients of a witness. @param lost by their acks */
-    public static DeliveryVerdict witnessed(String topic, Map<String, Long> lost) {
-        return lost(
-                topic,
-                1000,
-                lost.entrySet().stream()
-                        .map(client -> evidence(
-                                new ClientSettings("librdkafka 2.3", client.getKey(), false), client.getValue()))
-                        .toArray(Evidence[]::new));
+    /** Returns a verdict for 1,000 records that passed through the witness proxy, with one client per acks value. */
+    public static DeliveryVerdict witnessed(String topic, Map<String, Long> lostByAcks) {
+        Evidence[] producers = lostByAcks.entrySet().stream()
+                .map(entry -> evidence(new ClientSettings("librdkafka 2.3", entry.getKey(), false), entry.getValue()))
+                .toArray(Evidence[]::new);
+        return deliveryVerdict(topic, 1000, producers);
     }
 
     private static Evidence evidence(ClientSettings client, long lost) {
@@ -43,10 +40,11 @@ public final class PlantedVerdicts {
                 false);
     }
 
-    private static DeliveryVerdict lost(String topic, long acknowledged, Evidence... producers) {
+    private static DeliveryVerdict deliveryVerdict(String topic, long acknowledged, Evidence... producers) {
         long lost = Stream.of(producers)
-                .mapToLong(producer -> producer.found().get(Anomaly.LOST))
+                .mapToLong(producer -> producer.anomalyCounts().get(Anomaly.LOST))
                 .sum();
+
         return new DeliveryVerdict(
                 outcome(lost),
                 new DeliveryVerdict.Scope(
@@ -57,7 +55,7 @@ public final class PlantedVerdicts {
                 Map.of());
     }
 
-    /** Returns a verdict on a load of which nothing is lost. */
+    /** Returns a verdict for a load test that lost no records. */
     public static LoadVerdict load(String topic) {
         return load(topic, 0, 5);
     }
@@ -80,11 +78,12 @@ public final class PlantedVerdicts {
                 Verdict.Result.of(lost > 0, true), findings, findings.found(kind -> true), List.of(), false);
     }
 
-    /** Returns a verdict on a group that has skipped some of a thousand records. */
+    /** Returns a verdict for a group that skipped the given number out of 1,000 records. */
     public static ConsumerVerdict skipped(String group, String topic, long skipped) {
         Findings<ConsumerAnomaly> findings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
         findings.count(ConsumerAnomaly.SKIPPED, skipped);
         Set<ConsumerAnomaly> failed = EnumSet.of(ConsumerAnomaly.SKIPPED);
+
         return new ConsumerVerdict(
                 new Verdict.Outcome<>(Verdict.Result.FAIL, findings, failed, List.of(), false),
                 group,

@@ -8,32 +8,36 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import support.PlantedRun;
 
-/** Tests that a check of a run's ledger knows of its power cut as the lab did, and takes no other for one. */
+/** Tests that a later check of a lab's ledger detects the run's power cut, and ignores events of unrelated runs. */
 class PowerCutsTest {
     @TempDir
-    Path folder;
+    Path directory;
 
-    private boolean explains(PlantedRun run, String ledger) throws Exception {
-        run.write(folder);
-        return PowerCuts.mayAllHaveLostPower(folder.resolve(ledger).toFile(), null);
+    private boolean powerCutExplainsLoss(PlantedRun run, String ledgerName) throws Exception {
+        run.write(directory);
+        return PowerCuts.mayAllHaveLostPower(directory.resolve(ledgerName).toFile(), null);
     }
 
-    private static PlantedRun lab() {
+    private static PlantedRun labRun() {
         return new PlantedRun().experiment("power");
     }
 
     @Test
-    void asManyAsHaveToHaveARecordWereWithoutPowerAtOnce() throws Exception {
-        assertTrue(explains(lab().powerCut(1, 1).powerCut(1, 2), "load-ledger.jsonl"));
-        assertFalse(explains(lab().powerCut(1, 1), "load-ledger.jsonl"));
-        assertFalse(explains(lab().powerCut(1, 1).restored(5, 1).powerCut(9, 2), "ledger.jsonl"));
+    void requiresMinInSyncReplicasWithoutPowerAtOnce() throws Exception {
+        assertTrue(powerCutExplainsLoss(labRun().powerCut(1, 1).powerCut(1, 2), "load-ledger.jsonl"));
+        assertFalse(powerCutExplainsLoss(labRun().powerCut(1, 1), "load-ledger.jsonl"));
+        assertFalse(powerCutExplainsLoss(labRun().powerCut(1, 1).restored(5, 1).powerCut(9, 2), "ledger.jsonl"));
     }
 
     @Test
-    void eventsOfOthersDecideNothing() throws Exception {
-        assertFalse(explains(new PlantedRun().powerCut(1, 1).powerCut(1, 2), "ledger.jsonl"), "min ISR is unknown");
-        assertFalse(explains(lab().powerCut(1, 1).powerCut(1, 2), "mine.jsonl"));
-        File named = folder.resolve("events.jsonl").toFile();
-        assertTrue(PowerCuts.mayAllHaveLostPower(new File("mine.jsonl"), named));
+    void ignoresEventsThatMayBelongToAnotherRun() throws Exception {
+        assertFalse(
+                powerCutExplainsLoss(new PlantedRun().powerCut(1, 1).powerCut(1, 2), "ledger.jsonl"),
+                "min ISR is unknown");
+        assertFalse(powerCutExplainsLoss(labRun().powerCut(1, 1).powerCut(1, 2), "mine.jsonl"));
+
+        File explicitEvents = directory.resolve("events.jsonl").toFile();
+
+        assertTrue(PowerCuts.mayAllHaveLostPower(new File("mine.jsonl"), explicitEvents));
     }
 }

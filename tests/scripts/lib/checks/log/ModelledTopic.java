@@ -11,29 +11,31 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
 import org.apache.kafka.common.record.TimestampType;
 
-/** A topic whose contents are known. It is read as one of a cluster is, and nothing of it changes meanwhile. */
+/** An immutable in-memory topic that gives a check the same callbacks as a topic on a cluster. */
 public record ModelledTopic(String name, String id, List<Log> logs) implements TopicSource {
-    /** What is at an offset. @param value null: a marker, which is no record */
+    /** The entry at one offset. A null value denotes a transaction marker, which consumers don't receive. */
     public record Row(long timestamp, String key, String value, boolean isCommitted) {}
 
-    /** A partition. @param start the first offset that is not deleted */
+    /** One partition. The rows begin at offset 0, but those before the log start offset count as deleted. */
     public record Log(int start, List<Row> rows) {}
 
-    /** Returns an admin client that knows how a topic is cleaned up; null: it may not know. */
+    /** Returns an admin client that describes the topic's cleanup policy, or denies access if the policy is null. */
     public static Admin admin(String topic, String cleanupPolicy) {
-        KafkaFutureImpl<Config> answer = new KafkaFutureImpl<>();
+        KafkaFutureImpl<Config> config = new KafkaFutureImpl<>();
         if (cleanupPolicy == null) {
-            answer.completeExceptionally(new org.apache.kafka.common.errors.TopicAuthorizationException(Set.of(topic)));
+            config.completeExceptionally(new TopicAuthorizationException(Set.of(topic)));
         } else {
-            answer.complete(new Config(List.of(new ConfigEntry("cleanup.policy", cleanupPolicy))));
+            config.complete(new Config(List.of(new ConfigEntry("cleanup.policy", cleanupPolicy))));
         }
-        Map<ConfigResource, KafkaFuture<Config>> answers =
-                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), answer);
-        Object result = new DescribeConfigsResult(answers) {};
+
+        Map<ConfigResource, KafkaFuture<Config>> configs =
+                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), config);
+        Object result = new DescribeConfigsResult(configs) {};
         return (Admin) Proxy.newProxyInstance(
                 Admin.class.getClassLoader(), new Class<?>[] {Admin.class}, (proxy, method, args) -> {
                     assertEquals("describeConfigs", method.getName());
@@ -50,40 +52,46 @@ public record ModelledTopic(String name, String id, List<Log> logs) implements T
     public Offsets offsets() {
         Map<TopicPartition, Long> starts = new HashMap<>();
         Map<TopicPartition, Long> ends = new HashMap<>();
-        for (int p = 0; p < logs.size(); p++) {
-            starts.put(new TopicPartition(name, p), (long) logs.get(p).start);
-            ends.put(new TopicPartition(name, p), (long) logs.get(p).rows.size());
+        for (int partition = 0; partition < logs.size(); partition++) {
+            starts.put(new TopicPartition(name, partition), (long) logs.get(partition).start);
+            ends.put(new TopicPartition(name, partition), (long)
+                    logs.get(partition).rows.size());
         }
         return new Offsets(Set.copyOf(starts.keySet()), starts, ends, new HashMap<>(ends));
     }
 
     @Override
-    public void read(LogCheck view, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> to) {
-        to.forEach((partition, end) -> {
-            int p = partition.partition();
-            List<Row> rows = logs.get(p).rows;
-            long first = Math.max(starts.get(partition), Math.min(end, view.startOf(p)));
-            long target = Math.max(view.endOf(p, end), view.highestOf(p) + 1);
-            view.expired(p, 0, starts.get(partition));
-            view.reached(p, first);
-            if (first >= target) {
-                return;
-            }
-            for (long o = first; o < Math.min(target, rows.size()); o++) {
-                Row row = rows.get((int) o);
-                boolean isSeen = row.isCommitted || view.isolation().equals("read_uncommitted");
-                if (isSeen && row.value != null) {
-                    view.record(record(p, o, row, view));
-                }
-            }
-            view.reached(p, Math.min(target, rows.size()));
-            if (target > rows.size()) {
-                view.endsAt(p, rows.size());
-            }
-        });
+    public void read(LogCheck check, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+        ends.forEach((partition, end) -> readPartition(check, partition.partition(), starts.get(partition), end));
     }
 
-    private ConsumerRecord<byte[], Long> record(int partition, long offset, Row row, LogCheck view) {
+    private void readPartition(LogCheck check, int partition, long logStart, long end) {
+        List<Row> rows = logs.get(partition).rows;
+        long first = Math.max(logStart, Math.min(end, check.startOf(partition)));
+        long target = Math.max(check.endOf(partition, end), check.highestOf(partition) + 1);
+
+        check.expired(partition, 0, logStart);
+        check.reached(partition, first);
+        if (first >= target) {
+            return;
+        }
+
+        long readableEnd = Math.min(target, rows.size());
+        for (long offset = first; offset < readableEnd; offset++) {
+            Row row = rows.get((int) offset);
+            boolean isVisible = row.isCommitted || check.isolation().equals("read_uncommitted");
+            if (isVisible && row.value != null) {
+                check.record(toRecord(partition, offset, row, check));
+            }
+        }
+
+        check.reached(partition, readableEnd);
+        if (target > rows.size()) {
+            check.endsAt(partition, rows.size());
+        }
+    }
+
+    private ConsumerRecord<byte[], Long> toRecord(int partition, long offset, Row row, LogCheck check) {
         return new ConsumerRecord<>(
                 name,
                 partition,
@@ -93,7 +101,7 @@ public record ModelledTopic(String name, String id, List<Log> logs) implements T
                 0,
                 0,
                 row.key == null ? null : row.key.getBytes(StandardCharsets.UTF_8),
-                view.valueOf(ByteBuffer.wrap(row.value.getBytes(StandardCharsets.UTF_8))),
+                check.valueOf(ByteBuffer.wrap(row.value.getBytes(StandardCharsets.UTF_8))),
                 new RecordHeaders(),
                 Optional.of(0));
     }

@@ -10,47 +10,50 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Whether lines are written at once: else those of a program that was killed may be lost, and nobody is accused. */
+/** Tests the detection of buffered output. A killed program loses its buffered lines, which must not fail a check. */
 class ProgramOutputTest {
-    /** A program that writes as many lines at a time, with so many milliseconds in between. */
-    private static boolean isAtOnce(int writes, int linesEach, int pauseMs) throws IOException {
-        byte[] lines = "done 12345\n".repeat(linesEach).getBytes(StandardCharsets.UTF_8);
+    /** Simulates a program that pauses before each write, and returns whether its output counts as unbuffered. */
+    private static boolean isUnbuffered(int writes, int linesPerWrite, int pauseMs) throws IOException {
+        byte[] lines = "done 12345\n".repeat(linesPerWrite).getBytes(StandardCharsets.UTF_8);
         InputStream in = new InputStream() {
-            private int written;
+            private int writesDone;
 
             @Override
             public int read() {
-                throw new AssertionError("lines are read in blocks");
+                throw new AssertionError("the output should be read in blocks");
             }
 
             @Override
-            public int read(byte[] to, int from, int length) {
-                if (written++ == writes) {
+            public int read(byte[] buffer, int offset, int length) {
+                if (writesDone++ == writes) {
                     return -1;
                 }
-                long end = System.nanoTime() + pauseMs * 1_000_000L;
-                while (System.nanoTime() < end) {
-                    LockSupport.parkNanos(end - System.nanoTime());
+
+                long deadlineNanos = System.nanoTime() + pauseMs * 1_000_000L;
+                while (System.nanoTime() < deadlineNanos) {
+                    LockSupport.parkNanos(deadlineNanos - System.nanoTime());
                 }
-                System.arraycopy(lines, 0, to, from, lines.length);
+
+                System.arraycopy(lines, 0, buffer, offset, lines.length);
                 return lines.length;
             }
         };
-        ProgramOutput output =
-                new ProgramOutput(List.of(new ReportedRecords("--processed", Pattern.compile("done (\\d+)"))), true);
+
+        ReportedRecords reported = new ReportedRecords("--processed", Pattern.compile("done (\\d+)"));
+        ProgramOutput output = new ProgramOutput(List.of(reported), ProgramOutput.Source.LIVE);
         output.read(in, OutputStream.nullOutputStream());
-        return output.isAtOnce();
+        return output.isUnbuffered();
     }
 
     @ParameterizedTest
     @CsvSource({
-        "20, 1, 10, true", // a line at a time
-        "5, 1, 10, false", // too few to be sure
-        "20, 50, 10, false", // what has come together in some time
-        "4, 1000, 0, false", // blocks
-        "0, 1, 0, true" // says nothing, and so has lost nothing that counts
+        "20, 1, 10, true", // Each write contains one line.
+        "5, 1, 10, false", // There are too few writes to be sure.
+        "20, 50, 10, false", // The program flushes on a timer.
+        "4, 1000, 0, false", // The program flushes full blocks.
+        "0, 1, 0, true" // A stream without reports can't lose any.
     })
-    void linesThatAreHeldBackAreKnown(int writes, int linesEach, int pauseMs, boolean isAtOnce) throws Exception {
-        assertEquals(isAtOnce, isAtOnce(writes, linesEach, pauseMs));
+    void detectsBufferedOutput(int writes, int linesPerWrite, int pauseMs, boolean expected) throws Exception {
+        assertEquals(expected, isUnbuffered(writes, linesPerWrite, pauseMs));
     }
 }

@@ -3,10 +3,12 @@ package scripts.lib.checks.reported;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.*;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import scripts.lib.checks.log.LogCheck;
@@ -18,17 +20,19 @@ import scripts.lib.checks.log.TopicSource;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 
-/** What a program says to be stored, against topics whose contents are known. */
+/** Compares the records that a program reports as stored with in-memory topics. */
 class ReportedStoredCheckTest {
-    private static final String STORED = "order (\\S+) stored";
+    private static final String STORED_PATTERN = "order (\\S+) stored";
 
-    private static ReportedRecords said(String pattern, String log) throws Exception {
-        ReportedRecords said = new ReportedRecords("--stored", Pattern.compile(pattern));
-        byte[] bytes = log.getBytes(StandardCharsets.UTF_8);
-        new ProgramOutput(List.of(said), false).read(new ByteArrayInputStream(bytes), OutputStream.nullOutputStream());
-        return said;
+    private static ReportedRecords collectReports(String pattern, String output) throws Exception {
+        ReportedRecords reported = new ReportedRecords("--stored", Pattern.compile(pattern));
+        byte[] bytes = output.getBytes(StandardCharsets.UTF_8);
+        new ProgramOutput(List.of(reported), ProgramOutput.Source.RECORDED)
+                .read(new ByteArrayInputStream(bytes), OutputStream.nullOutputStream());
+        return reported;
     }
 
+    /** Builds a partition from records that are written as "key=value", or as "value" if they have no key. */
     private static Log log(int start, String... records) {
         List<Row> rows = new ArrayList<>();
         for (String record : records) {
@@ -38,25 +42,30 @@ class ReportedStoredCheckTest {
         return new Log(start, rows);
     }
 
-    private static ReportedVerdict check(String log, String idInValue, Map<String, Log> topics) throws Exception {
-        return check(log, idInValue, topics, "delete", Map.of());
+    private static ReportedVerdict check(String output, String idInValue, Map<String, Log> topics) throws Exception {
+        return check(output, idInValue, topics, "delete", Map.of());
     }
 
     private static ReportedVerdict check(
-            String log, String idInValue, Map<String, Log> topics, String cleanup, Map<TopicPartition, Long> starts)
+            String output,
+            String idInValue,
+            Map<String, Log> topics,
+            String cleanupPolicy,
+            Map<TopicPartition, Long> starts)
             throws Exception {
         RecordId id = new RecordId(idInValue == null ? null : Pattern.compile(idInValue));
         ReportedRecordsCheck.Reader reader = check -> {
             ModelledTopic topic = new ModelledTopic(check.topic, "id", List.of(topics.get(check.topic)));
-            TopicReader.read(new Cleaned(topic, cleanup), check);
+            TopicReader.read(new TopicWithPolicy(topic, cleanupPolicy), check);
         };
-        return new ReportedStoredCheck(said(STORED, log), id, starts, reader).check(new TreeSet<>(topics.keySet()));
+        return new ReportedStoredCheck(collectReports(STORED_PATTERN, output), id, starts, reader)
+                .check(new TreeSet<>(topics.keySet()));
     }
 
-    /** A topic that is cleaned up in another way. */
-    private record Cleaned(ModelledTopic topic, String policy) implements TopicSource {
+    /** Overrides the cleanup policy of an in-memory topic. */
+    private record TopicWithPolicy(ModelledTopic topic, String policy) implements TopicSource {
         @Override
-        public org.apache.kafka.clients.admin.Admin admin() {
+        public Admin admin() {
             return ModelledTopic.admin(topic.name(), policy);
         }
 
@@ -66,92 +75,109 @@ class ReportedStoredCheckTest {
         }
 
         @Override
-        public void read(LogCheck view, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> to) {
-            topic.read(view, starts, to);
+        public void read(LogCheck check, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+            topic.read(check, starts, ends);
         }
     }
 
-    private static String judged(ReportedVerdict verdict) {
+    private static String summarize(ReportedVerdict verdict) {
         return verdict.outcome().result() + ": " + verdict.sentence();
     }
 
     @Test
-    void whatIsMissingIsNamed() throws Exception {
+    void reportsIdAndLineOfMissingRecord() throws Exception {
         ReportedVerdict verdict = check(
                 "order a stored\nretrying\norder b stored\norder c stored\n",
                 null,
                 Map.of("orders", log(0, "a=1 piece", "c=2 pieces")));
-        assertEquals("FAIL: records said to be stored: 3; not in orders: 1", judged(verdict));
+
+        assertEquals("FAIL: records said to be stored: 3; not in orders: 1", summarize(verdict));
+
         Map<String, Object> example = verdict.outcome().findings().examples().get(0);
+
         assertEquals(List.of("b", 3L), List.of(example.get("id"), example.get("line")));
     }
 
     @Test
-    void theWholeValueIsTheIdOfARecordWithoutAKey() throws Exception {
+    void usesValueAsIdIfRecordHasNoKey() throws Exception {
         ReportedVerdict verdict = check("order a stored\n", null, Map.of("orders", log(0, "a")));
-        assertEquals("PASS: records said to be stored: 1; all are in orders", judged(verdict));
+
+        assertEquals("PASS: records said to be stored: 1; all are in orders", summarize(verdict));
     }
 
-    /** Python writes a space behind a colon; and the id may be a part of another text. */
+    /** Python's JSON has a space after each colon, and here the ID also occurs inside another field. */
     @Test
-    void thePatternThatIsNamedFindsTheId() throws Exception {
+    void suggestsPatternDespiteSpacesAndPartialMatches() throws Exception {
         Map<String, Log> topics = Map.of("orders", log(0, "k={\"customer\": \"c-75\", \"id\": \"5\", \"n\": 1}"));
-        ReportedVerdict without = check("order 5 stored\n", null, topics);
+        ReportedVerdict withoutPattern = check("order 5 stored\n", null, topics);
         String pattern = "\"id\": \"([^\"]+)";
-        assertTrue(without.sentence().endsWith("; try --id-in-value '" + pattern + "'"), without.sentence());
+
+        assertTrue(
+                withoutPattern.sentence().endsWith("; try --id-in-value '" + pattern + "'"), withoutPattern.sentence());
         assertEquals(
                 Verdict.Result.PASS,
                 check("order 5 stored\n", pattern, topics).outcome().result());
     }
 
     @Test
-    void anIdInTheValueIsFoundAndOtherwiseThePatternForItIsNamed() throws Exception {
+    void suggestsPatternIfIdIsInValue() throws Exception {
         Map<String, Log> topics = Map.of("orders", log(0, "k={\"n\":1,\"id\":\"a\"}", "k={\"n\":2,\"id\":\"b\"}"));
-        String lines = "order a stored\norder b stored\n";
-        ReportedVerdict without = check(lines, null, topics);
-        assertEquals(Verdict.Result.INCOMPLETE, without.outcome().result());
+        String output = "order a stored\norder b stored\n";
+        ReportedVerdict withoutPattern = check(output, null, topics);
+
+        assertEquals(Verdict.Result.INCOMPLETE, withoutPattern.outcome().result());
+
         String pattern = "\"id\":\"([^\"]+)";
-        assertTrue(without.sentence().endsWith("; try --id-in-value '" + pattern + "'"), without.sentence());
+
+        assertTrue(
+                withoutPattern.sentence().endsWith("; try --id-in-value '" + pattern + "'"), withoutPattern.sentence());
         assertEquals(
-                Verdict.Result.PASS, check(lines, pattern, topics).outcome().result());
+                Verdict.Result.PASS, check(output, pattern, topics).outcome().result());
     }
 
     @Test
-    void aRecordInAnyOfSeveralTopicsIsStored() throws Exception {
+    void acceptsRecordInAnyOfSeveralTopics() throws Exception {
         Map<String, Log> topics = Map.of("audit", log(0, "b=2", "a=1"), "orders", log(0, "a=1"));
         ReportedVerdict verdict = check("order a stored\norder b stored\n", null, topics);
-        assertEquals("PASS: records said to be stored: 2; all are in audit, orders", judged(verdict));
+
+        assertEquals("PASS: records said to be stored: 2; all are in audit, orders", summarize(verdict));
     }
 
     @Test
-    void copiesAreCountedAndFailNothing() throws Exception {
+    void countsDuplicatesWithoutFailing() throws Exception {
         ReportedVerdict verdict = check("order a stored\n", null, Map.of("orders", log(0, "a=1", "a=1", "a=1")));
+
         assertEquals(Verdict.Result.PASS, verdict.outcome().result());
         assertEquals(2, verdict.count(ReportedAnomaly.MORE_OFTEN));
     }
 
     @Test
-    void recordsOfEarlierRunsDoNotCount() throws Exception {
+    void ignoresRecordsFromEarlierRuns() throws Exception {
         Map<TopicPartition, Long> starts = Map.of(new TopicPartition("orders", 0), 1L);
         Map<String, Log> topics = Map.of("orders", log(0, "a=of yesterday", "b=1"));
         ReportedVerdict verdict = check("order a stored\norder b stored\n", null, topics, "delete", starts);
+
         assertEquals(1, verdict.count(ReportedAnomaly.NOT_STORED), verdict.sentence());
         assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
     }
 
     @Test
-    void whatMayHaveBeenThereAccusesNobody() throws Exception {
-        String lines = "order a stored\norder b stored\n";
-        ReportedVerdict compacted = check(lines, null, Map.of("orders", log(0, "b=1")), "compact", Map.of());
+    void isIncompleteIfMissingRecordMayBeCompactedOrExpired() throws Exception {
+        String output = "order a stored\norder b stored\n";
+        ReportedVerdict compacted = check(output, null, Map.of("orders", log(0, "b=1")), "compact", Map.of());
+
         assertEquals(Verdict.Result.INCOMPLETE, compacted.outcome().result(), compacted.sentence());
-        ReportedVerdict expired = check(lines, null, Map.of("orders", log(1, "a=1", "b=1")));
+
+        ReportedVerdict expired = check(output, null, Map.of("orders", log(1, "a=1", "b=1")));
+
         assertEquals(Verdict.Result.INCOMPLETE, expired.outcome().result(), expired.sentence());
         assertTrue(expired.sentence().contains("begins at offset 1"), expired.sentence());
     }
 
     @Test
-    void nothingSaidProvesNothing() throws Exception {
+    void isIncompleteIfPatternMatchesNoLine() throws Exception {
         ReportedVerdict verdict = check("Order a is stored\n", null, Map.of("orders", log(0, "a=1")));
+
         assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
         assertTrue(
                 verdict.sentence().contains("finds nothing in 1 lines, of which the last is 'Order a is stored'"),
@@ -159,34 +185,39 @@ class ReportedStoredCheckTest {
     }
 
     @Test
-    void aPatternNeedsAGroup() {
-        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> said("order .+ stored", ""));
+    void rejectsPatternWithoutGroup() {
+        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> collectReports("order .+ stored", ""));
+
         assertEquals(Cli.USAGE, exit.code);
     }
 
-    /** As serializers of whole numbers write them, which a log has as digits. */
+    /** IntegerSerializer and LongSerializer write binary keys, but a program prints those keys as digits. */
     @Test
-    void keysMayBeNumbers() {
+    void formatsBinaryIntegerKeysAsDigits() {
         RecordId id = new RecordId(null);
-        assertEquals("17", id.of(new byte[] {0, 0, 0, 17}, "x"));
-        assertEquals("1700000000", id.of(new byte[] {0, 0, 0, 0, 0x65, 0x53, (byte) 0xf1, 0}, "x"));
-        assertEquals("abcd", id.of("abcd".getBytes(StandardCharsets.UTF_8), "x"));
+
+        assertEquals("17", id.extract(new byte[] {0, 0, 0, 17}, "x"));
+        assertEquals("1700000000", id.extract(new byte[] {0, 0, 0, 0, 0x65, 0x53, (byte) 0xf1, 0}, "x"));
+        assertEquals("abcd", id.extract("abcd".getBytes(StandardCharsets.UTF_8), "x"));
     }
 
     @Test
-    void coloursAndLinesInPartsAreRead() throws Exception {
-        ReportedRecords said = new ReportedRecords("--stored", Pattern.compile(STORED));
+    void handlesColorCodesAndFragmentedLines() throws Exception {
+        ReportedRecords reported = new ReportedRecords("--stored", Pattern.compile(STORED_PATTERN));
         byte[] bytes = "order \u001b[32ma\u001b[0m stored\r\norder \u00e9 stored".getBytes(StandardCharsets.UTF_8);
-        var inParts = new ByteArrayInputStream(bytes) {
+        var fragmentedInput = new ByteArrayInputStream(bytes) {
             @Override
-            public synchronized int read(byte[] buffer, int from, int length) {
-                return super.read(buffer, from, Math.min(length, 3));
+            public synchronized int read(byte[] buffer, int offset, int length) {
+                return super.read(buffer, offset, Math.min(length, 3));
             }
         };
-        var copy = new java.io.ByteArrayOutputStream();
-        new ProgramOutput(List.of(said), true).read(inParts, copy);
+
+        var copy = new ByteArrayOutputStream();
+        new ProgramOutput(List.of(reported), ProgramOutput.Source.LIVE).read(fragmentedInput, copy);
+
         assertArrayEquals(bytes, copy.toByteArray());
         assertEquals(
-                List.of("a", "\u00e9"), said.all().stream().map(one -> one.id).toList());
+                List.of("a", "\u00e9"),
+                reported.all().stream().map(record -> record.id).toList());
     }
 }

@@ -13,16 +13,16 @@ import org.w3c.dom.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 
-/** Tests what a build server reads, without a cluster. */
+/** Tests the JUnit XML that CI servers read, using stub verdicts. */
 class JUnitReportTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private final JUnitReport junit = new JUnitReport();
 
     @BeforeEach
     void setUp() {
-        junit.file = folder.resolve("verdict.xml");
+        junit.file = directory.resolve("verdict.xml");
     }
 
     private enum Kind implements Findings.Kind {
@@ -36,16 +36,18 @@ class JUnitReportTest {
         }
     }
 
-    /** @param unknown why not everything is known */
-    private record Planted(Map<Kind, Integer> found, String... unknown) implements Verdict<Kind> {
+    /** A verdict that is incomplete if it has any reasons. An empty reason isn't included in the outcome. */
+    private record StubVerdict(Map<Kind, Integer> counts, String... incompleteReasons) implements Verdict<Kind> {
         @Override
         public Outcome<Kind> outcome() {
             Findings<Kind> findings = new Findings<>(EnumSet.allOf(Kind.class));
-            found.forEach(findings::count);
+            counts.forEach(findings::count);
             Set<Kind> failed = findings.found(Kind.LOST::equals);
-            Result result = Result.of(!failed.isEmpty(), unknown.length == 0);
-            List<String> reasons =
-                    Stream.of(unknown).filter(why -> !why.isEmpty()).toList();
+
+            Result result = Result.of(!failed.isEmpty(), incompleteReasons.length == 0);
+            List<String> reasons = Stream.of(incompleteReasons)
+                    .filter(reason -> !reason.isEmpty())
+                    .toList();
             return new Outcome<>(result, findings, failed, reasons, false);
         }
 
@@ -61,7 +63,7 @@ class JUnitReportTest {
 
         @Override
         public String sentence() {
-            return "5 acknowledged, <\"&> " + found;
+            return "5 acknowledged, <\"&> " + counts;
         }
 
         @Override
@@ -70,7 +72,7 @@ class JUnitReportTest {
         }
     }
 
-    /** Returns the results by question. */
+    /** Parses the report, verifies its totals, and returns the result of each test case. */
     private Map<String, String> results() throws Exception {
         Element suite = DocumentBuilderFactory.newInstance()
                 .newDocumentBuilder()
@@ -80,55 +82,65 @@ class JUnitReportTest {
         assertEquals("" + cases.getLength(), suite.getAttribute("tests"));
         assertEquals("" + suite.getElementsByTagName("failure").getLength(), suite.getAttribute("failures"));
         assertEquals("" + suite.getElementsByTagName("error").getLength(), suite.getAttribute("errors"));
+
         Map<String, String> results = new LinkedHashMap<>();
         for (int i = 0; i < cases.getLength(); i++) {
-            Element one = (Element) cases.item(i);
-            Element problem = (Element) one.getFirstChild();
+            Element testCase = (Element) cases.item(i);
+            Element problem = (Element) testCase.getFirstChild();
             if (problem != null) {
-                assertEquals(problem.getAttribute("message"), problem.getTextContent(), "for GitLab");
+                assertEquals(
+                        problem.getAttribute("message"),
+                        problem.getTextContent(),
+                        "GitLab shows only the element's text");
             }
             results.put(
-                    one.getAttribute("classname") + ": " + one.getAttribute("name"),
+                    testCase.getAttribute("classname") + ": " + testCase.getAttribute("name"),
                     problem == null ? "passed" : problem.getTagName() + ": " + problem.getAttribute("message"));
         }
         return results;
     }
 
     @Test
-    void aLossFailsItsQuestionAlone() throws Exception {
-        junit.of("check", () -> List.of(new Planted(Map.of(Kind.LOST, 2, Kind.REPEATED, 1))));
+    void lossFailsOnlyItsTestCase() throws Exception {
+        junit.of("check", () -> List.of(new StubVerdict(Map.of(Kind.LOST, 2, Kind.REPEATED, 1))));
+
         assertEquals(
                 List.of(
                         "failure: 5 acknowledged, <\"&> {LOST=2, REPEATED=1}. Lost with acks=1. Set acks=all.",
                         "skipped: 5 acknowledged, <\"&> {LOST=2, REPEATED=1}",
                         "passed"),
                 results().values().stream()
-                        .map(r -> r.replace("{REPEATED=1, LOST=2}", "{LOST=2, REPEATED=1}"))
+                        .map(result -> result.replace("{REPEATED=1, LOST=2}", "{LOST=2, REPEATED=1}"))
                         .toList());
         assertEquals("check.orders: lost", results().keySet().iterator().next());
     }
 
     @Test
-    void whatIsNotKnownIsAnError() throws Exception {
-        junit.of("check", () -> List.of(new Planted(Map.of(), "partition 3 has no leader")));
+    void reportsIncompleteVerdictAsError() throws Exception {
+        junit.of("check", () -> List.of(new StubVerdict(Map.of(), "partition 3 has no leader")));
+
         assertTrue(results().get("check.orders: everything is known").startsWith("error: 5 acknowledged"));
     }
 
-    /** As when acknowledged records have expired: they are findings, and no reason is given besides. */
+    /** Expired records make a verdict incomplete, but they appear as findings and not as a reason. */
     @Test
-    void anIncompleteVerdictIsAnErrorAlsoWithoutAReason() throws Exception {
-        junit.of("check", () -> List.of(new Planted(Map.of(Kind.REPEATED, 1), "")));
+    void reportsIncompleteVerdictWithoutReasonAsError() throws Exception {
+        junit.of("check", () -> List.of(new StubVerdict(Map.of(Kind.REPEATED, 1), "")));
+
         assertEquals(
                 1,
                 results().values().stream()
                         .filter(result -> result.startsWith("error: "))
                         .count());
-        assertTrue(results().get("check.orders: repeated").startsWith("skipped: "), "it fails nothing");
+        assertTrue(
+                results().get("check.orders: repeated").startsWith("skipped: "),
+                "duplicates should not fail the test case");
     }
 
     @Test
-    void aCheckThatBreaksOffSaysWhy() throws Exception {
-        Cli.Exit unreachable = new Cli.Exit(10, "No cluster at localhost:1.");
+    void reportsWhyCheckAborted() throws Exception {
+        Cli.Exit unreachable = new Cli.Exit(Cli.UNREACHABLE, "No cluster at localhost:1.");
+
         assertThrows(
                 Cli.Exit.class,
                 () -> junit.of("check", () -> {
@@ -137,26 +149,29 @@ class JUnitReportTest {
         assertEquals(Map.of("check: everything is known", "error: No cluster at localhost:1."), results());
     }
 
-    /** Build servers compare the cases of one build with those of the last. */
+    /** CI servers compare each build's test cases with the previous build's. */
     @Test
-    void aCheckThatBreaksOffHasTheCasesOfOneThatDoesNot() throws Exception {
-        junit.of("check", () -> List.of(new Planted(Map.of())));
+    void abortedCheckHasSameTestCasesAsCompletedCheck() throws Exception {
+        junit.of("check", () -> List.of(new StubVerdict(Map.of())));
         Set<String> cases = results().keySet();
-        JUnitReport second = new JUnitReport();
-        second.file = junit.file;
-        second.expect(() -> JUnitReport.questions("check.orders", EnumSet.allOf(Kind.class)));
+
+        JUnitReport abortedReport = new JUnitReport();
+        abortedReport.file = junit.file;
+        abortedReport.expect(() -> JUnitReport.questions("check.orders", EnumSet.allOf(Kind.class)));
+
         assertThrows(
                 Cli.Exit.class,
-                () -> second.of("check", () -> {
-                    throw new Cli.Exit(10, "No cluster.");
+                () -> abortedReport.of("check", () -> {
+                    throw new Cli.Exit(Cli.UNREACHABLE, "No cluster.");
                 }));
         assertEquals(cases, results().keySet());
         assertEquals(Set.of("error: No cluster."), Set.copyOf(results().values()));
     }
 
     @Test
-    void aTopicThatWasMadeAgainIsAskedOfOnce() throws Exception {
-        junit.of("check", () -> List.of(new Planted(Map.of(Kind.LOST, 1)), new Planted(Map.of())));
+    void mergesResultsOfRecreatedTopic() throws Exception {
+        junit.of("check", () -> List.of(new StubVerdict(Map.of(Kind.LOST, 1)), new StubVerdict(Map.of())));
+
         assertEquals(3, results().size());
         assertTrue(
                 results().get("check.orders: lost").startsWith("failure: "),
@@ -164,11 +179,14 @@ class JUnitReportTest {
     }
 
     @Test
-    void somebodysFileStaysAsItIs() throws Exception {
+    void rejectsUnrelatedFileAndMissingDirectory() throws Exception {
         Files.writeString(junit.file, "{\"ledger\":2}");
-        Cli.Exit refused = assertThrows(Cli.Exit.class, junit::requireUsable);
-        assertEquals(2, refused.code);
-        junit.file = folder.resolve("no/verdict.xml");
+        Cli.Exit exit = assertThrows(Cli.Exit.class, junit::requireUsable);
+
+        assertEquals(Cli.USAGE, exit.code);
+
+        junit.file = directory.resolve("no/verdict.xml");
+
         assertThrows(Cli.Exit.class, junit::requireUsable);
     }
 }

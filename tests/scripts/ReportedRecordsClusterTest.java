@@ -9,16 +9,20 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
 import support.TestCluster;
 
-/** Compares what programs say of their records with the log: those of Python, as people write them. */
+/** Runs typical Python clients against a cluster, and compares the records that they report with the log. */
 @Order(63)
 @Tag("records")
-class ProgramWordTest {
+class ReportedRecordsClusterTest {
     private static final String TOPIC = "said";
 
-    /** Says what is acknowledged, and flushes. */
-    private static final String CORRECT = """
+    /** The exit code of a process that was killed with SIGKILL. */
+    private static final int KILLED = 137;
+
+    /** Reports each record when it is acknowledged, and flushes before it exits. */
+    private static final String CORRECT_PRODUCER = """
         import os
         from confluent_kafka import Producer
         producer = Producer({'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP']})
@@ -30,8 +34,8 @@ class ProgramWordTest {
         producer.flush()
         """;
 
-    /** Takes for stored what the library has only taken over, and ends without flush(). */
-    private static final String HASTY = """
+    /** Reports each record as soon as the library has buffered it, and exits without flushing. */
+    private static final String UNFLUSHED_PRODUCER = """
         import os
         from confluent_kafka import Producer
         producer = Producer({'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP'], 'linger.ms': 5000})
@@ -41,8 +45,8 @@ class ProgramWordTest {
         os._exit(0)
         """;
 
-    /** Is killed after 50 records, in the middle of some that it has asked for together. */
-    private static final String CONSUMER = """
+    /** Kills itself at the 50th record, in the middle of a polled batch. COMMITS sets when it commits a batch. */
+    private static final String CRASHING_CONSUMER = """
         import os, signal, time
         from confluent_kafka import Consumer
         consumer = Consumer({'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP'], 'group.id': 'COMMITS',
@@ -61,49 +65,57 @@ class ProgramWordTest {
         """;
 
     @TempDir
-    static Path folder;
+    static Path directory;
 
     @BeforeAll
-    static void records() throws Exception {
+    static void produceRecords() throws Exception {
         TestCluster.healthy();
         assumeTrue(
                 Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/confluent_kafka")),
-                "no python3-confluent-kafka");
+                "python3-confluent-kafka is not installed");
+
         TestCluster.createTopic(TOPIC, "--partitions", "3");
-        Map<String, Object> verdict = judged(0, "--stored", "order (\\S+) stored", CORRECT);
+        Map<String, Object> verdict = runThroughWitness(Cli.OK, "--stored", "order (\\S+) stored", CORRECT_PRODUCER);
         assertEquals(List.of("pass", 80), List.of(verdict.get("verdict"), verdict.get("said")));
     }
 
-    private static Map<String, Object> judged(int code, String option, String pattern, String program)
-            throws Exception {
+    private static Map<String, Object> runThroughWitness(
+            int expectedExitCode, String option, String pattern, String program) throws Exception {
         String[] args = {"--json", "--timeout", "3s", option, pattern, "--", "/usr/bin/python3", "-c", program};
-        return TestCluster.run(Witness::run, args).exits(code).event("said-verdict");
+        return TestCluster.run(Witness::run, args).exits(expectedExitCode).event("said-verdict");
     }
 
     @Test
-    void whatWasNeverSentIsNotStored() throws Exception {
-        Map<String, Object> verdict = judged(13, "--stored", "order (\\S+) stored", HASTY);
+    void reportsRecordsThatWereNeverSent() throws Exception {
+        Map<String, Object> verdict =
+                runThroughWitness(Cli.ANOMALY, "--stored", "order (\\S+) stored", UNFLUSHED_PRODUCER);
+
         assertEquals(20, verdict.get("saidNotStored"), verdict.toString());
     }
 
     @Test
-    void aConsumerThatCommitsFirstAndDiesHasNotProcessedIt() throws Exception {
-        Map<String, Object> verdict = judged(13, "--processed", "done (\\S+)", CONSUMER.replace("COMMITS", "first"));
+    void failsConsumerThatCommitsBeforeProcessing() throws Exception {
+        Map<String, Object> verdict = runThroughWitness(
+                Cli.ANOMALY, "--processed", "done (\\S+)", CRASHING_CONSUMER.replace("COMMITS", "first"));
+
         assertTrue((int) verdict.get("committedNotProcessed") > 0, verdict.toString());
     }
 
-    /** 137: killed. */
     @Test
-    void oneThatCommitsWhatItHasProcessedPasses() throws Exception {
-        Map<String, Object> verdict = judged(137, "--processed", "done (\\S+)", CONSUMER.replace("COMMITS", "last"));
+    void passesConsumerThatCommitsAfterProcessing() throws Exception {
+        Map<String, Object> verdict =
+                runThroughWitness(KILLED, "--processed", "done (\\S+)", CRASHING_CONSUMER.replace("COMMITS", "last"));
+
         assertEquals("pass", verdict.get("verdict"), verdict.toString());
     }
 
     @Test
-    void aLogIsComparedAfterwards() throws Exception {
-        Path log = Files.writeString(folder.resolve("app.log"), "order a1 stored\norder nowhere stored\n");
+    void checksLogFileAfterTheRun() throws Exception {
+        Path log = Files.writeString(directory.resolve("app.log"), "order a1 stored\norder nowhere stored\n");
         String[] args = {"" + log, "--topic", TOPIC, "--stored", "order (\\S+) stored", "--timeout", "3s"};
-        TestCluster.Run run = TestCluster.run(CheckDelivery::run, args).exits(13);
+
+        TestCluster.Run run = TestCluster.run(CheckDelivery::run, args).exits(Cli.ANOMALY);
+
         assertTrue(run.out().endsWith("FAIL: records said to be stored: 2; not in said: 1.\n"), run.out());
     }
 }

@@ -1,41 +1,42 @@
 package scripts.lib.experiments.lab;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Measures for how long this machine had no free core: the lab's own timers come late then, and all that is measured
- * takes longer than it would.
+ * Estimates how long this machine had no free CPU core, by measuring how late a sleeping thread wakes up. A saturated
+ * machine inflates every duration that the lab measures.
  */
 public final class CpuSaturationMonitor {
     private static final long TICK_MS = 100;
-    /** A timer that is late by less tells of a garbage collection, or of nothing. */
-    private static final long LATE_NANOS = 100_000_000;
-    /** What is worth a word, in all. */
-    private static final Duration NOTICEABLE = Duration.ofSeconds(3);
 
-    private final AtomicLong lateNanos = new AtomicLong();
+    /** Shorter delays are ignored, because they may be garbage collection pauses or noise. */
+    private static final long MIN_TICK_DELAY_NANOS = 100_000_000;
 
-    /** Watches until it is interrupted. */
+    private static final Duration MIN_REPORTED_DELAY = Duration.ofSeconds(3);
+
+    private final AtomicLong totalDelayNanos = new AtomicLong();
+
+    /** Measures delays until the thread is interrupted. */
     public Void watch() throws InterruptedException {
         while (true) {
-            long began = System.nanoTime();
+            long startNanos = System.nanoTime();
             Thread.sleep(TICK_MS);
-            tick(System.nanoTime() - began);
+            recordTick(System.nanoTime() - startNanos);
         }
     }
 
-    /** Takes how long a tick took. */
-    void tick(long nanos) {
-        long late = nanos - TICK_MS * 1_000_000;
-        if (late >= LATE_NANOS) {
-            lateNanos.addAndGet(late);
+    void recordTick(long elapsedNanos) {
+        long delayNanos = elapsedNanos - TimeUnit.MILLISECONDS.toNanos(TICK_MS);
+        if (delayNanos >= MIN_TICK_DELAY_NANOS) {
+            totalDelayNanos.addAndGet(delayNanos);
         }
     }
 
-    /** Returns by how much timers came late in all; zero if that is not worth a word. */
+    /** Returns the sum of all delays, or zero if the sum is too small to report. */
     Duration late() {
-        Duration late = Duration.ofNanos(lateNanos.get());
-        return late.compareTo(NOTICEABLE) < 0 ? Duration.ZERO : late;
+        Duration total = Duration.ofNanos(totalDelayNanos.get());
+        return total.compareTo(MIN_REPORTED_DELAY) < 0 ? Duration.ZERO : total;
     }
 }

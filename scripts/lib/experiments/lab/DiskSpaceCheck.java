@@ -7,41 +7,57 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 
-/** Whether the nodes' disk has room for the load: a full one ends them all, and what others do on it. */
+/**
+ * Checks that the load test fits on the disk that the nodes share. A full disk would crash every node and disrupt other
+ * programs on the machine.
+ */
 public final class DiskSpaceCheck {
-    /** Of a record with 1,000 bytes, on three nodes. */
-    private static final long BYTES_A_RECORD = 3_200;
-    /** Of the nodes' logs, their classes and their internal topics. */
-    private static final long REST = 300_000_000;
+    /** Each record has 1,000 bytes and is stored on three nodes. */
+    private static final long BYTES_PER_RECORD = 3_200;
 
-    private static final long FEW_RECORDS = 100_000;
+    /** Covers the nodes' log files, class archives and internal topics. */
+    private static final long OVERHEAD_BYTES = 300_000_000;
+
+    /** The error message suggests this smaller load if it would fit. */
+    private static final long SUGGESTED_RECORDS = 100_000;
+
+    private static final double BYTES_PER_GB = 1e9;
 
     private DiskSpaceCheck() {}
 
-    /** Throws an Exit if the disk has no room for so many records. What an earlier lab has left there is deleted. */
-    public static void require(Path dataDir, long records, Messages words) throws IOException {
-        Path existing = dataDir.toAbsolutePath();
-        while (!Files.exists(existing)) {
-            existing = existing.getParent();
+    /**
+     * Throws {@link Cli.Exit} if the records don't fit. Data from an earlier run in {@code dataDir} counts as free
+     * space, because the lab deletes it.
+     */
+    public static void require(Path dataDir, long records, Messages messages) throws IOException {
+        Path nearestExisting = dataDir.toAbsolutePath();
+        while (!Files.exists(nearestExisting)) {
+            nearestExisting = nearestExisting.getParent();
         }
-        long free = Files.getFileStore(existing).getUsableSpace();
-        boolean isShort = free < needed(records);
-        if (isShort && existing.equals(dataDir.toAbsolutePath())) {
-            free += OwnFiles.size(dataDir);
+
+        long freeBytes = Files.getFileStore(nearestExisting).getUsableSpace();
+        boolean dataDirExists = nearestExisting.equals(dataDir.toAbsolutePath());
+        if (freeBytes < requiredBytes(records) && dataDirExists) {
+            freeBytes += OwnFiles.size(dataDir);
         }
-        require(free, records, dataDir, words);
+
+        require(freeBytes, records, dataDir, messages);
     }
 
-    static void require(long free, long records, Path dataDir, Messages words) {
-        if (free >= needed(records)) {
+    static void require(long freeBytes, long records, Path dataDir, Messages messages) {
+        if (freeBytes >= requiredBytes(records)) {
             return;
         }
-        String key = records > FEW_RECORDS && free >= needed(FEW_RECORDS) ? "room.fewer" : "room.none";
+
+        boolean smallerLoadFits = records > SUGGESTED_RECORDS && freeBytes >= requiredBytes(SUGGESTED_RECORDS);
+        String key = smallerLoadFits ? "room.fewer" : "room.none";
+        double requiredGb = requiredBytes(records) / BYTES_PER_GB;
+        double freeGb = freeBytes / BYTES_PER_GB;
         throw new Cli.Exit(
-                Cli.FAILED, words.text(key, needed(records) / 1e9, Cli.printable(dataDir), free / 1e9, FEW_RECORDS));
+                Cli.FAILED, messages.text(key, requiredGb, Cli.printable(dataDir), freeGb, SUGGESTED_RECORDS));
     }
 
-    private static long needed(long records) {
-        return records * BYTES_A_RECORD + REST;
+    private static long requiredBytes(long records) {
+        return records * BYTES_PER_RECORD + OVERHEAD_BYTES;
     }
 }

@@ -6,114 +6,143 @@ import java.util.stream.Collectors;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Messages;
 
-/** The state of the cluster in two lines of the lab's screen: the quorum and the nodes, and the replicas. */
+/**
+ * Formats the cluster's state as two lines of the lab's status area. The first line shows the controller and the nodes,
+ * and the second line shows the replica counts.
+ */
 final class LabClusterState {
-    private static final String BETWEEN = " | ";
-    private static final String RED = "\033[31m", GREEN = "\033[32m", YELLOW = "\033[33m", PLAIN = "\033[m";
+    private static final String SEPARATOR = " | ";
+    private static final String AFTER_SEPARATOR_REGEX = "(?<= \\| )";
+    private static final String NUMBER_REGEX = " \\d+";
+    private static final String POSITIVE_NUMBER_REGEX = " [1-9]\\d*";
 
-    private final Messages words;
-    /** Colours of the parts of a line, by how they begin. */
-    private final Map<Pattern, String> colours = new LinkedHashMap<>();
+    private static final String RED = "\033[31m";
+    private static final String GREEN = "\033[32m";
+    private static final String YELLOW = "\033[33m";
+    private static final String RESET = "\033[m";
+
+    private final Messages messages;
+
+    /** The patterns are derived from the translated messages, so that they match in every language. */
+    private final Map<Pattern, String> colorsByLabel = new LinkedHashMap<>();
 
     private WatchIsr.Snapshot snapshot;
 
-    LabClusterState(Messages words) {
-        this.words = words;
+    LabClusterState(Messages messages) {
+        this.messages = messages;
+
         for (String state : List.of("refuses", "silent-node", "fenced", "no-controller")) {
-            colours.put(begin(words.text("screen." + state, ""), ""), RED);
+            colorsByLabel.put(labelPattern(messages.text("screen." + state, ""), ""), RED);
         }
-        colours.put(begin(words.text("screen.up", ""), ""), GREEN);
-        colours.put(begin(words.text("screen.controller", 0, 0), " \\d+"), GREEN);
-        colours.put(begin(words.text("screen.frozen", ""), ""), YELLOW);
-        String[] counts = words.text("screen.isr", 0, 0, 0, 0, 0).split(Pattern.quote(BETWEEN));
-        colours.put(begin(counts[1], " [1-9]\\d*"), YELLOW);
-        colours.put(begin(counts[2], " [1-9]\\d*"), RED);
+        colorsByLabel.put(labelPattern(messages.text("screen.up", ""), ""), GREEN);
+        colorsByLabel.put(labelPattern(messages.text("screen.controller", 0, 0), NUMBER_REGEX), GREEN);
+        colorsByLabel.put(labelPattern(messages.text("screen.frozen", ""), ""), YELLOW);
+
+        String[] replicaSegments = messages.text("screen.isr", 0, 0, 0, 0, 0).split(Pattern.quote(SEPARATOR));
+        String underReplicated = replicaSegments[1];
+        String offline = replicaSegments[2];
+        colorsByLabel.put(labelPattern(underReplicated, POSITIVE_NUMBER_REGEX), YELLOW);
+        colorsByLabel.put(labelPattern(offline, POSITIVE_NUMBER_REGEX), RED);
     }
 
-    private static Pattern begin(String text, String number) {
-        return Pattern.compile("^" + Pattern.quote(text.split("[\\d:]")[0].strip()) + number);
+    /** Returns a pattern for the start of a segment. The label is the sample's text before any digit or colon. */
+    private static Pattern labelPattern(String sample, String suffixRegex) {
+        String label = sample.split("[\\d:]")[0].strip();
+        return Pattern.compile("^" + Pattern.quote(label) + suffixRegex);
     }
 
-    void seen(WatchIsr.Snapshot now) {
-        snapshot = now;
+    void seen(WatchIsr.Snapshot latest) {
+        snapshot = latest;
     }
 
-    /** Returns that the quorum is lost, if it is. */
+    /** Returns a warning if the quorum is lost. */
     Optional<String> alarm() {
-        boolean isLost = snapshot != null && snapshot.controller() < 0 && !snapshot.alive();
-        return isLost ? Optional.of(words.text("screen.quorum-lost", leaderless())) : Optional.empty();
+        boolean isQuorumLost = snapshot != null && snapshot.controller() < 0 && !snapshot.alive();
+        return isQuorumLost ? Optional.of(messages.text("screen.quorum-lost", leaderlessSince())) : Optional.empty();
     }
 
+    /** Returns both lines, or an empty list before the first snapshot. */
     List<String> lines() {
         if (snapshot == null) {
             return List.of();
         }
-        List<String> nodes = new ArrayList<>();
+
+        List<String> segments = new ArrayList<>();
         if (alarm().isEmpty()) {
-            nodes.add(controller());
+            segments.add(describeController());
         }
-        nodes.addAll(nodes());
-        var all = snapshot.total();
-        int offline = all.partitions() - all.online();
-        String replicas = words.text(
-                "screen.isr", all.inSync(), all.replicas(), all.underReplicated(), offline, all.partitions());
-        return List.of(
-                String.join(BETWEEN, nodes), snapshot.alive() ? replicas : words.text("screen.frozen", replicas));
+        segments.addAll(describeNodes());
+
+        return List.of(String.join(SEPARATOR, segments), describeReplicas());
     }
 
-    private String controller() {
+    private String describeController() {
         WatchIsr.Quorum quorum = snapshot.quorum();
         if (quorum.controller() >= 0) {
-            return words.text("screen.controller", quorum.controller(), quorum.epoch());
+            return messages.text("screen.controller", quorum.controller(), quorum.epoch());
         }
         if (quorum.leaderless() != null) {
-            return words.text("screen.no-controller", leaderless());
+            return messages.text("screen.no-controller", leaderlessSince());
         }
-        return words.text("screen.controller-unknown");
+        return messages.text("screen.controller-unknown");
     }
 
-    private String leaderless() {
-        return WatchIsr.Snapshot.withoutDates(snapshot.quorum().leaderless()).split(" ")[0]; // it may be "or before"
+    /** Returns only the time of day. The snapshot's text also has a date, and may end with "or before". */
+    private String leaderlessSince() {
+        return WatchIsr.Snapshot.withoutDates(snapshot.quorum().leaderless()).split(" ")[0];
     }
 
-    /** Returns the nodes of each state, those that are up first. */
-    private List<String> nodes() {
-        Map<String, List<Integer>> nodes = new LinkedHashMap<>();
+    /** Groups the nodes by state, starting with the running nodes. */
+    private List<String> describeNodes() {
+        Map<String, List<Integer>> idsByState = new LinkedHashMap<>();
         for (String state : List.of("up", "silent-node", "refuses", "fenced")) {
-            nodes.put(state, new ArrayList<>());
+            idsByState.put(state, new ArrayList<>());
         }
-        snapshot.nodes().forEach((id, port) -> nodes.get(state(id, port)).add(id));
-        nodes.values().removeIf(List::isEmpty);
-        return nodes.entrySet().stream()
-                .map(state -> words.text("screen." + state.getKey(), commas(state.getValue())))
+        snapshot.nodes()
+                .forEach((id, portState) ->
+                        idsByState.get(nodeState(id, portState)).add(id));
+        idsByState.values().removeIf(List::isEmpty);
+
+        return idsByState.entrySet().stream()
+                .map(entry -> messages.text("screen." + entry.getKey(), joinIds(entry.getValue())))
                 .toList();
     }
 
-    private String state(int id, String port) {
-        return switch (port) {
+    private String nodeState(int id, String portState) {
+        return switch (portState) {
             case "answers" ->
                 snapshot.brokers().contains(id) || snapshot.controllers().contains(id) ? "up" : "fenced";
             case "silent" -> "silent-node";
-            default -> port;
+            default -> portState;
         };
     }
 
-    private static String commas(List<Integer> ids) {
+    private static String joinIds(List<Integer> ids) {
         return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 
-    /** Colours what a line says of the cluster: what is wrong red, what is old or has too few copies yellow. */
-    String paint(String line) {
-        return Arrays.stream(line.split("(?<= \\| )")).map(this::paintPart).collect(Collectors.joining());
+    private String describeReplicas() {
+        var total = snapshot.total();
+        int offline = total.partitions() - total.online();
+        String counts = messages.text(
+                "screen.isr", total.inSync(), total.replicas(), total.underReplicated(), offline, total.partitions());
+        return snapshot.alive() ? counts : messages.text("screen.frozen", counts);
     }
 
-    private String paintPart(String part) {
-        for (Map.Entry<Pattern, String> colour : colours.entrySet()) {
-            Matcher begin = colour.getKey().matcher(part);
-            if (begin.find()) {
-                return begin.replaceFirst(colour.getValue() + "$0" + PLAIN);
+    /** Colors the labels in a line. Failures are red, and stale data and under-replication are yellow. */
+    String paint(String line) {
+        return Arrays.stream(line.split(AFTER_SEPARATOR_REGEX))
+                .map(this::colorizeSegment)
+                .collect(Collectors.joining());
+    }
+
+    private String colorizeSegment(String segment) {
+        for (Map.Entry<Pattern, String> color : colorsByLabel.entrySet()) {
+            Matcher label = color.getKey().matcher(segment);
+            if (label.find()) {
+                return label.replaceFirst(color.getValue() + "$0" + RESET);
             }
         }
-        return part;
+        return segment;
     }
 }

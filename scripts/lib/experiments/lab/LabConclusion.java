@@ -7,60 +7,64 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.Messages;
 
-/** Says what a run's faults cost its writes, what they mostly waited for, and what would shorten that. */
+/**
+ * Writes the notebook's conclusion. It lists the longest write stalls, names the phase that dominated each one, and
+ * suggests how to shorten that phase.
+ */
 final class LabConclusion {
-    /** Faults that are told of, those with the longest gaps. */
-    private static final int FAULTS = 5;
+    private static final int MAX_LISTED_FAULTS = 5;
 
-    /** Milliseconds, below which a gap is no reason to change a setting. */
-    private static final int WORTH_CHANGING = 1000;
+    /** A shorter stall doesn't justify a configuration change. */
+    private static final int MIN_STALL_FOR_ADVICE_MS = 1000;
 
-    /** What has other reasons where a link is cut: its nodes are up, and the leader mostly stays. */
-    private static final Map<Gap.Phase, String> OF_A_CUT =
+    private static final double MS_PER_SECOND = 1e3;
+
+    /** A network partition needs different explanations, because the nodes keep running and the leader rarely moves. */
+    private static final Map<Gap.Phase, String> NETWORK_PARTITION_KEYS =
             Map.of(Gap.Phase.QUORUM, "cut-quorum", Gap.Phase.LEAD, "cut-lead", Gap.Phase.ACK, "cut-ack");
 
-    /** After these, a quorum needs nodes that start, which takes longer than their election. */
-    private static final Set<String> ENDED = Set.of("kill", "stop", "power-off");
+    /** If one of these faults breaks the quorum, nodes must restart first, which takes longer than the election. */
+    private static final Set<String> MODES_REQUIRING_RESTART = Set.of("kill", "stop", "power-off");
 
-    private final Messages words;
+    private final Messages messages;
 
-    LabConclusion(Messages words) {
-        this.words = words;
+    LabConclusion(Messages messages) {
+        this.messages = messages;
     }
 
-    /** Returns Markdown; empty if no fault made a partition wait. */
+    /** Returns the conclusion as Markdown, or an empty string if no fault stalled a partition. */
     String of(List<Outage> outages) {
-        List<Outage> longest = longest(outages, FAULTS);
-        if (longest.isEmpty()) {
+        List<Outage> listed = longest(outages, MAX_LISTED_FAULTS);
+        if (listed.isEmpty()) {
             return "";
         }
-        String faults = longest.stream().map(this::fault).collect(Collectors.joining("\n"));
-        return Stream.concat(
-                        Stream.of(faults),
-                        longest.stream()
-                                .filter(outage -> outage.worst().ms() >= WORTH_CHANGING)
-                                .map(LabConclusion::mainPhase)
-                                .distinct()
-                                .map(phase -> Markdown.sentence(words.text("change." + phase))))
-                .collect(Collectors.joining("\n\n"));
+
+        String faultList = listed.stream().map(this::listItem).collect(Collectors.joining("\n"));
+        Stream<String> advice = listed.stream()
+                .filter(outage -> outage.worst().ms() >= MIN_STALL_FOR_ADVICE_MS)
+                .map(LabConclusion::mainPhaseKey)
+                .distinct()
+                .map(phaseKey -> Markdown.sentence(messages.text("change." + phaseKey)));
+
+        return Stream.concat(Stream.of(faultList), advice).collect(Collectors.joining("\n\n"));
     }
 
-    private String fault(Outage outage) {
+    private String listItem(Outage outage) {
         Gap gap = outage.worst();
-        Gap.Phase phase = longestPhase(gap);
-        return "- "
-                + Markdown.sentence(words.text(
-                        "conclusion.fault",
-                        outage.number(),
-                        outage.fault().in(words),
-                        gap.name(),
-                        gap.ms() / 1e3,
-                        gap.phases().ms().get(phase) / 1e3,
-                        words.text("conclusion." + mainPhase(outage))));
+        double mainPhaseMs = gap.phases().ms().get(longestPhase(gap));
+        String description = messages.text(
+                "conclusion.fault",
+                outage.number(),
+                outage.fault().in(messages),
+                gap.name(),
+                gap.ms() / MS_PER_SECOND,
+                mainPhaseMs / MS_PER_SECOND,
+                messages.text("conclusion." + mainPhaseKey(outage)));
+        return "- " + Markdown.sentence(description);
     }
 
-    /** Returns what its worst gap mostly waited for, as the messages name it: a cut link has its own. */
-    private static String mainPhase(Outage outage) {
+    /** Returns the message key suffix for the phase that dominated the outage's longest stall. */
+    private static String mainPhaseKey(Outage outage) {
         Gap.Phase phase = longestPhase(outage.worst());
         if (outage.isWorstALaterWait()) {
             return "later";
@@ -68,14 +72,15 @@ final class LabConclusion {
         if (phase == Gap.Phase.OPEN && outage.hasRemark(Outage.Note.NO_QUORUM)) {
             return "open-quorum";
         }
-        boolean hadNoQuorum = outage.worst().phases().ms().getOrDefault(Gap.Phase.QUORUM, 0.0) > 0;
-        if (phase == Gap.Phase.ELECT
-                && hadNoQuorum
-                && ENDED.contains(outage.fault().mode())) {
+
+        String mode = outage.fault().mode();
+        boolean lostQuorum = outage.worst().phases().ms().getOrDefault(Gap.Phase.QUORUM, 0.0) > 0;
+        if (phase == Gap.Phase.ELECT && lostQuorum && MODES_REQUIRING_RESTART.contains(mode)) {
             return "start";
         }
-        String usual = phase.toString();
-        return outage.fault().mode().equals("cut") ? OF_A_CUT.getOrDefault(phase, usual) : usual;
+
+        String defaultKey = phase.toString();
+        return mode.equals("cut") ? NETWORK_PARTITION_KEYS.getOrDefault(phase, defaultKey) : defaultKey;
     }
 
     private static Gap.Phase longestPhase(Gap gap) {
@@ -83,12 +88,12 @@ final class LabConclusion {
                 .getKey();
     }
 
-    /** Returns those with the longest gaps of a partition, in their order. */
-    static List<Outage> longest(List<Outage> outages, int most) {
+    /** Returns the {@code max} outages with the longest partition stalls, in chronological order. */
+    static List<Outage> longest(List<Outage> outages, int max) {
         return outages.stream()
                 .filter(outage -> outage.worst() != null)
                 .sorted(Comparator.comparing((Outage outage) -> -outage.worst().ms()))
-                .limit(most)
+                .limit(max)
                 .sorted(Comparator.comparing(Outage::number))
                 .toList();
     }

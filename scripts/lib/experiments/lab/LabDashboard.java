@@ -14,17 +14,17 @@ import scripts.lib.analysis.report.LivePage;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 
-/** The live page of a run: its events, and each node as it is now. */
+/** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
-    private static final long PAUSE_MS = 500;
+    private static final long POLL_INTERVAL_MS = 500;
 
     private final LivePage page;
-    private final LiveCluster nodes;
+    private final LiveCluster liveCluster;
 
-    /** Throws an Exit when the port is taken or is not a port. */
-    LabDashboard(Path folder, int port) throws IOException {
-        ReportRun run = ReportRun.ofFolder(folder);
-        nodes = new LiveCluster(run);
+    /** Throws {@code Cli.Exit} if the port is invalid or already in use. */
+    LabDashboard(Path runDirectory, int port) throws IOException {
+        ReportRun run = ReportRun.ofFolder(runDirectory);
+        liveCluster = new LiveCluster(run);
         page = new LivePage(List.of(run), port, "--dashboard=PORT");
     }
 
@@ -33,42 +33,43 @@ public final class LabDashboard implements Closeable {
     }
 
     public void show(WatchIsr.Snapshot snapshot) {
-        nodes.show(snapshot);
+        liveCluster.show(snapshot);
     }
 
-    /** Watches the nodes' processes and voters, which the snapshots do not have. */
+    /** Polls the node processes and the quorum voters in the background, because snapshots don't include them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
-        background.submit(() -> repeat(() -> {
+        background.submit(() -> pollUntilInterrupted(() -> {
             KillNode.NodeRuntime runtime = cluster.nodeRuntime();
-            nodes.nodes(runtime.name(), runtime.nodes());
+            liveCluster.nodes(runtime.name(), runtime.nodes());
             return null;
         }));
-        background.submit(() -> repeat(() -> {
+
+        background.submit(() -> pollUntilInterrupted(() -> {
             try (Admin admin = cluster.common.admin()) {
-                nodes.watchVoters(admin);
+                liveCluster.watchVoters(admin);
             }
             return null;
         }));
     }
 
-    /** Looks again and again: without a quorum, or between two states of a node, the next look may tell more. */
-    private static Void repeat(Callable<Void> look) throws InterruptedException {
+    private static Void pollUntilInterrupted(Callable<Void> poll) throws InterruptedException {
         while (true) {
             try {
-                look.call();
+                poll.call();
             } catch (InterruptedException e) {
                 throw e;
             } catch (Exception e) {
-                // the page says of when it is
+                // A poll can fail without a quorum, or while a node changes state. The dashboard shows the age of its
+                // data until a later poll succeeds.
             }
-            Thread.sleep(PAUSE_MS);
+            Thread.sleep(POLL_INTERVAL_MS);
         }
     }
 
-    /** Ends it; its readers get the last state. */
+    /** Sends the final state to the connected browsers and stops the server. */
     @Override
     public void close() {
-        nodes.end();
+        liveCluster.end();
         page.close();
     }
 }

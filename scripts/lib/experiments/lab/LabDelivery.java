@@ -13,13 +13,17 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
 /**
- * What the check of the producer came to. The lab's own writes to one topic, a program of the user's own to any.
+ * The result of the producer's delivery check. The built-in producer writes to one topic, but the user's producer may
+ * write to several.
  *
- * @param verdicts one for each topic, the worst first
+ * @param verdicts one verdict per topic, with the worst verdict first
  */
 record LabDelivery(List<DeliveryVerdict> verdicts) {
-    /** Topics that the last line names. */
-    private static final int NAMED = 5;
+    /** Limits the length of the lab's final line. */
+    private static final int MAX_LISTED_TOPICS = 5;
+
+    /** A partition's stall is reported separately if it exceeds the topic's stall by more than this margin. */
+    private static final Duration PARTITION_STALL_MARGIN = Duration.ofSeconds(1);
 
     DeliveryVerdict worst() {
         return verdicts.get(0);
@@ -37,116 +41,122 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
         return verdicts.stream().mapToLong(DeliveryVerdict::acknowledged).sum();
     }
 
-    /** Returns the kinds that fail it. */
+    /** Returns the anomalies that failed the check in any topic. */
     Set<Anomaly> failed() {
         return verdicts.stream()
                 .flatMap(verdict -> verdict.outcome().failed().stream())
                 .collect(Collectors.toSet());
     }
 
-    /** Returns why not everything is known, and of which topic. */
+    /** Returns the reasons why the check is inconclusive, each prefixed with its topic. */
     List<String> incomplete() {
         return verdicts.stream()
-                .flatMap(verdict -> verdict.incomplete().stream().map(why -> verdict.topic() + ": " + why))
+                .flatMap(verdict -> verdict.incomplete().stream().map(reason -> verdict.topic() + ": " + reason))
                 .toList();
     }
 
-    // ---- In words ----
-
-    /** Returns why records are lost, or there twice, and what helps; empty if that is not known. */
-    String reasons(Messages words) {
-        return ofEach(verdict -> verdict.reasons().stream().map(reason -> reason.sentences(words)));
+    /** Explains why records were lost or duplicated, with advice. Returns an empty string if no cause is known. */
+    String reasons(Messages messages) {
+        return joinSentences(verdict -> verdict.reasons().stream().map(reason -> reason.sentences(messages)));
     }
 
-    /** Returns the same for what fails the check alone. */
-    String reasonsOfFailure(Messages words) {
-        return ofEach(verdict -> verdict.reasonsOfFailure().stream().map(reason -> reason.sentences(words)));
+    /** Explains only the anomalies that failed the check. */
+    String reasonsOfFailure(Messages messages) {
+        return joinSentences(verdict -> verdict.reasonsOfFailure().stream().map(reason -> reason.sentences(messages)));
     }
 
-    /** Returns what fails nothing, and a team should know; empty if there is nothing. */
-    String warnings(Messages words) {
-        return ofEach(verdict -> verdict.warnings(words).stream());
+    /** Describes risks that don't fail the check. Returns an empty string if the check found none. */
+    String warnings(Messages messages) {
+        return joinSentences(verdict -> verdict.warnings(messages).stream());
     }
 
-    /** Returns sentences on each topic, which they name if there are several. */
-    private String ofEach(Function<DeliveryVerdict, Stream<String>> sentences) {
+    private String joinSentences(Function<DeliveryVerdict, Stream<String>> toSentences) {
         return verdicts.stream()
-                .limit(NAMED)
-                .flatMap(verdict -> sentences.apply(verdict).map(sentence -> ofTopic(verdict) + sentence))
+                .limit(MAX_LISTED_TOPICS)
+                .flatMap(verdict -> toSentences.apply(verdict).map(sentence -> topicPrefix(verdict) + sentence))
                 .collect(Collectors.joining(" "));
     }
 
-    private String ofTopic(DeliveryVerdict verdict) {
+    private String topicPrefix(DeliveryVerdict verdict) {
         return verdicts.size() == 1 ? "" : verdict.topic() + ": ";
     }
 
     /**
-     * Returns the counts of each topic as a part of the last line.
+     * Formats each topic's counts for the lab's final line.
      *
-     * @param measured the topic of which it is known for how long nothing was acknowledged
+     * @param labTopic the topic that the lab assigned to the producer; write stalls are measured only for this topic
      */
-    String counts(Messages words, String measured, ResilientProducer.Summary sent) {
-        List<String> counts = new ArrayList<>();
-        for (DeliveryVerdict verdict : verdicts.subList(0, Math.min(NAMED, verdicts.size()))) {
-            boolean isMeasured = verdicts.size() == 1 || verdict.topic().equals(measured);
-            String gap = isMeasured ? gap(words, sent) : "";
-            counts.add(counts(words, verdict, measured) + gap + inVain(words, verdict));
+    String counts(Messages messages, String labTopic, ResilientProducer.Summary summary) {
+        List<String> parts = new ArrayList<>();
+        for (DeliveryVerdict verdict : verdicts.subList(0, Math.min(MAX_LISTED_TOPICS, verdicts.size()))) {
+            boolean showsStall = verdicts.size() == 1 || verdict.topic().equals(labTopic);
+            String stall = showsStall ? describeLongestStall(messages, summary) : "";
+            parts.add(describeTopic(messages, verdict, labTopic) + stall + describeUnacknowledged(messages, verdict));
         }
-        if (verdicts.size() > NAMED) {
-            counts.add(words.text("verdict.more-topics", verdicts.size() - NAMED));
+
+        if (verdicts.size() > MAX_LISTED_TOPICS) {
+            parts.add(messages.text("verdict.more-topics", verdicts.size() - MAX_LISTED_TOPICS));
         }
-        return String.join("; ", counts);
+        return String.join("; ", parts);
     }
 
-    /** Returns how long nothing was acknowledged; also of the partition that waited longest, if that is more. */
-    private static String gap(Messages words, ResilientProducer.Summary sent) {
-        Duration all = sent.longestGap().length();
-        Duration worst = sent.partitionGaps().stream()
+    private static String describeLongestStall(Messages messages, ResilientProducer.Summary summary) {
+        Duration topicStall = summary.longestGap().length();
+        Duration partitionStall = summary.partitionGaps().stream()
                 .map(ResilientProducer.Gap::length)
                 .max(Comparator.naturalOrder())
-                .orElse(all);
-        boolean isMore = worst.minus(all).compareTo(Duration.ofSeconds(1)) > 0;
-        String text = words.text("verdict.gap", LabJournal.seconds(all));
-        return isMore ? text + " " + words.text("verdict.partition-gap", LabJournal.seconds(worst)) : text;
+                .orElse(topicStall);
+
+        String text = messages.text("verdict.gap", LabJournal.seconds(topicStall));
+        if (partitionStall.minus(topicStall).compareTo(PARTITION_STALL_MARGIN) > 0) {
+            return text + " " + messages.text("verdict.partition-gap", LabJournal.seconds(partitionStall));
+        }
+        return text;
     }
 
-    private String counts(Messages words, DeliveryVerdict verdict, String usual) {
-        boolean isNamed = verdicts.size() > 1 || !verdict.topic().equals(usual);
-        return words.text(
+    private String describeTopic(Messages messages, DeliveryVerdict verdict, String labTopic) {
+        boolean showsTopicName = verdicts.size() > 1 || !verdict.topic().equals(labTopic);
+        return messages.text(
                 "verdict.counts",
                 verdict.acknowledged(),
                 verdict.count(Anomaly.LOST),
                 verdict.count(Anomaly.DUPLICATE),
-                isNamed ? " (" + verdict.topic() + ")" : "");
+                showsTopicName ? " (" + verdict.topic() + ")" : "");
     }
-
-    /** Returns what a program sent in vain: the lab's own producer, of which no settings are seen, never does. */
-    private static String inVain(Messages words, DeliveryVerdict verdict) {
-        boolean isInVain = verdict.acks().isPresent() && verdict.inVain() > 0;
-        return isInVain ? words.text("verdict.in-vain", verdict.inVain()) : "";
-    }
-
-    // ---- verdict.json ----
 
     /**
-     * Adds what was found of the worst topic, and then the verdict on each, with its reasons.
-     *
-     * @param acks of the lab's own producer
+     * Counts the records that the user's producer sent but that were neither acknowledged nor stored. The built-in
+     * producer never gives up on a record, and its verdict has no observed acks setting.
      */
-    void addTo(EventFields json, String acks, Messages words) {
-        addTo(json, worst(), acks);
-        json.with(
-                "topics",
-                verdicts.stream()
-                        .map(verdict -> addTo(new EventFields().with("verdict", verdict.verdict()), verdict, acks)
-                                .with("reasons", Diagnosis.fields(verdict.reasons(), words))
-                                .with("incomplete", verdict.incomplete()))
-                        .toList());
+    private static String describeUnacknowledged(Messages messages, DeliveryVerdict verdict) {
+        boolean hasUnacknowledged = verdict.acks().isPresent() && verdict.inVain() > 0;
+        return hasUnacknowledged ? messages.text("verdict.in-vain", verdict.inVain()) : "";
     }
 
-    private static EventFields addTo(EventFields json, DeliveryVerdict verdict, String acks) {
+    /**
+     * Adds the result to verdict.json. The top-level fields describe the worst topic, and "topics" lists all of them.
+     *
+     * @param builtInAcks the built-in producer's acks setting; used if a verdict has no observed setting
+     */
+    void addTo(EventFields json, String builtInAcks, Messages messages) {
+        addCounts(json, worst(), builtInAcks);
+
+        List<EventFields> topics = verdicts.stream()
+                .map(verdict -> topicFields(verdict, builtInAcks, messages))
+                .toList();
+        json.with("topics", topics);
+    }
+
+    private static EventFields topicFields(DeliveryVerdict verdict, String builtInAcks, Messages messages) {
+        EventFields fields = new EventFields().with("verdict", verdict.verdict());
+        return addCounts(fields, verdict, builtInAcks)
+                .with("reasons", Diagnosis.fields(verdict.reasons(), messages))
+                .with("incomplete", verdict.incomplete());
+    }
+
+    private static EventFields addCounts(EventFields json, DeliveryVerdict verdict, String builtInAcks) {
         return json.with("topic", verdict.topic())
-                .with("acks", verdict.acks().orElse(acks))
+                .with("acks", verdict.acks().orElse(builtInAcks))
                 .with("acknowledged", verdict.acknowledged())
                 .withCounts(verdict.outcome().findings().counts(), Anomaly::field);
     }

@@ -15,18 +15,24 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
 /**
- * What the check of the consumer group came to. The lab's own says what it processed; of the user's own, a witness saw
- * what it was delivered and what it committed.
+ * The result of checking a consumer group. The built-in group logs the records that it processes. For the user's group,
+ * the witness proxy logs the delivered records and the committed offsets.
  *
- * @param group its name
- * @param verdicts of a program that writes as well, also those on what it wrote
+ * @param group the group ID
+ * @param verdicts the verdicts on the group, and on any records that the same program produced
  */
 record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
+    /** The check passed, including the comparison with the records that the program reported as processed. */
+    private static final String ALL_REPORTED_KEY = "said";
+
+    /** The check failed only because the program committed records that it didn't report as processed. */
+    private static final String UNREPORTED_KEY = "unsaid";
+
     static LabGroupResult of(ProcessingVerdict processing) {
         return new LabGroupResult(processing.head().group(), List.of(processing));
     }
 
-    /** Returns the worst verdict: pass, incomplete or fail. */
+    /** Returns the worst verdict, which is "pass", "incomplete" or "fail". */
     String verdict() {
         return Verdict.worst(verdicts).word();
     }
@@ -35,63 +41,69 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
         return verdict().equals("fail");
     }
 
-    /** Returns the last line of a lab whose group has failed. */
-    String failure(Messages words, String counts, Path ledger) {
-        if (meaning().equals("unsaid")) {
-            return words.text("verdict.fail-processed", unsaid(), counts);
+    /** Returns the lab's final line for a failed group check. */
+    String failure(Messages messages, String countsText, Path ledger) {
+        if (meaning().equals(UNREPORTED_KEY)) {
+            return messages.text("verdict.fail-processed", countUnreported(), countsText);
         }
-        return verdicts.get(0) instanceof ProcessingVerdict
-                ? words.text("verdict.fail-processing", counts, ledger)
-                : (words.text("verdict.fail-group", counts, ledger) + " " + reasons(words)).strip();
+        if (verdicts.get(0) instanceof ProcessingVerdict) {
+            return messages.text("verdict.fail-processing", countsText, ledger);
+        }
+        return (messages.text("verdict.fail-group", countsText, ledger) + " " + reasons(messages)).strip();
     }
 
-    /** Returns which text says what it came to: the verdict, or what the program's own word adds to it. */
+    /** Returns the key suffix of the message that explains the result in the notebook. */
     String meaning() {
-        var said = verdicts.stream().collect(Collectors.partitioningBy(ReportedVerdict.class::isInstance));
-        if (said.get(true).isEmpty() || verdict().equals("incomplete")) {
+        boolean checkedReported = verdicts.stream().anyMatch(ReportedVerdict.class::isInstance);
+        if (!checkedReported || verdict().equals("incomplete")) {
             return verdict();
         }
         if (!hasFailed()) {
-            return "said";
+            return ALL_REPORTED_KEY;
         }
-        return Verdict.worst(said.get(false)).word().equals("fail") ? "fail" : "unsaid";
+
+        var otherVerdicts = verdicts.stream()
+                .filter(verdict -> !(verdict instanceof ReportedVerdict))
+                .toList();
+        return Verdict.worst(otherVerdicts).word().equals("fail") ? "fail" : UNREPORTED_KEY;
     }
 
-    /** Returns how many records were committed that the program does not say to be processed. */
-    private long unsaid() {
+    /** Counts the records that the program committed but didn't report as processed. */
+    private long countUnreported() {
         return verdicts.stream()
                 .filter(ReportedVerdict.class::isInstance)
-                .mapToLong(verdict -> ((ReportedVerdict) verdict).count(ReportedAnomaly.NOT_PROCESSED))
+                .map(ReportedVerdict.class::cast)
+                .mapToLong(verdict -> verdict.count(ReportedAnomaly.NOT_PROCESSED))
                 .sum();
     }
 
-    /** Returns why records are lost that a program of the user's own wrote; empty if none are, or it is not known. */
-    String reasons(Messages words) {
-        List<DeliveryVerdict> written = verdicts.stream()
+    /** Explains why records that the program produced were lost. Returns an empty string if no cause is known. */
+    String reasons(Messages messages) {
+        List<DeliveryVerdict> produced = verdicts.stream()
                 .filter(DeliveryVerdict.class::isInstance)
                 .map(DeliveryVerdict.class::cast)
                 .toList();
-        return new LabDelivery(written).reasonsOfFailure(words);
+        return new LabDelivery(produced).reasonsOfFailure(messages);
     }
 
-    /** Returns why not everything is proved. */
+    /** Returns the reasons why the check is inconclusive. */
     List<String> incomplete() {
         return verdicts.stream()
                 .flatMap(verdict -> verdict.incomplete().stream())
                 .toList();
     }
 
-    /** Returns the counts as a part of the last line. */
-    String counts(Messages words) {
+    /** Formats the counts for the lab's final line. */
+    String counts(Messages messages) {
         return verdicts.stream()
-                .map(verdict -> counts(verdict, words))
-                .filter(counts -> !counts.isEmpty())
+                .map(verdict -> describeVerdict(verdict, messages))
+                .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining("; "));
     }
 
-    private static String counts(Verdict<?> verdict, Messages words) {
+    private static String describeVerdict(Verdict<?> verdict, Messages messages) {
         if (verdict instanceof ProcessingVerdict processing) {
-            return words.text(
+            return messages.text(
                     "verdict.processing",
                     processing.counts().processed(),
                     processing.count(ProcessingAnomaly.SKIPPED),
@@ -99,15 +111,15 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
         }
         if (verdict instanceof ConsumerVerdict consumers) {
             long skipped = consumers.count(ConsumerAnomaly.SKIPPED);
-            return words.text("verdict.group", consumers.committed(), skipped);
+            return messages.text("verdict.group", consumers.committed(), skipped);
         }
-        if (verdict instanceof ReportedVerdict said) {
-            return words.text("verdict.processed", said.said());
+        if (verdict instanceof ReportedVerdict reported) {
+            return messages.text("verdict.processed", reported.said());
         }
         return "";
     }
 
-    /** Adds it to verdict.json. */
+    /** Adds the result to verdict.json. */
     void addTo(EventFields json) {
         if (verdicts.get(0) instanceof ProcessingVerdict processing) {
             json.with("processing", processing.fields());

@@ -9,38 +9,40 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
 /**
- * Which run it is, whose, and where it was made: it stands on the page and the notebook, and in the run's files.
+ * Identifies a run, its student and its machine. These values appear in the HTML report, the notebook and the run's
+ * data files.
  *
- * @param run also the first part of the key of each record that the lab's own producer writes
- * @param student empty if nobody is named
- * @param machine empty if it does not say its name
+ * @param runId the run's ID, which is also the prefix of every record key that the built-in producer writes
+ * @param student the student's name, or an empty string if none was given
+ * @param machine the host name, or an empty string if it is unknown
  */
 public record LabIdentity(String run, String student, String machine) {
-    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+    private static final Path HOST_NAME_FILE = Path.of("/proc/sys/kernel/hostname");
 
-    /** Returns that of a run which begins now. */
+    /** Creates the identity of a run that starts now. */
     public static LabIdentity of(String student) {
-        String run = Cli.timestamp().replaceAll("[^0-9T]", "");
-        return new LabIdentity(run, Cli.printable(student.strip()), hostName());
+        String compactTimestamp = Cli.timestamp().replaceAll("[^0-9T]", "");
+        return new LabIdentity(compactTimestamp, Cli.printable(student.strip()), hostName());
     }
 
-    /** Returns the machine's own name: to ask for its address may take seconds where no network is. */
+    /** Avoids {@code InetAddress}, because its address lookup can take seconds on a machine without a network. */
     private static String hostName() {
         try {
-            if (Files.exists(HOST_NAME)) {
-                return Files.readString(HOST_NAME).strip();
+            if (Files.exists(HOST_NAME_FILE)) {
+                return Files.readString(HOST_NAME_FILE).strip();
             }
-        } catch (IOException unreadable) {
-            // a shell may know it
+        } catch (IOException e) {
+            // The shell may have exported the name instead.
         }
+
         return Stream.of("HOSTNAME", "HOST", "COMPUTERNAME")
-                .map(name -> System.getenv().getOrDefault(name, ""))
+                .map(variable -> System.getenv().getOrDefault(variable, ""))
                 .filter(name -> !name.isEmpty())
                 .findFirst()
                 .orElse("");
     }
 
-    /** Adds what events and files have of it. */
+    /** Adds the known values to an event or a JSON file. */
     EventFields addTo(EventFields fields) {
         fields.with("run", run);
         if (!student.isEmpty()) {
@@ -49,9 +51,9 @@ public record LabIdentity(String run, String student, String machine) {
         return machine.isEmpty() ? fields : fields.with("machine", machine);
     }
 
-    /** Returns the line of the notebook. */
-    String sentence(Messages words) {
+    /** Returns the sentence that identifies the run in the notebook. */
+    String sentence(Messages messages) {
         String key = student.isEmpty() ? "notebook.identity" : "notebook.identity-student";
-        return words.text(key, run, machine.isEmpty() ? "?" : machine, student);
+        return messages.text(key, run, machine.isEmpty() ? "?" : machine, student);
     }
 }

@@ -2,25 +2,32 @@ package scripts.lib.experiments.lab;
 
 import java.util.List;
 
-/** What the producer's acknowledgements took, in microseconds. */
+/** A series of the producer's acknowledgement latencies, in microseconds. */
 record LabLatencies(List<Long> micros) {
-    /** Returns them in words: the median, the longest, and how many there were. */
+    private static final int LATEST_COUNT = 100;
+    private static final double MICROS_PER_MS = 1e3;
+
+    /** Formats the median, the maximum and the number of samples. */
     String spread(LabJournal journal) {
         if (micros.isEmpty()) {
             return journal.text("slow.none");
         }
+
         List<Long> sorted = micros.stream().sorted().toList();
-        double longest = sorted.get(sorted.size() - 1) / 1e3;
-        return journal.text("slow.spread", median(sorted) / 1e3, longest, sorted.size());
+        double medianMs = median(sorted) / MICROS_PER_MS;
+        double maxMs = sorted.get(sorted.size() - 1) / MICROS_PER_MS;
+        return journal.text("slow.spread", medianMs, maxMs, sorted.size());
     }
 
-    /** Returns the last hundred of them. */
+    /** Returns the most recent samples, which serve as the baseline before a fault. */
     LabLatencies latest() {
-        return new LabLatencies(micros.subList(Math.max(0, micros.size() - 100), micros.size()));
+        return new LabLatencies(micros.subList(Math.max(0, micros.size() - LATEST_COUNT), micros.size()));
     }
 
-    /** Returns the middle value, and of an even number the mean of the two in the middle. */
+    /** Returns the middle value, or the mean of the two middle values if the count is even. */
     static double median(List<Long> sorted) {
-        return (sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2.0;
+        long lowerMiddle = sorted.get((sorted.size() - 1) / 2);
+        long upperMiddle = sorted.get(sorted.size() / 2);
+        return (lowerMiddle + upperMiddle) / 2.0;
     }
 }

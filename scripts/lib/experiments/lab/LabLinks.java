@@ -3,40 +3,45 @@ package scripts.lib.experiments.lab;
 import java.util.*;
 import scripts.lib.core.cli.Messages;
 
-/** The links between nodes that are cut or slow now, as a line of the lab's screen. */
+/** Tracks the partitioned and delayed links between nodes, and formats them as a line of the lab's status area. */
 final class LabLinks {
-    private final Messages words;
-    /** By direction, as in 1-3, its state; those that are up are left out. */
-    private final Map<String, String> broken = new TreeMap<>();
+    private final Messages messages;
 
-    LabLinks(Messages words) {
-        this.words = words;
+    /** Maps a direction, such as "1-3", to a description of its fault. Healthy links have no entry. */
+    private final Map<String, String> faultsByDirection = new TreeMap<>();
+
+    LabLinks(Messages messages) {
+        this.messages = messages;
     }
 
-    /** Takes an event of the type link. */
     void changed(Map<String, Object> event) {
         String direction = event.get("from") + "-" + event.get("to");
         switch (String.valueOf(event.get("state"))) {
-            case "cut" -> broken.put(direction, words.text("screen.cut"));
-            case "slow" -> broken.put(direction, "+" + event.get("delayMs") + " ms");
-            default -> broken.remove(direction);
+            case "cut" -> faultsByDirection.put(direction, messages.text("screen.cut"));
+            case "slow" -> faultsByDirection.put(direction, "+" + event.get("delayMs") + " ms");
+            default -> faultsByDirection.remove(direction);
         }
     }
 
-    /** Returns what is said of them; nothing if all are up. */
+    /** Returns the line if any link has a fault. A fault that affects both directions is listed once. */
     Optional<String> line() {
-        if (broken.isEmpty()) {
+        if (faultsByDirection.isEmpty()) {
             return Optional.empty();
         }
+
         StringJoiner links = new StringJoiner(", ");
-        broken.forEach((direction, state) -> {
+        faultsByDirection.forEach((direction, fault) -> {
             String[] nodes = direction.split("-");
-            boolean isBoth = state.equals(broken.get(nodes[1] + "-" + nodes[0]));
-            boolean isSaid = isBoth && Integer.parseInt(nodes[0]) > Integer.parseInt(nodes[1]);
-            if (!isSaid) {
-                links.add(nodes[0] + (isBoth ? "-" : ">") + nodes[1] + " " + state);
+            String from = nodes[0];
+            String to = nodes[1];
+
+            boolean isSymmetric = fault.equals(faultsByDirection.get(to + "-" + from));
+            if (!isSymmetric) {
+                links.add(from + ">" + to + " " + fault);
+            } else if (Integer.parseInt(from) <= Integer.parseInt(to)) {
+                links.add(from + "-" + to + " " + fault);
             }
         });
-        return Optional.of(words.text("screen.links", links));
+        return Optional.of(messages.text("screen.links", links));
     }
 }

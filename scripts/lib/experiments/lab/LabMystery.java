@@ -14,10 +14,10 @@ import scripts.lib.teaching.mystery.MysteryFacts;
 import scripts.lib.teaching.mystery.MysteryFault;
 import scripts.lib.teaching.mystery.MysteryRates;
 
-/** A scenario that nobody names: what it does is kept back until the questions about it are answered. */
+/** Runs a mystery, which is a scenario whose fault stays hidden until the student has answered questions about it. */
 public final class LabMystery {
-    /** What may be asked while it is on. */
-    private static final String TOOLS =
+    /** The student may investigate the cluster with these commands during the mystery. */
+    private static final String SUGGESTED_COMMANDS =
             "./jbang find-controller, watch-isr, watch-leaders, health, probe, cluster logs 1 --explain";
 
     private final LabJournal journal;
@@ -25,66 +25,82 @@ public final class LabMystery {
     private final MysteryFacts facts;
     private final MysteryAnswers answers;
 
-    public LabMystery(MysteryFault riddle, LabJournal journal, Cli.Common common) {
+    public LabMystery(MysteryFault fault, LabJournal journal, Cli.Common common) {
         this.journal = journal;
         this.common = common;
-        facts = new MysteryFacts(riddle);
+        facts = new MysteryFacts(fault);
         answers = new MysteryAnswers(journal.words);
     }
 
-    /** Returns the scenario that the lab carries out. Throws an Exit where the riddles do not fit the cluster. */
-    public static LabScenario scenario(MysteryFault.Drawn drawn, Messages words, ClusterRoles roles) {
-        if (!roles.isCombined()
-                || roles.nodes().size() != ClusterRoles.CLASSIC.nodes().size()) {
-            throw new Cli.Exit(Cli.REFUSED, words.text("mystery.shape"));
+    /** Builds the scenario for a drawn fault. Throws {@link Cli.Exit} unless the cluster has three combined nodes. */
+    public static LabScenario scenario(MysteryFault.Drawn drawn, Messages messages, ClusterRoles roles) {
+        int requiredNodes = ClusterRoles.CLASSIC.nodes().size();
+        if (!roles.isCombined() || roles.nodes().size() != requiredNodes) {
+            throw new Cli.Exit(Cli.REFUSED, messages.text("mystery.shape"));
         }
-        LabScenario scenario = LabScenario.parse("mystery", drawn.scenario(), words, roles);
-        scenario.title = words.text("mystery.title");
+
+        LabScenario scenario = LabScenario.parse("mystery", drawn.scenario(), messages, roles);
+        scenario.title = messages.text("mystery.title");
         return scenario;
     }
 
-    /** Breaks the cluster, shows what it looks like from outside, asks, and restores it. @param in has the answers */
-    public void play(ScenarioRun run, ExperimentCluster cluster, InputStream in) throws Exception {
-        PrintWriter out = common.json ? common.err : common.out; // stdout is for the events then
-        say(out, "mystery.begins");
-        say(out, "mystery.tools", TOOLS, cluster.common.bootstrapServer);
+    /** Injects the fault, shows its effect on the clients, reads the student's answers, and restores the cluster. */
+    public void play(ScenarioRun run, ExperimentCluster cluster, InputStream answerInput) throws Exception {
+        // With --json, stdout is reserved for events.
+        PrintWriter out = common.json ? common.err : common.out;
+        printIndented(out, journal.text("mystery.begins"));
+        printIndented(out, journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.bootstrapServer));
         out.println();
+
         cluster.silence();
         journal.hide();
         journal.listen(facts::accept);
-        try (HiddenFaults hidden = cluster.dataDir().isEmpty()
-                ? null
-                : new HiddenFaults(cluster.dataDir().get())) {
-            try (MysteryRates rates = new MysteryRates(out, journal.words)) {
-                journal.listen(rates::accept);
-                rates.start();
-                run.carryOut();
-                rates.end();
-            }
+        try (HiddenFaults hidden = hideFaults(cluster)) {
+            runWhileShowingRates(run, out);
+
             out.println();
-            say(out, "mystery.questions");
-            answers.ask(in, out, cluster.roles().nodes());
+            printIndented(out, journal.text("mystery.questions"));
+            answers.ask(answerInput, out, cluster.roles().nodes());
         } finally {
             journal.reveal();
         }
+
         run.restore();
     }
 
-    private void say(PrintWriter out, String key, Object... args) {
-        out.println("   " + journal.text(key, args));
+    /** Hides the fault from the status commands. Returns null if the cluster has no local data directory. */
+    private static HiddenFaults hideFaults(ExperimentCluster cluster) throws Exception {
+        return cluster.dataDir().isEmpty()
+                ? null
+                : new HiddenFaults(cluster.dataDir().get());
     }
 
-    /** The step that judges the answers. */
+    private void runWhileShowingRates(ScenarioRun run, PrintWriter out) throws Exception {
+        try (MysteryRates rates = new MysteryRates(out, journal.words)) {
+            journal.listen(rates::accept);
+            rates.start();
+            run.carryOut();
+            rates.end();
+        }
+    }
+
+    private static void printIndented(PrintWriter out, String text) {
+        out.println("   " + text);
+    }
+
+    /** Runs the lab step that grades the answers, and stores the graded answers in the verdict. */
     public void judge(LabVerdict verdict, String command) {
         journal.begin(journal.text("mystery.answers"), command);
         journal.ask("mystery.question");
-        List<MysteryAnswers.GradedAnswer> judged = answers.judge(facts, verdict.totalLost());
-        for (MysteryAnswers.GradedAnswer answer : judged) {
+
+        List<MysteryAnswers.GradedAnswer> graded = answers.judge(facts, verdict.totalLost());
+        for (MysteryAnswers.GradedAnswer answer : graded) {
             journal.line(answer.line(journal.words));
         }
-        verdict.answers = judged;
-        long right =
-                judged.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
-        journal.end(journal.text("mystery.means", right, judged.size()));
+        verdict.answers = graded;
+
+        long correct =
+                graded.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
+        journal.end(journal.text("mystery.means", correct, graded.size()));
     }
 }

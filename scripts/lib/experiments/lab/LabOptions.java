@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
@@ -17,8 +17,29 @@ import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.teaching.mystery.MysteryOptions;
 
-/** The options that choose the experiment: its scenario, its load, its clients and its cluster. */
+/** The command-line options that select an experiment's scenario, load, clients and cluster. */
 public final class LabOptions {
+    private static final List<String> LAB_CLUSTER_OPTIONS = List.of("--timeouts", "--data-dir", "--keep");
+    private static final List<String> EXTERNAL_CLUSTER_OPTIONS =
+            List.of("-b", "--command-config", "--kill-command", "--start-command");
+
+    /**
+     * The notebook's command copies these options from the command line. The remaining options are either formatted
+     * separately or don't affect the result.
+     */
+    private static final Set<String> COPIED_OPTIONS = Set.of(
+            "--producer-command",
+            "--stored",
+            "--id-in-value",
+            "--processed",
+            "--consumer-command",
+            "--rate",
+            "--wait-duration",
+            "--bootstrap-server",
+            "--command-config",
+            "--kill-command",
+            "--start-command");
+
     @Option(
             names = "--scenario",
             paramLabel = "NAME|FILE",
@@ -91,7 +112,7 @@ public final class LabOptions {
     public String consumerCommand;
 
     @Mixin
-    ProcessedOption processed = new ProcessedOption();
+    ProcessedOption processedOption = new ProcessedOption();
 
     @Option(
             names = "--wait-duration",
@@ -102,100 +123,106 @@ public final class LabOptions {
     private Duration waitDuration;
 
     @Option(names = "--observe", hidden = true, description = "Deprecated: use --wait-duration.")
-    private Duration observe;
+    private Duration deprecatedWaitDuration;
 
     public Duration waitDuration() {
-        return observe == null ? waitDuration : observe;
+        return deprecatedWaitDuration == null ? waitDuration : deprecatedWaitDuration;
     }
 
-    /** Returns whether the cluster is the user's own. */
+    /** Returns true if the lab runs against the user's cluster. */
     public boolean isExternal() {
         return where == KillNode.RuntimeKind.EXTERNAL;
     }
 
-    /** Returns the command of the user's own producer; null: the lab's. */
+    /** Returns the command that starts the user's producer, or null if the built-in producer is used. */
     public ProgramCommand ownProducer() throws Exception {
         return ProgramCommand.of("--producer-command", producerCommand);
     }
 
-    /** Returns the command of the user's own consumers; null: the lab's group. */
+    /** Returns the command that starts the user's consumers, or null if the built-in group is used. */
     public ProgramCommand ownGroup() throws Exception {
         return ProgramCommand.of("--consumer-command", consumerCommand);
     }
 
-    /** Refuses what excludes each other, and numbers that cannot be. @param typed the command line */
-    public void requirePossible(ParseResult typed) {
-        List<String> unusable = isExternal()
-                ? List.of("--timeouts", "--data-dir", "--keep")
-                : List.of("-b", "--command-config", "--kill-command", "--start-command");
-        String use = isExternal()
+    /** Rejects conflicting options and invalid values. For a mystery, it also adjusts the default record count. */
+    public void requirePossible(ParseResult commandLine) {
+        validateClusterOptions(commandLine);
+        require(
+                producerCommand == null || !commandLine.hasMatchedOption("--rate"),
+                "--rate is for the lab's producer: drop it, or --producer-command.");
+
+        mystery.requirePossible(commandLine);
+        records = mystery.records(commandLine, records);
+
+        validateReportedRecordOptions();
+        require(records >= 1 && rate > 0, "--records and --rate must be above 0.");
+    }
+
+    private void validateClusterOptions(ParseResult commandLine) {
+        List<String> inapplicable = isExternal() ? LAB_CLUSTER_OPTIONS : EXTERNAL_CLUSTER_OPTIONS;
+        String explanation = isExternal()
                 ? " applies only to a cluster of the lab's own: drop it, or --runtime external."
                 : " applies only to a cluster of your own: drop it, or add --runtime external.";
-        for (String option : unusable) {
-            require(!typed.hasMatchedOption(option), option + use);
+
+        for (String option : inapplicable) {
+            require(!commandLine.hasMatchedOption(option), option + explanation);
         }
+    }
+
+    private void validateReportedRecordOptions() {
+        word.requireUsable(word.stored != null || processedOption.isGiven());
+
+        // This call throws if the regular expression has no capturing group.
+        processedOption.said();
+
         require(
-                producerCommand == null || !typed.hasMatchedOption("--rate"),
-                "--rate is for the lab's producer: drop it, or --producer-command.");
-        mystery.requirePossible(typed);
-        records = mystery.records(typed, records);
-        word.requireUsable(word.stored != null || processed.isGiven());
-        processed.said(); // or it says that the expression has no group
-        require(
-                !processed.isGiven() || consumerCommand != null,
+                !processedOption.isGiven() || consumerCommand != null,
                 "--processed finds what your own consumers say: add --consumer-command.");
         require(
                 word.stored == null || producerCommand != null,
                 "--stored finds what your own producer says: add --producer-command.");
-        require(records >= 1 && rate > 0, "--records and --rate must be above 0.");
     }
 
-    private static void require(boolean isPossible, String sentence) {
-        if (!isPossible) {
-            throw new Cli.Exit(Cli.USAGE, sentence);
+    private static void require(boolean condition, String errorMessage) {
+        if (!condition) {
+            throw new Cli.Exit(Cli.USAGE, errorMessage);
         }
     }
-
-    /** What the notebook's command repeats as it was typed; the others are there in any case, or change no result. */
-    private static final Set<String> REPEATED = Set.of(
-            "--producer-command",
-            "--stored",
-            "--id-in-value",
-            "--processed",
-            "--consumer-command",
-            "--rate",
-            "--wait-duration",
-            "--bootstrap-server",
-            "--command-config",
-            "--kill-command",
-            "--start-command");
 
     /**
-     * Returns what one types for the same experiment.
+     * Returns the command that repeats this experiment.
      *
-     * @param typed the command line
-     * @param timeouts empty where the cluster ran before
+     * @param timeoutsName the value of --timeouts, or an empty string if the cluster was already running
      */
-    public String command(ParseResult typed, LabScenario scenario, String timeouts, String lang) {
-        String scenarioOption = scenario.name.equals("classic") ? "" : " --scenario " + scenario.name;
-        if (mystery.isOn) {
-            scenarioOption = mystery.command();
+    public String command(ParseResult commandLine, LabScenario scenario, String timeoutsName, String language) {
+        StringBuilder command = new StringBuilder("lab");
+        for (OptionSpec option : commandLine.matchedOptions()) {
+            if (COPIED_OPTIONS.contains(option.longestName())) {
+                String value = shellQuote(option.stringValues().get(0));
+                command.append(' ').append(option.longestName()).append(' ').append(value);
+            }
         }
-        String timeoutsOption = timeouts.isEmpty() ? "" : " --timeouts " + timeouts;
-        String languageOption = lang.equals("en") ? "" : " --lang " + lang;
-        String repeated = typed.matchedOptions().stream()
-                .filter(option -> REPEATED.contains(option.longestName()))
-                .map(option -> " " + option.longestName() + " "
-                        + quoted(option.stringValues().get(0)))
-                .collect(Collectors.joining());
-        String runtime = where == KillNode.RuntimeKind.EMBEDDED
-                ? ""
-                : " --runtime " + where.name().toLowerCase(Locale.ROOT);
-        return "lab" + repeated + scenarioOption + runtime + timeoutsOption + " --records " + records + languageOption;
+
+        if (mystery.isOn) {
+            command.append(mystery.command());
+        } else if (!scenario.name.equals("classic")) {
+            command.append(" --scenario ").append(scenario.name);
+        }
+        if (where != KillNode.RuntimeKind.EMBEDDED) {
+            command.append(" --runtime ").append(where.name().toLowerCase(Locale.ROOT));
+        }
+        if (!timeoutsName.isEmpty()) {
+            command.append(" --timeouts ").append(timeoutsName);
+        }
+        command.append(" --records ").append(records);
+        if (!language.equals("en")) {
+            command.append(" --lang ").append(language);
+        }
+        return command.toString();
     }
 
-    private static String quoted(String text) {
-        boolean isPlain = text.matches("[A-Za-z0-9_./:,@=+-]+");
-        return isPlain ? text : "'" + text.replace("'", "'\\''") + "'";
+    private static String shellQuote(String text) {
+        boolean isSafe = text.matches("[A-Za-z0-9_./:,@=+-]+");
+        return isSafe ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

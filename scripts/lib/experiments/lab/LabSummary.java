@@ -4,98 +4,115 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import scripts.lib.analysis.report.Incident;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StatusArea;
 
-/** How a run ended, as a terminal shows it: the verdict first, a line for each check, and a bar for each fault. */
+/**
+ * Formats the summary that a terminal shows at the end of a run. It has the verdict, one line per check, and a bar
+ * chart of the longest stalls.
+ */
 final class LabSummary {
-    /** What bars are made of: without a quorum, an election, until there are leaders, and all else. */
+    /** Has one symbol for each of the {@link #LABELED_PHASES}, followed by one symbol for all other phases. */
     static final String FILLINGS = StatusArea.UNICODE ? "\u2588\u2593\u2592\u2591" : "#=-.";
 
-    private static final List<String> FILLED = List.of("quorum", "elect", "lead");
+    private static final List<String> LABELED_PHASES = List.of("quorum", "elect", "lead");
     private static final String INDENT = "  ";
 
-    private final Messages words;
+    private final Messages messages;
     private final int width;
-    /** Those that have a bar. */
-    private final List<Incident> waits;
 
-    LabSummary(Messages words, int width, List<Incident> incidents) {
-        this.words = words;
+    /** Each of these incidents is drawn as a bar. */
+    private final List<Incident> stalls;
+
+    LabSummary(Messages messages, int width, List<Incident> incidents) {
+        this.messages = messages;
         this.width = width;
-        waits = Incident.worst(incidents).stream()
+        stalls = Incident.worst(incidents).stream()
                 .filter(incident -> incident.seconds() > 0)
                 .toList();
     }
 
-    /** @param checks what each of them found */
-    String text(String verdict, List<String> checks) {
-        List<String> parts = new ArrayList<>(List.of(verdict));
-        for (List<String> lines : List.of(checks, ofWrites(), ofConsumers())) {
+    String text(String verdict, List<String> checkResults) {
+        List<String> paragraphs = new ArrayList<>(List.of(verdict));
+        for (List<String> lines : List.of(checkResults, producerChart(), consumerChart())) {
             if (!lines.isEmpty()) {
-                parts.add(INDENT + String.join("\n" + INDENT, lines));
+                paragraphs.add(INDENT + String.join("\n" + INDENT, lines));
             }
         }
-        return String.join("\n\n", parts);
+        return String.join("\n\n", paragraphs);
     }
 
-    private List<String> ofWrites() {
-        List<String> lines = lines(
-                "ended.waits",
-                waits.stream().filter(wait -> !wait.isOfConsumers()).toList());
-        String meanings = IntStream.range(0, FILLED.size())
-                .filter(i -> waits.stream().anyMatch(wait -> wait.has(FILLED.get(i))))
-                .mapToObj(i -> FILLINGS.charAt(i) + " " + words.text("phase." + FILLED.get(i)))
-                .collect(Collectors.joining(INDENT));
-        if (!meanings.isEmpty()) {
-            lines.add(meanings);
+    private List<String> producerChart() {
+        List<Incident> writeStalls =
+                stalls.stream().filter(stall -> !stall.isOfConsumers()).toList();
+        List<String> lines = chart("ended.waits", writeStalls);
+
+        String legend = legend();
+        if (!legend.isEmpty()) {
+            lines.add(legend);
         }
         return lines;
     }
 
-    private List<String> ofConsumers() {
-        return lines(
-                "ended.waits-of-consumers",
-                waits.stream().filter(Incident::isOfConsumers).toList());
+    private List<String> consumerChart() {
+        List<Incident> consumerStalls =
+                stalls.stream().filter(Incident::isOfConsumers).toList();
+        return chart("ended.waits-of-consumers", consumerStalls);
     }
 
-    /** Returns a heading and a bar for each, on the scale of all; nothing if there are none. */
-    private List<String> lines(String heading, List<Incident> some) {
+    /** Explains the symbols of the phases that occurred in this run. */
+    private String legend() {
+        return LABELED_PHASES.stream()
+                .filter(phase -> stalls.stream().anyMatch(stall -> stall.has(phase)))
+                .map(phase -> symbolFor(phase) + " " + messages.text("phase." + phase))
+                .collect(Collectors.joining(INDENT));
+    }
+
+    /** Returns a heading and one bar per row, or an empty list if there are no rows. Both charts use the same scale. */
+    private List<String> chart(String headingKey, List<Incident> rows) {
         List<String> lines = new ArrayList<>();
-        if (some.isEmpty()) {
+        if (rows.isEmpty()) {
             return lines;
         }
-        double longest = waits.stream().mapToDouble(Incident::seconds).max().orElseThrow();
-        int room = waits.stream().mapToInt(wait -> name(wait).length()).max().orElseThrow();
-        lines.add(words.text(heading));
-        for (Incident wait : some) {
-            String seconds = words.text("outages.seconds", wait.seconds());
-            String time = wait.isOver() ? seconds : "> " + seconds;
-            String label = String.format(Locale.ROOT, "%-" + room + "s %9s ", name(wait), time);
-            int columns = Math.max(1, width - INDENT.length() - label.length() - 1);
-            lines.add(label + bar(wait, columns / longest));
+
+        double maxSeconds = stalls.stream().mapToDouble(Incident::seconds).max().orElseThrow();
+        int nameWidth =
+                stalls.stream().mapToInt(stall -> name(stall).length()).max().orElseThrow();
+
+        lines.add(messages.text(headingKey));
+        for (Incident stall : rows) {
+            String seconds = messages.text("outages.seconds", stall.seconds());
+            String duration = stall.isOver() ? seconds : "> " + seconds;
+            String label = String.format(Locale.ROOT, "%-" + nameWidth + "s %9s ", name(stall), duration);
+            int barColumns = Math.max(1, width - INDENT.length() - label.length() - 1);
+            lines.add(label + bar(stall, barColumns / maxSeconds));
         }
         return lines;
     }
 
-    private static String name(Incident wait) {
-        return (wait.isFault() ? "" + wait.number() : "?") + " " + Cli.printable(wait.what());
+    private static String name(Incident stall) {
+        String faultNumber = stall.isFault() ? String.valueOf(stall.number()) : "?";
+        return faultNumber + " " + Cli.printable(stall.what());
     }
 
-    /** Returns a bar whose parts end where they would in one that is drawn exactly. */
-    private static String bar(Incident wait, double columnsPerSecond) {
+    /** Rounds the end position of each phase instead of its length, so that rounding errors don't accumulate. */
+    private static String bar(Incident stall, double columnsPerSecond) {
         StringBuilder bar = new StringBuilder();
-        double end = 0;
-        for (Incident.Phase phase : wait.phases()) {
-            int place = FILLED.indexOf(phase.kind());
-            end += phase.seconds() * columnsPerSecond;
-            while (bar.length() < Math.round(end)) {
-                bar.append(FILLINGS.charAt(place < 0 ? FILLED.size() : place));
+        double endColumn = 0;
+        for (Incident.Phase phase : stall.phases()) {
+            char symbol = symbolFor(phase.kind());
+            endColumn += phase.seconds() * columnsPerSecond;
+            while (bar.length() < Math.round(endColumn)) {
+                bar.append(symbol);
             }
         }
         return bar.toString();
+    }
+
+    private static char symbolFor(String phase) {
+        int index = LABELED_PHASES.indexOf(phase);
+        return FILLINGS.charAt(index < 0 ? LABELED_PHASES.size() : index);
     }
 }

@@ -12,39 +12,50 @@ import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.workload.UserGroup;
 
-/** What the user's own consumers say to be processed, against what their group commits; nothing if not asked for. */
+/**
+ * Compares the records that the user's consumers reported as processed with the offsets that their group committed. The
+ * step is skipped unless {@code --processed} is set.
+ */
 public final class ReportedProcessedStep {
-    private final ReportedRecords said;
-    private final RecordId id;
-    private final LabFolder folder;
-    private OutputFollower listener;
+    /** Is null if the step is skipped. */
+    private final ReportedRecords reported;
 
-    public ReportedProcessedStep(LabOptions choice, LabFolder folder) {
-        said = choice.processed.said().orElse(null);
-        id = choice.word.id();
-        this.folder = folder;
+    private final RecordId recordId;
+    private final LabFolder directory;
+    private OutputFollower follower;
+
+    public ReportedProcessedStep(LabOptions options, LabFolder directory) {
+        reported = options.processedOption.said().orElse(null);
+        recordId = options.word.id();
+        this.directory = directory;
     }
 
-    /** Listens to what they will print: only while it is written is it seen whether lines are held back. */
+    /**
+     * Starts following the consumers' output. Call this before they start, because output buffering can only be
+     * detected while the file is being written.
+     */
     public void begin() throws IOException {
-        if (said == null) {
+        if (reported == null) {
             return;
         }
-        listener = new OutputFollower(List.of(said));
-        listener.follow(folder.file("consumers.log"));
+
+        follower = new OutputFollower(List.of(reported));
+        follower.follow(directory.file("consumers.log"));
     }
 
-    /** Compares both, after the consumers have ended. */
+    /** Runs the comparison. Call this after the consumers have stopped. */
     List<ReportedVerdict> check(Cli.Common common, UserGroup group) throws Exception {
-        if (said == null) {
+        if (reported == null) {
             return List.of();
         }
-        listener.end(common.timeout.toMillis());
+
+        follower.end(common.timeout.toMillis());
         if (group.hadSeveralProcesses()) {
-            listener.noteSeveralWriters();
+            follower.noteSeveralWriters();
         }
-        var ledger = List.of(folder.file("consumers.jsonl").toFile());
-        List<CommittedOffsets> committed = CommittedOffsets.read(ledger, new TopicFilter());
-        return ReportedProcessedCheck.of(common, said, id, committed, listener.whyLinesMayBeLost());
+
+        var ledgers = List.of(directory.file("consumers.jsonl").toFile());
+        List<CommittedOffsets> committed = CommittedOffsets.read(ledgers, new TopicFilter());
+        return ReportedProcessedCheck.of(common, reported, recordId, committed, follower.whyLinesMayBeLost());
     }
 }

@@ -12,44 +12,52 @@ import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 
-/** What the user's own producer says to be stored, against the log; nothing if that is not asked for. */
+/**
+ * Checks that the log contains every record that the user's producer reported as stored. The step is skipped unless
+ * {@code --stored} is set.
+ */
 public final class ReportedStoredStep {
     private final StoredOptions options;
     private final LabJournal journal;
-    private EndOffsets before;
+    private EndOffsets initialEndOffsets;
 
     public ReportedStoredStep(StoredOptions options, LabJournal journal) {
         this.options = options;
         this.journal = journal;
     }
 
-    /** Notes where topics end before the program begins. */
+    /** Saves the end offsets of all topics. Call this before the producer starts. */
     public void begin(ExperimentCluster cluster) throws Exception {
         if (options.stored != null) {
-            before = EndOffsets.now(cluster.common);
+            initialEndOffsets = EndOffsets.now(cluster.common);
         }
     }
 
-    /** @param verdict has what the program wrote to, and gets what is found */
-    void check(Cli.Common common, LabFolder folder, LabVerdict verdict) throws Exception {
+    /** Checks the topics that the delivery check found, and stores the result in {@code verdict}. */
+    void check(Cli.Common common, LabFolder directory, LabVerdict verdict) throws Exception {
         if (options.stored == null) {
             return;
         }
-        String log = "producer.log --stored '" + options.stored + "'";
-        journal.begin(journal.text("word.title"), "check-delivery " + log);
+
+        String arguments = "producer.log --stored '" + options.stored + "'";
+        journal.begin(journal.text("word.title"), "check-delivery " + arguments);
         journal.ask("word.question");
-        ReportedRecords said = new ReportedRecords("--stored", options.stored);
-        ProgramOutput.readLog(folder.file("producer.log").toFile(), said);
+
+        ReportedRecords reported = new ReportedRecords("--stored", options.stored);
+        ProgramOutput.readLog(directory.file("producer.log").toFile(), reported);
         Set<String> topics = new TreeSet<>();
-        verdict.delivery.verdicts().forEach(written -> topics.add(written.topic()));
-        ReportedVerdict word = ReportedStoredCheck.of(common, said, options.id(), topics, before.offsets());
-        word.requireNotInterrupted();
-        verdict.word = word;
+        verdict.delivery.verdicts().forEach(topicVerdict -> topics.add(topicVerdict.topic()));
+
+        ReportedVerdict result =
+                ReportedStoredCheck.of(common, reported, options.id(), topics, initialEndOffsets.offsets());
+        result.requireNotInterrupted();
+        verdict.word = result;
+
         journal.say(
                 "word.counts",
-                word.said(),
-                word.count(ReportedAnomaly.NOT_STORED),
-                word.count(ReportedAnomaly.MORE_OFTEN));
-        journal.end(journal.text("word." + word.verdict(), String.join("; ", word.incomplete())));
+                result.said(),
+                result.count(ReportedAnomaly.NOT_STORED),
+                result.count(ReportedAnomaly.MORE_OFTEN));
+        journal.end(journal.text("word." + result.verdict(), String.join("; ", result.incomplete())));
     }
 }

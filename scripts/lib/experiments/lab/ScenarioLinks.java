@@ -10,34 +10,40 @@ import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.node.LinkFaultInjector;
 
-/** The steps of a scenario that cut, slow and heal links between nodes. */
+/** Runs the scenario actions that partition, delay and heal the links between nodes. */
 final class ScenarioLinks {
-    /** What a step has cut. @param node the one that it names first */
+    /**
+     * The network partition that an action created.
+     *
+     * @param node the first node in the action's target
+     */
     record Cut(int node, Set<Link> links) {}
 
-    /** Finds the node that a word stands for. */
-    interface Nodes {
-        int id(String target) throws Exception;
+    /** Resolves a node number, a role or a scenario-defined name to a node ID. */
+    interface NodeResolver {
+        int resolve(String target) throws Exception;
     }
 
     private final Faults faults;
     private final LabJournal journal;
     private final LabProducer producer;
-    private final Nodes nodes;
-    /** The latencies before a link was slow; null while none is. */
-    private LabLatencies before;
+    private final NodeResolver nodeResolver;
 
-    ScenarioLinks(Faults faults, LabJournal journal, LabProducer producer, Nodes nodes) {
+    /** Holds the latencies from before the first link was delayed. It is reset to null when links are healed. */
+    private LabLatencies baselineLatencies;
+
+    ScenarioLinks(Faults faults, LabJournal journal, LabProducer producer, NodeResolver nodeResolver) {
         this.faults = faults;
         this.journal = journal;
         this.producer = producer;
-        this.nodes = nodes;
+        this.nodeResolver = nodeResolver;
     }
 
     Cut cut(ScenarioAction action, ClusterRoles roles) throws Exception {
-        LinkTarget target = LinkTarget.of(action.target());
-        int node = nodes.id(target.node());
-        Set<Link> links = links(node, target, roles);
+        LinkTarget target = LinkTarget.parse(action.target());
+        int node = nodeResolver.resolve(target.node());
+        Set<Link> links = resolveLinks(node, target, roles);
+
         faults.touch(node);
         faults.links.cut(links);
         journal.say("done.cut", Link.names(links), Instant.now());
@@ -45,37 +51,37 @@ final class ScenarioLinks {
     }
 
     void slow(ScenarioAction action, ClusterRoles roles) throws Exception {
-        LinkTarget target = LinkTarget.of(action.target());
-        int node = nodes.id(target.node());
-        Set<Link> links = links(node, target, roles);
-        if (before == null) {
-            before = new LabLatencies(producer.takeLatencies()).latest();
+        LinkTarget target = LinkTarget.parse(action.target());
+        int node = nodeResolver.resolve(target.node());
+        Set<Link> links = resolveLinks(node, target, roles);
+
+        if (baselineLatencies == null) {
+            baselineLatencies = new LabLatencies(producer.takeLatencies()).latest();
         }
+
+        long delayMs = action.time().toMillis();
         faults.touch(node);
-        faults.links.slow(links, (int) action.time().toMillis());
-        journal.say(
-                "done.slow-link",
-                Link.names(links),
-                Instant.now(),
-                action.time().toMillis());
+        faults.links.slow(links, (int) delayMs);
+        journal.say("done.slow-link", Link.names(links), Instant.now(), delayMs);
     }
 
-    /** Makes the links whole that a step names, or all. */
+    /** Heals the links in the action's target, or all links if the action has no target. */
     void heal(ScenarioAction action, ClusterRoles roles) throws Exception {
         Set<Link> links = faults.links.broken();
         if (action.target() != null) {
-            LinkTarget target = LinkTarget.of(action.target());
-            links.retainAll(links(nodes.id(target.node()), target, roles));
+            LinkTarget target = LinkTarget.parse(action.target());
+            links.retainAll(resolveLinks(nodeResolver.resolve(target.node()), target, roles));
         }
         heal(links);
     }
 
     void heal(Set<Link> links) throws Exception {
-        if (before != null) {
-            String during = new LabLatencies(producer.takeLatencies()).spread(journal);
-            journal.say("slow.latency", before.spread(journal), during);
-            before = null;
+        if (baselineLatencies != null) {
+            String duringDelay = new LabLatencies(producer.takeLatencies()).spread(journal);
+            journal.say("slow.latency", baselineLatencies.spread(journal), duringDelay);
+            baselineLatencies = null;
         }
+
         faults.links.heal(links);
         if (links.isEmpty()) {
             journal.say("done.heal-none");
@@ -84,18 +90,19 @@ final class ScenarioLinks {
         }
     }
 
-    private Set<Link> links(int node, LinkTarget target, ClusterRoles roles) throws Exception {
-        Collection<Integer> others = switch (target.other()) {
+    private Set<Link> resolveLinks(int node, LinkTarget target, ClusterRoles roles) throws Exception {
+        Collection<Integer> peers = switch (target.peer()) {
             case "others" -> roles.nodes();
             case "controllers" -> roles.voters();
-            default -> List.of(nodes.id(target.other()));
+            default -> List.of(nodeResolver.resolve(target.peer()));
         };
-        Set<Link> links = LinkFaultInjector.between(node, others);
+
+        Set<Link> links = LinkFaultInjector.between(node, peers);
         if (target.isOneWay()) {
             links.removeIf(link -> link.from() != node);
         }
         if (links.isEmpty()) {
-            throw new Cli.Exit(2, journal.text("links.same", node));
+            throw new Cli.Exit(Cli.USAGE, journal.text("links.same", node));
         }
         return links;
     }

@@ -8,163 +8,195 @@ import scripts.lib.experiments.scenario.LinkTarget;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.node.Faults;
 
-/** What the notebook calls the actions of a scenario, and what one would type for them. */
+/** Builds the title, the question and the equivalent shell command that the notebook shows for a scenario action. */
 final class ScenarioTexts {
-    private static final String IN_SYNC = "; watch-isr --until in-sync";
-    /** Scenarios name the lab's group so, also where another program uses that name. */
-    private static final String COORDINATOR = "coordinator:" + LabConsumers.GROUP;
+    private static final String AWAIT_IN_SYNC_COMMAND = "; watch-isr --until in-sync";
+
+    /** Scenarios always use this target, even if the lab had to choose another group ID because "lab" was taken. */
+    private static final String LAB_COORDINATOR = "coordinator:" + LabConsumers.GROUP;
+
+    /** Each of these targets has a message that describes it. */
+    private static final List<String> TRANSLATED_TARGETS =
+            List.of("controller", "majority", "random", "all", "others", "controllers");
 
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final LabConsumers consumers;
     private final Faults faults;
-    private final Map<String, List<Integer>> named;
+    private final Map<String, List<Integer>> nodeIdsByName;
     private final Supplier<String> probeOptions;
 
-    /** @param named the ids of nodes by the names that the scenario gives them */
+    /** @param nodeIdsByName a live view of the names that the scenario has defined with "as" */
     ScenarioTexts(
             ExperimentCluster cluster,
             LabJournal journal,
             LabConsumers consumers,
             Faults faults,
-            Map<String, List<Integer>> named,
+            Map<String, List<Integer>> nodeIdsByName,
             Supplier<String> probeOptions) {
         this.cluster = cluster;
         this.journal = journal;
         this.consumers = consumers;
         this.faults = faults;
-        this.named = named;
+        this.nodeIdsByName = nodeIdsByName;
         this.probeOptions = probeOptions;
     }
 
+    /** Returns the text after a role's colon, such as "orders-0" for "leader:orders-0". */
     static String partition(String target) {
         return target.substring(target.indexOf(':') + 1);
     }
 
-    String title(ScenarioAction a) {
-        String title = switch (a.word()) {
-            case "probe" -> {
-                int all = cluster.roles().nodes().size();
-                yield journal.text("title.probe", all - faults.broken().size(), all);
-            }
-            case "await" -> journal.text("title.await", a.target());
-            case "wait", "means", "add-member", "stop-member", "kill-member", "pause-member", "add-controller" ->
-                journal.text("title." + a.word());
-            case "upgrade-features" -> journal.text("title.upgrade-features");
-            case "power-off" ->
-                journal.text("title.power-off", a.target().equals("all") ? journal.text("who.every") : who(a.target()));
-            case "cut", "slow-link", "heal" -> linkTitle(a);
-            case "delay", "drop", "swallow", "refuse", "silence" -> journal.text("title.wire", a.text());
-            default -> journal.text("title." + a.word(), who(a.target()));
-        };
-        if (a.beginsStep() && a.time() != null && !a.word().startsWith("slow")) {
-            title = journal.text("title.lasting", title, seconds(a));
+    String title(ScenarioAction action) {
+        String title = baseTitle(action);
+        if (action.beginsStep() && action.time() != null && !action.word().startsWith("slow")) {
+            title = journal.text("title.lasting", title, formatSeconds(action));
         }
-        return inTurn(a, title);
+        return inTurn(action, title);
     }
 
-    private String linkTitle(ScenarioAction a) {
-        if (a.target() == null) {
+    private String baseTitle(ScenarioAction action) {
+        return switch (action.word()) {
+            case "probe" -> {
+                int nodeCount = cluster.roles().nodes().size();
+                yield journal.text("title.probe", nodeCount - faults.broken().size(), nodeCount);
+            }
+            case "await" -> journal.text("title.await", action.target());
+            case "wait", "means", "add-member", "stop-member", "kill-member", "pause-member", "add-controller" ->
+                journal.text("title." + action.word());
+            case "upgrade-features" -> journal.text("title.upgrade-features");
+            case "power-off" -> {
+                boolean isEveryNode = action.target().equals("all");
+                String nodes = isEveryNode ? journal.text("who.every") : describeTarget(action.target());
+                yield journal.text("title.power-off", nodes);
+            }
+            case "cut", "slow-link", "heal" -> linkTitle(action);
+            case "delay", "drop", "swallow", "refuse", "silence" -> journal.text("title.wire", action.text());
+            default -> journal.text("title." + action.word(), describeTarget(action.target()));
+        };
+    }
+
+    private String linkTitle(ScenarioAction action) {
+        if (action.target() == null) {
             return journal.text("title.heal");
         }
-        LinkTarget link = LinkTarget.of(a.target());
-        String word = link.isOneWay() && a.word().equals("cut") ? "cut-one-way" : a.word();
-        long delay = a.word().equals("slow-link") ? a.time().toMillis() : 0;
-        return journal.text("title." + word, who(link.node()), who(link.other()), delay);
+
+        LinkTarget link = LinkTarget.parse(action.target());
+        String keySuffix = link.isOneWay() && action.word().equals("cut") ? "cut-one-way" : action.word();
+        long delayMs = action.word().equals("slow-link") ? action.time().toMillis() : 0;
+        return journal.text("title." + keySuffix, describeTarget(link.node()), describeTarget(link.peer()), delayMs);
     }
 
-    private String who(String target) {
-        if (named.containsKey(target)) {
-            boolean isOne = named.get(target).size() == 1;
-            return journal.text(isOne ? "who.node" : "who.nodes", named(target).replace(" ", ", "));
+    private String describeTarget(String target) {
+        if (nodeIdsByName.containsKey(target)) {
+            boolean isSingleNode = nodeIdsByName.get(target).size() == 1;
+            return journal.text(
+                    isSingleNode ? "who.node" : "who.nodes", named(target).replace(" ", ", "));
         }
-        if (List.of("controller", "majority", "random", "all", "others", "controllers")
-                .contains(target)) {
+        if (TRANSLATED_TARGETS.contains(target)) {
             return journal.text("who." + target);
         }
         if (target.contains(":")) {
-            return journal.text("who." + target.substring(0, target.indexOf(':')), partition(named(target)));
+            String role = target.substring(0, target.indexOf(':'));
+            return journal.text("who." + role, partition(named(target)));
         }
         return journal.text("who.node", target.replaceFirst("kafka0*", ""));
     }
 
-    String inTurn(ScenarioAction a, String title) {
-        ScenarioAction.Place place = a.place();
-        return place.turns() == 0 ? title : journal.text("title.round", title, place.turn(), place.turns());
+    /** Appends the iteration, such as "(2 of 3)", to the title if the action is inside a counted repeat block. */
+    String inTurn(ScenarioAction action, String title) {
+        ScenarioAction.Place position = action.place();
+        if (position.turns() == 0) {
+            return title;
+        }
+        return journal.text("title.round", title, position.turn(), position.turns());
     }
 
-    /** Returns the key of the question that a step answers; nothing for one that only waits. */
-    static Optional<String> question(ScenarioAction a) {
-        if (!a.beginsStep()) {
+    /** Returns the message key of the question that the action's step answers, if the action starts a step. */
+    static Optional<String> question(ScenarioAction action) {
+        if (!action.beginsStep()) {
             return Optional.empty();
         }
-        String about = a.word();
-        if (ScenarioAction.OF_WIRE.contains(about)) {
-            about = "wire";
-        }
-        if (ScenarioAction.OF_MEMBERS.contains(about)) {
-            about = "member";
-        }
-        if (ScenarioAction.OF_CLUSTER.contains(about)) {
-            about = "cluster";
-        }
-        return Optional.of("question." + ("majority".equals(a.target()) ? a.target() : about));
+        return Optional.of("question." + questionSubject(action));
     }
 
-    private static String seconds(ScenarioAction a) {
-        return LabJournal.plain(LabJournal.seconds(a.time()));
+    private static String questionSubject(ScenarioAction action) {
+        if ("majority".equals(action.target())) {
+            return "majority";
+        }
+        if (ScenarioAction.OF_WIRE.contains(action.word())) {
+            return "wire";
+        }
+        if (ScenarioAction.OF_MEMBERS.contains(action.word())) {
+            return "member";
+        }
+        if (ScenarioAction.OF_CLUSTER.contains(action.word())) {
+            return "cluster";
+        }
+        return action.word();
     }
 
-    /** Returns what one would type for it. */
-    String command(ScenarioAction a, List<ScenarioAction> following) {
-        return switch (a.word()) {
-            case "power-off" -> "power-off " + named(a.target()) + (a.isTorn() ? " --torn" : "") + " --force";
+    private static String formatSeconds(ScenarioAction action) {
+        return LabJournal.plain(LabJournal.seconds(action.time()));
+    }
+
+    /** Returns the command that a user would run to perform the action by hand. */
+    String command(ScenarioAction action, List<ScenarioAction> following) {
+        return switch (action.word()) {
+            case "power-off" -> "power-off " + named(action.target()) + (action.isTorn() ? " --torn" : "") + " --force";
             case "slow" -> journal.text("slow.command");
             case "cut", "slow-link", "heal" -> journal.text("links.command");
-            case "delay", "drop", "swallow", "refuse", "silence" -> "witness --fault '" + a.text() + "'";
-            case "add-controller", "upgrade-features" -> "cluster " + a.word();
+            case "delay", "drop", "swallow", "refuse", "silence" -> "witness --fault '" + action.text() + "'";
+            case "add-controller", "upgrade-features" -> "cluster " + action.word();
             case "remove-controller", "replace-controller", "upgrade" ->
-                "cluster " + a.word() + " " + named(a.target());
-            case "start" -> "start-node " + named(a.target()) + (awaitsInSync(following) ? IN_SYNC : "");
+                "cluster " + action.word() + " " + named(action.target());
+            case "start" ->
+                "start-node " + named(action.target()) + (stepAwaitsInSync(following) ? AWAIT_IN_SYNC_COMMAND : "");
             case "probe" -> "probe " + probeOptions.get();
             case "add-member" ->
                 "resilient-consumer --group " + consumers.name() + " --members 1 --ledger consumers.jsonl";
-            case "stop-member", "kill-member", "pause-member" -> journal.text("member.command." + a.word());
-            default -> a.isFault() ? faultCommand(a) : "watch-isr";
+            case "stop-member", "kill-member", "pause-member" -> journal.text("member.command." + action.word());
+            default -> action.isFault() ? faultCommand(action) : "watch-isr";
         };
     }
 
-    private static boolean awaitsInSync(List<ScenarioAction> following) {
+    private static boolean stepAwaitsInSync(List<ScenarioAction> following) {
         return following.stream()
                 .takeWhile(next -> !next.beginsStep() && !next.isHeading())
                 .anyMatch(next -> "in-sync".equals(next.target()));
     }
 
-    private String faultCommand(ScenarioAction a) {
-        StringBuilder command = new StringBuilder(a.fault().orElseThrow().command + " ");
-        command.append(a.target().equals("majority") ? "controller" : named(a.target()));
-        if (a.time() != null) {
-            command.append(" --for ").append(seconds(a)).append('s');
+    /** To lose the majority, a user would break the active controller repeatedly. */
+    private String faultCommand(ScenarioAction action) {
+        boolean targetsMajority = action.target().equals("majority");
+
+        StringBuilder command = new StringBuilder(action.fault().orElseThrow().command + " ");
+        command.append(targetsMajority ? "controller" : named(action.target()));
+        if (action.time() != null) {
+            command.append(" --for ").append(formatSeconds(action)).append('s');
         }
-        if (losesQuorum(a.target())) {
+        if (wouldLeaveNoQuorum(action.target())) {
             command.append(" --force");
         }
-        int times = a.target().equals("majority") ? faults.votersToLose() : 1;
-        return times < 2 ? command.toString() : journal.text("command.times", command, times);
+
+        int repetitions = targetsMajority ? faults.votersToLose() : 1;
+        return repetitions > 1 ? journal.text("command.times", command, repetitions) : command.toString();
     }
 
-    /** Returns whether there is no quorum without the target, with which kill-node refuses to break it. */
-    private boolean losesQuorum(String target) {
+    /** Returns true if the cluster would have no quorum after the fault. In that case, kill-node requires --force. */
+    private boolean wouldLeaveNoQuorum(String target) {
         boolean isVoter = cluster.roles().isCombined() || target.equals("controller");
-        return target.equals("majority") || !faults.hasMajority() || isVoter && faults.votersToLose() == 1;
+        return target.equals("majority") || !faults.hasMajority() || (isVoter && faults.votersToLose() == 1);
     }
 
+    /** Converts a target to command arguments, by substituting the actual group ID and the IDs of named nodes. */
     String named(String target) {
-        if (target.equals(COORDINATOR)) {
+        if (target.equals(LAB_COORDINATOR)) {
             return "coordinator:" + consumers.name();
         }
-        return named.containsKey(target)
-                ? named.get(target).stream().map(String::valueOf).collect(Collectors.joining(" "))
-                : target;
+        if (nodeIdsByName.containsKey(target)) {
+            return nodeIdsByName.get(target).stream().map(String::valueOf).collect(Collectors.joining(" "));
+        }
+        return target;
     }
 }

@@ -9,33 +9,39 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.scenario.LabScenario;
 
-/** Reports what an experiment is done with, so that whoever reads its events can tell it from others. */
+/** Emits the "experiment" event, which describes a run's configuration so that readers can tell runs apart. */
 public final class SetupReporter {
     private SetupReporter() {}
 
-    /** @param rate messages per second of the lab's producer */
+    /** @param rate the built-in producer's rate in records per second */
     public static void report(LabJournal journal, LabScenario scenario, ExperimentCluster cluster, double rate) {
         ClusterRoles roles = cluster.roles();
-        long controllers = roles.voters().stream()
+        long dedicatedControllers = roles.voters().stream()
                 .filter(id -> !roles.brokers().contains(id))
                 .count();
-        boolean isOurs = !cluster.isExternal();
-        boolean isNew = isOurs && !cluster.isFound();
+        boolean isLabCluster = !cluster.isExternal();
+        boolean isStartedByThisRun = isLabCluster && !cluster.isFound();
+
         EventFields setup = new EventFields()
                 .with("scenario", scenario.name)
                 .with("nodes", roles.nodes().size())
-                .with("controllers", controllers)
-                .with("kafka", cluster.dataDir().flatMap(SetupReporter::version).orElse(null))
-                .with("timeouts", isNew ? cluster.settings.timeoutsName() : null)
-                .with("minInSync", isOurs ? roles.minInSync() : null)
+                .with("controllers", dedicatedControllers)
+                .with(
+                        "kafka",
+                        cluster.dataDir().flatMap(SetupReporter::kafkaVersions).orElse(null))
+                .with("timeouts", isStartedByThisRun ? cluster.settings.timeoutsName() : null)
+                .with("minInSync", isLabCluster ? roles.minInSync() : null)
                 .with("rate", rate);
         journal.emit("experiment", journal.identity.addTo(setup).toArray());
     }
 
-    /** Returns the version of the nodes' brokers, or versions. */
-    private static Optional<String> version(Path dataDir) {
-        String versions = new LocalCluster(dataDir)
-                .nodes().stream().map(node -> node.spec.kafka()).distinct().collect(Collectors.joining(", "));
-        return Optional.of(versions).filter(version -> !version.isEmpty());
+    /** Returns the distinct Kafka versions of the nodes, separated by commas. */
+    private static Optional<String> kafkaVersions(Path dataDir) {
+        LocalCluster cluster = new LocalCluster(dataDir);
+        String versions = cluster.nodes().stream()
+                .map(node -> node.spec.kafka())
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return versions.isEmpty() ? Optional.empty() : Optional.of(versions);
     }
 }

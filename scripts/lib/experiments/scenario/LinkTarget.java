@@ -4,55 +4,56 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * The links that a scenario names: "1-3", "1->3" in one direction, "2 from controllers". Nodes may be roles and names,
- * too.
+ * The links that a scenario action affects. A scenario writes them as "1-3", as "1->3" for one direction, or as "2 from
+ * controllers". Each node may be a number, a role or a scenario-defined name.
  *
- * @param other a node, or one of {@link #GROUPS}
- * @param isOneWay whether only what the first node opens to the other is meant
+ * @param peer the second node, or "others" or "controllers" for a group of nodes
+ * @param isOneWay true if only the connections that {@code node} opens to {@code peer} are affected
  */
-public record LinkTarget(String node, String other, boolean isOneWay) {
-    /** All other nodes, or those of them that are controllers. */
-    static final String GROUPS = "others|controllers";
+public record LinkTarget(String node, String peer, boolean isOneWay) {
+    private static final String PEER_GROUP_REGEX = "others|controllers";
+    private static final String SYNTAX_HINT =
+            "two nodes, as in 1-3, in 1->3 for one direction, or in 2 from controllers (or others)";
 
-    private static final String FORMS =
-            "two nodes, as in 1-3, in 1->3 for one direction, or in 2 from controllers (or" + " others)";
-
+    /** Reads a target in scenario syntax. */
     static LinkTarget read(ScenarioLine line, Predicate<String> isNode) {
-        String typed = line.next(FORMS);
-        boolean isOneWay = typed.contains("->");
-        String between = isOneWay ? "->" : "-";
-        // Names have dashes as well: it is the one between two nodes.
-        for (int at = typed.indexOf(between); at > 0; at = typed.indexOf(between, at + 1)) {
-            String node = typed.substring(0, at);
-            String other = typed.substring(at + between.length());
-            if (isNode.test(node) && isNode.test(other)) {
-                return new LinkTarget(node, other, isOneWay);
+        String token = line.take(SYNTAX_HINT);
+        boolean isOneWay = token.contains("->");
+        String separator = isOneWay ? "->" : "-";
+
+        // Names and roles may contain dashes too, so find the separator that has a valid node on both sides.
+        for (int index = token.indexOf(separator); index > 0; index = token.indexOf(separator, index + 1)) {
+            String node = token.substring(0, index);
+            String peer = token.substring(index + separator.length());
+            if (isNode.test(node) && isNode.test(peer)) {
+                return new LinkTarget(node, peer, isOneWay);
             }
         }
-        if (isNode.test(typed) && line.next().equals("from")) {
-            line.next("");
-            String other = line.nextAfter("from", "a node, others, or controllers");
-            if (isNode.test(other) || other.matches(GROUPS)) {
-                return new LinkTarget(typed, other, false);
-            }
-            throw line.wrong("'" + other + "' is not a node here, nor others or controllers.");
+
+        if (!isNode.test(token) || !line.peek().equals("from")) {
+            throw line.error("'" + token + "' is no link: name " + SYNTAX_HINT + ".");
         }
-        throw line.wrong("'" + typed + "' is no link: name " + FORMS + ".");
+
+        line.take();
+        String peer = line.takeAfter("from", "a node, others, or controllers");
+        if (!isNode.test(peer) && !peer.matches(PEER_GROUP_REGEX)) {
+            throw line.error("'" + peer + "' is not a node here, nor others or controllers.");
+        }
+        return new LinkTarget(token, peer, false);
     }
 
-    /** Returns it with both nodes in another form. */
-    LinkTarget with(UnaryOperator<String> form) {
-        return new LinkTarget(form.apply(node), form.apply(other), isOneWay);
+    LinkTarget mapNodes(UnaryOperator<String> mapper) {
+        return new LinkTarget(mapper.apply(node), mapper.apply(peer), isOneWay);
     }
 
-    /** Parses what toString() returns: so it is in an action. */
-    public static LinkTarget of(String target) {
-        String[] words = target.split(" ");
-        return new LinkTarget(words[0], words[2], words[1].equals("to"));
+    /** Parses the output of {@link #toString()}, which is the form that {@link ScenarioAction#target()} stores. */
+    public static LinkTarget parse(String target) {
+        String[] tokens = target.split(" ");
+        return new LinkTarget(tokens[0], tokens[2], tokens[1].equals("to"));
     }
 
     @Override
     public String toString() {
-        return node + (isOneWay ? " to " : " from ") + other;
+        return node + (isOneWay ? " to " : " from ") + peer;
     }
 }

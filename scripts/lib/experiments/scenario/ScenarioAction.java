@@ -4,47 +4,60 @@ import java.time.Duration;
 import java.util.*;
 import scripts.lib.faults.node.Faults;
 
-/** An action; what its word does not take is null. The target is a node, a role, a name, a condition, or all. */
+/**
+ * One parsed action of a scenario. Components that don't apply to the keyword are null.
+ *
+ * @param target a node, role, name, link, group member or condition, or "all"
+ * @param name the name that "as NAME" gives to the affected nodes
+ * @param duration how long the action lasts, or the added delay for "slow-link"
+ * @param text the free text of "step" and "means", the specification of a wire fault, or the "torn" modifier
+ */
 public record ScenarioAction(Place place, String word, String target, String name, Duration time, String text) {
-    /** What is done to links between nodes. To slow a node is another word. */
+    /** These actions affect the links between nodes. The "slow" action isn't listed, because it affects a node. */
     public static final List<String> OF_LINKS = List.of("cut", "slow-link", "heal");
 
-    /** What is done to the messages between the producer and the brokers. */
+    /** These actions inject faults into the traffic between the producer and the brokers. */
     public static final List<String> OF_WIRE = List.of("delay", "drop", "swallow", "refuse", "silence");
 
-    static final String TORN = "torn";
-    /** What is done to the members of the consumer group. */
+    /** These actions affect the members of the built-in consumer group. */
     public static final List<String> OF_MEMBERS = List.of("add-member", "stop-member", "kill-member", "pause-member");
 
-    /** What 'cluster' changes while it runs, by the same words. */
+    /** These actions reconfigure the running cluster. Each one matches a subcommand of {@code cluster}. */
     public static final List<String> OF_CLUSTER =
             List.of("add-controller", "remove-controller", "replace-controller", "upgrade", "upgrade-features");
 
-    /** Where an action stands: its line, and which turn it is of a repeat; turns are 0 outside of one. */
+    static final String TORN = "torn";
+
+    /**
+     * An action's position in the scenario.
+     *
+     * @param iteration the current iteration of a counted repeat block, starting at 1, or 0 outside such a block
+     * @param iterations the block's total number of iterations, or 0 outside such a block
+     */
     public record Place(int line, int turn, int turns) {}
 
-    public static ScenarioAction of(int line, String word) {
-        return new ScenarioAction(new Place(line, 0, 0), word, null, null, null, null);
+    public static ScenarioAction of(int line, String actionKeyword) {
+        return new ScenarioAction(new Place(line, 0, 0), actionKeyword, null, null, null, null);
     }
 
     public ScenarioAction on(String newTarget) {
         return new ScenarioAction(place, word, newTarget, name, time, text);
     }
 
-    ScenarioAction as(String newName) {
+    ScenarioAction withName(String newName) {
         return new ScenarioAction(place, word, target, newName, time, text);
     }
 
-    ScenarioAction lasting(Duration newTime) {
-        return new ScenarioAction(place, word, target, name, newTime, text);
+    ScenarioAction withDuration(Duration newDuration) {
+        return new ScenarioAction(place, word, target, name, newDuration, text);
     }
 
-    ScenarioAction saying(String newText) {
+    ScenarioAction withText(String newText) {
         return new ScenarioAction(place, word, target, name, time, newText);
     }
 
-    ScenarioAction inTurn(int turn, int turns) {
-        return new ScenarioAction(new Place(place.line, turn, turns), word, target, name, time, text);
+    ScenarioAction withIteration(int iteration, int iterations) {
+        return new ScenarioAction(new Place(place.line, iteration, iterations), word, target, name, time, text);
     }
 
     public Optional<Faults.Kind> fault() {
@@ -55,7 +68,7 @@ public record ScenarioAction(Place place, String word, String target, String nam
         return fault().isPresent();
     }
 
-    /** Returns whether a power cut leaves the first lost batch in part. */
+    /** Returns true if a power cut should simulate a torn write, which leaves part of the first lost batch on disk. */
     public boolean isTorn() {
         return TORN.equals(text);
     }
@@ -64,7 +77,7 @@ public record ScenarioAction(Place place, String word, String target, String nam
         return word.equals("step");
     }
 
-    /** Returns whether it begins a step of the notebook. What is awaited after it belongs to that step. */
+    /** Returns true if the action starts a notebook step. The waits that follow it belong to the same step. */
     public boolean beginsStep() {
         return isFault()
                 || OF_MEMBERS.contains(word)

@@ -6,76 +6,92 @@ import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
 
-/** One line of a scenario, word by word. */
+/** Splits one line of a scenario into a keyword and argument tokens, which the reader consumes from left to right. */
 final class ScenarioLine {
+    private static final String DURATION_UNIT_REGEX = "(?i)ms|s|sec|m|min|h";
+
     final int number;
-    final String word;
+    final String keyword;
+
     private final String file;
-    private final Deque<String> rest;
+    private final Deque<String> tokens;
 
     ScenarioLine(String file, int number, String text) {
         this.file = file;
         this.number = number;
-        rest = new ArrayDeque<>(List.of(text.split("\\s+")));
-        word = rest.remove();
+        tokens = new ArrayDeque<>(List.of(text.split("\\s+")));
+        keyword = tokens.remove();
     }
 
-    static Cli.Exit wrong(String file, int line, String why) {
-        return new Cli.Exit(2, file + ", line " + line + ": " + why);
+    /** Creates a usage error that names the file and the line. */
+    static Cli.Exit wrong(String file, int lineNumber, String problem) {
+        return new Cli.Exit(Cli.USAGE, file + ", line " + lineNumber + ": " + problem);
     }
 
-    Cli.Exit wrong(String why) {
-        return wrong(file, number, why);
+    Cli.Exit error(String problem) {
+        return wrong(file, number, problem);
     }
 
-    ScenarioAction action() {
-        return ScenarioAction.of(number, word);
+    /** Creates an action with this line's keyword and no arguments. */
+    ScenarioAction newAction() {
+        return ScenarioAction.of(number, keyword);
     }
 
-    boolean isEmpty() {
-        return rest.isEmpty();
+    boolean isAtEnd() {
+        return tokens.isEmpty();
     }
 
-    /** Returns whether a word is still to come. */
-    boolean has(String wanted) {
-        return rest.contains(wanted);
+    boolean hasRemaining(String token) {
+        return tokens.contains(token);
     }
 
-    /** Returns the next word without taking it; empty at the end. */
-    String next() {
-        return isEmpty() ? "" : rest.peek();
+    /** Returns the next token without consuming it, or an empty string at the end of the line. */
+    String peek() {
+        return isAtEnd() ? "" : tokens.peek();
     }
 
-    String next(String needed) {
-        return nextAfter(word, needed);
+    /** Consumes the next token. The caller must already have checked that there is one. */
+    String take() {
+        return tokens.remove();
     }
 
-    String nextAfter(String before, String needed) {
-        if (rest.isEmpty()) {
-            throw wrong(before + " needs " + needed + ".");
+    /** Consumes a required argument of the keyword. If it is missing, the error message includes {@code expected}. */
+    String take(String expected) {
+        return takeAfter(keyword, expected);
+    }
+
+    /** Consumes the required argument of the token {@code previous}, such as the duration after "for". */
+    String takeAfter(String previous, String expected) {
+        if (tokens.isEmpty()) {
+            throw error(previous + " needs " + expected + ".");
         }
-        return rest.remove();
+        return tokens.remove();
     }
 
-    String rest() {
-        String text = next("a text") + " " + String.join(" ", rest);
-        rest.clear();
+    /** Consumes the rest of the line, which must not be empty. */
+    String takeText() {
+        String text = take("a text") + " " + String.join(" ", tokens);
+        tokens.clear();
         return text.strip();
     }
 
-    /** Parses a duration, whose unit may be the next word, as in 30 s. */
-    Duration duration(String word) {
-        String text = next().matches("(?i)ms|s|sec|m|min|h") ? word + rest.remove() : word;
+    /** Consumes the duration after the token {@code previous}. The unit may be a separate token, as in "30 s". */
+    Duration takeDurationAfter(String previous) {
+        String text = takeAfter(previous, "a duration");
+        if (peek().matches(DURATION_UNIT_REGEX)) {
+            text += take();
+        }
+
         try {
             return InputParser.duration(text);
         } catch (TypeConversionException e) {
-            throw wrong(e.getMessage() + ".");
+            throw error(e.getMessage() + ".");
         }
     }
 
     void requireEnd() {
-        if (!rest.isEmpty()) {
-            throw wrong("'" + rest.peek() + "' is not expected here.");
+        if (!tokens.isEmpty()) {
+            throw error("'" + tokens.peek() + "' is not expected here.");
         }
     }
 }

@@ -2,291 +2,369 @@ package scripts.lib.experiments.scenario;
 
 import java.util.*;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.wire.WireFaultParser;
 
-/** Reads the lines of a scenario. */
+/** Parses the lines of a scenario into a flat list of actions, and expands its repeat blocks. */
 final class ScenarioReader {
-    private static final List<String> CONDITIONS =
-            List.of("controller", "in-sync", "no-quorum", "out-of-isr", "under-replicated", "writes", "caught-up");
-    private static final String TOPIC_PARTITION = "[A-Za-z0-9._-]+-\\d+";
-    private static final String ROLE =
-            "controller|majority|random|(leader|follower):" + TOPIC_PARTITION + "|coordinator:[A-Za-z0-9._-]+";
-    /** A role that earlier releases did not have: their scenarios may give its name to a node, which is kept so. */
-    private static final String MAJORITY = "majority";
-
-    private static final String NODE_NAMED_MAJORITY = "named-majority";
-    /** Within "repeat nodes", the node whose turn it is. */
-    private static final String EACH = "node";
-
     static final String NODE = "\\d+|kafka\\d\\d";
 
+    /** Matches the roles that identify one specific node. */
+    private static final String SINGLE_ROLE_REGEX =
+            "controller|(leader|follower):[A-Za-z0-9._-]+-\\d+|coordinator:[A-Za-z0-9._-]+";
+
+    private static final String ROLE_REGEX = "majority|random|" + SINGLE_ROLE_REGEX;
+    private static final String NAME_REGEX = "[a-z][a-z0-9-]*";
+    private static final String MEMBER_REGEX = "m-\\d+";
+
+    private static final List<String> CONDITIONS =
+            List.of("controller", "in-sync", "no-quorum", "out-of-isr", "under-replicated", "writes", "caught-up");
+
+    private static final String MAJORITY = "majority";
+
+    /**
+     * Scenarios for releases without the "majority" role may use that word as a node name. The reader substitutes this
+     * name, so that those scenarios keep working.
+     */
+    private static final String NODE_NAMED_MAJORITY = "named-majority";
+
+    /** Inside a "repeat nodes" block, this name refers to the current node. */
+    private static final String CURRENT_NODE = "node";
+
+    /** Represents "repeat nodes" in {@link #repeatCount}. */
+    private static final int ONCE_PER_NODE = 0;
+
     final List<ScenarioAction> actions = new ArrayList<>();
-    /** Null if no line gives one. */
+
+    /** Is null if the scenario has no title line. */
     String title;
 
     private final String file;
     private final ClusterRoles roles;
-    private final Set<String> names = new HashSet<>();
-    /** How each word of the language is read; {@link ScenarioRun} has what it does. */
-    private final Map<String, Consumer<ScenarioLine>> words = new LinkedHashMap<>();
+    private final Set<String> definedNames = new HashSet<>();
 
-    private List<ScenarioAction> repeated;
-    private int repeatLine;
-    /** How often; 0: once for each node. */
-    private int times;
+    /** Maps each keyword to its parser. {@code ScenarioRun} has a matching table that executes the actions. */
+    private final Map<String, Consumer<ScenarioLine>> handlers = new LinkedHashMap<>();
+
+    /** Collects the actions of the open repeat block. It is null outside a block. */
+    private List<ScenarioAction> repeatBody;
+
+    private int repeatLineNumber;
+    private int repeatCount;
 
     ScenarioReader(String file, ClusterRoles roles) {
         this.file = file;
         this.roles = roles;
+
+        // The error message for an unknown keyword lists the keywords in this order.
         for (Faults.Kind kind : Faults.Kind.values()) {
-            words.put(kind.toString(), line -> add(fault(line)));
+            registerAction(kind.toString(), this::parseFault);
         }
-        ScenarioAction.OF_CLUSTER.forEach(change -> words.put(change, line -> add(change(line))));
-        words.put(Faults.Kind.POWER_OFF.toString(), line -> add(powerOff(line)));
-        words.put("slow", line -> add(slow(line)));
-        words.put("cut", line -> add(modified(line, line.action().on(link(line)))));
-        words.put(
-                "heal",
-                line -> add(line.isEmpty() ? line.action() : line.action().on(link(line))));
-        ScenarioAction.OF_WIRE.forEach(word -> words.put(word, line -> add(wire(line))));
-        words.put("start", line -> add(start(line)));
-        ScenarioAction.OF_MEMBERS.forEach(word -> words.put(word, line -> add(member(line))));
-        words.put("await", line -> add(await(line)));
-        words.put("wait", line -> add(wait(line)));
-        words.put("probe", line -> add(line.action()));
-        words.put("repeat", this::repeat);
-        words.put("end", this::end);
-        words.put("step", line -> add(line.action().saying(line.rest())));
-        words.put("means", line -> add(line.action().saying(line.rest())));
-        words.put("title", line -> title = line.rest());
+        ScenarioAction.OF_CLUSTER.forEach(keyword -> registerAction(keyword, this::parseClusterChange));
+        registerAction(Faults.Kind.POWER_OFF.toString(), this::parsePowerOff);
+        registerAction("slow", this::parseSlow);
+        registerAction("cut", this::parseCut);
+        registerAction("heal", this::parseHeal);
+        ScenarioAction.OF_WIRE.forEach(keyword -> registerAction(keyword, ScenarioReader::parseWireFault));
+        registerAction("start", this::parseStart);
+        ScenarioAction.OF_MEMBERS.forEach(keyword -> registerAction(keyword, ScenarioReader::parseMemberAction));
+        registerAction("await", ScenarioReader::parseAwait);
+        registerAction("wait", ScenarioReader::parseWait);
+        registerAction("probe", ScenarioLine::newAction);
+        handlers.put("repeat", this::openRepeat);
+        handlers.put("end", this::closeRepeat);
+        registerAction("step", ScenarioReader::parseText);
+        registerAction("means", ScenarioReader::parseText);
+        handlers.put("title", line -> title = line.takeText());
     }
 
+    private void registerAction(String keyword, Function<ScenarioLine, ScenarioAction> parser) {
+        handlers.put(keyword, line -> add(parser.apply(line)));
+    }
+
+    /** Parses the whole scenario into {@link #actions} and {@link #title}. Throws {@link Cli.Exit} if it is invalid. */
     void read(List<String> lines) {
         for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).replaceAll("\\h", " "); // a web page has other blanks as well
-            // In a text, what follows # without a blank belongs to it, as in "Issue #12".
-            boolean isText = line.matches("\\s*(title|step|means)\\s.*");
-            String comment = isText ? "\\s#(\\s.*|$)" : "(^|\\s)#.*";
-            String text = line.replaceFirst(comment, "").strip();
+            String text = stripComment(lines.get(i));
             if (!text.isEmpty()) {
-                read(new ScenarioLine(file, i + 1, text));
+                readLine(new ScenarioLine(file, i + 1, text));
             }
         }
-        if (repeated != null) {
-            throw ScenarioLine.wrong(file, repeatLine, "the repeat has no end.");
+
+        if (repeatBody != null) {
+            throw ScenarioLine.wrong(file, repeatLineNumber, "the repeat has no end.");
         }
         requireActions();
     }
 
-    private void read(ScenarioLine line) {
-        Consumer<ScenarioLine> reader = words.get(line.word);
-        if (reader == null) {
-            throw line.wrong("'" + line.word + "' is not a step: use " + String.join(", ", words.keySet()) + ".");
+    private static String stripComment(String rawLine) {
+        // Text that was copied from a web page may contain non-breaking spaces.
+        String line = rawLine.replaceAll("\\h", " ");
+
+        // In free text, only a "#" surrounded by spaces starts a comment, so that "Issue #12" is preserved.
+        boolean isFreeText = line.matches("\\s*(title|step|means)\\s.*");
+        String commentRegex = isFreeText ? "\\s#(\\s.*|$)" : "(^|\\s)#.*";
+        return line.replaceFirst(commentRegex, "").strip();
+    }
+
+    private void readLine(ScenarioLine line) {
+        Consumer<ScenarioLine> handler = handlers.get(line.keyword);
+        if (handler == null) {
+            String keywords = String.join(", ", handlers.keySet());
+            throw line.error("'" + line.keyword + "' is not a step: use " + keywords + ".");
         }
-        reader.accept(line);
+
+        handler.accept(line);
         line.requireEnd();
     }
 
     private void requireActions() {
-        List<ScenarioAction> all = actions;
-        for (int i = 0; i < all.size(); i++) {
-            boolean last = i + 1 == all.size();
-            if (all.get(i).isHeading() && (last || all.get(i + 1).isHeading())) {
-                throw ScenarioLine.wrong(file, all.get(i).place().line(), "this step has no action.");
+        for (int i = 0; i < actions.size(); i++) {
+            ScenarioAction action = actions.get(i);
+            boolean isLast = i + 1 == actions.size();
+            if (action.isHeading() && (isLast || actions.get(i + 1).isHeading())) {
+                throw ScenarioLine.wrong(file, action.place().line(), "this step has no action.");
             }
         }
-        if (all.stream().noneMatch(ScenarioAction::beginsStep)) {
-            throw new Cli.Exit(2, file + ": the scenario has no action; see docs/scenarios.md.");
+
+        if (actions.stream().noneMatch(ScenarioAction::beginsStep)) {
+            throw new Cli.Exit(Cli.USAGE, file + ": the scenario has no action; see docs/scenarios.md.");
         }
     }
 
     private void add(ScenarioAction action) {
-        (repeated == null ? actions : repeated).add(action);
+        if (repeatBody == null) {
+            actions.add(action);
+        } else {
+            repeatBody.add(action);
+        }
     }
 
-    private void repeat(ScenarioLine line) {
-        if (repeated != null) {
-            throw line.wrong("a repeat cannot be inside the repeat of line " + repeatLine + ".");
+    private void openRepeat(ScenarioLine line) {
+        if (repeatBody != null) {
+            throw line.error("a repeat cannot be inside the repeat of line " + repeatLineNumber + ".");
         }
-        String word = line.next("a number from 1 to 99, or nodes");
-        if (!word.matches("[1-9]\\d?|nodes")) {
-            throw line.wrong("'" + word + "' is not a number from 1 to 99, nor 'nodes'.");
+
+        String count = line.take("a number from 1 to 99, or nodes");
+        if (!count.matches("[1-9]\\d?|nodes")) {
+            throw line.error("'" + count + "' is not a number from 1 to 99, nor 'nodes'.");
         }
-        times = word.equals("nodes") ? 0 : Integer.parseInt(word);
-        if (times == 0) {
-            names.add(EACH);
+
+        repeatCount = count.equals("nodes") ? ONCE_PER_NODE : Integer.parseInt(count);
+        if (repeatCount == ONCE_PER_NODE) {
+            definedNames.add(CURRENT_NODE);
         }
-        repeated = new ArrayList<>();
-        repeatLine = line.number;
+        repeatBody = new ArrayList<>();
+        repeatLineNumber = line.number;
     }
 
-    private void end(ScenarioLine line) {
-        if (repeated == null) {
-            throw line.wrong("there is no repeat to end.");
+    private void closeRepeat(ScenarioLine line) {
+        if (repeatBody == null) {
+            throw line.error("there is no repeat to end.");
         }
-        if (repeated.isEmpty()) {
-            throw line.wrong("there is nothing between repeat and end.");
+        if (repeatBody.isEmpty()) {
+            throw line.error("there is nothing between repeat and end.");
         }
-        for (int turn = 1; turn <= times; turn++) {
-            for (ScenarioAction action : repeated) {
-                actions.add(action.inTurn(turn, times));
+
+        if (repeatCount == ONCE_PER_NODE) {
+            roles.nodes().forEach(this::expandForNode);
+            definedNames.remove(CURRENT_NODE);
+        } else {
+            for (int iteration = 1; iteration <= repeatCount; iteration++) {
+                for (ScenarioAction action : repeatBody) {
+                    actions.add(action.withIteration(iteration, repeatCount));
+                }
             }
         }
-        if (times == 0) {
-            roles.nodes().forEach(this::addFor);
-            names.remove(EACH);
-        }
-        repeated = null;
+        repeatBody = null;
     }
 
-    private void addFor(int node) {
-        for (ScenarioAction action : repeated) {
-            actions.add(EACH.equals(action.target()) ? action.on("" + node) : action);
+    private void expandForNode(int nodeId) {
+        for (ScenarioAction action : repeatBody) {
+            actions.add(CURRENT_NODE.equals(action.target()) ? action.on(String.valueOf(nodeId)) : action);
         }
     }
 
-    private ScenarioAction fault(ScenarioLine line) {
-        String nodes = "a number, controller, random, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION,"
+    private ScenarioAction parseFault(ScenarioLine line) {
+        String hint = "a number, controller, random, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION,"
                 + " coordinator:GROUP, or a name that an earlier line gave with 'as'";
-        return modified(line, line.action().on(node(line, nodes, NODE + "|" + ROLE)));
+        String target = parseNode(line, hint, NODE + "|" + ROLE_REGEX);
+        return parseModifiers(line, line.newAction().on(target));
     }
 
-    private ScenarioAction powerOff(ScenarioLine line) {
-        String nodes = "a number, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name that an earlier"
+    private ScenarioAction parsePowerOff(ScenarioLine line) {
+        String hint = "a number, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name that an earlier"
                 + " line gave with 'as'";
-        String pattern = "all|rack:\\S+|" + NODE + "|" + ROLE.replace(MAJORITY + "|", "");
-        ScenarioAction action = line.action().on(node(line, nodes, pattern));
-        if (line.next().equals(ScenarioAction.TORN)) {
-            action = action.saying(line.next(""));
+        String target = parseNode(line, hint, "all|rack:\\S+|random|" + NODE + "|" + SINGLE_ROLE_REGEX);
+
+        ScenarioAction action = line.newAction().on(target);
+        if (line.peek().equals(ScenarioAction.TORN)) {
+            action = action.withText(line.take());
         }
-        return modified(line, action);
+        return parseModifiers(line, action);
     }
 
-    /** Reads the name and the duration of a fault. */
-    private ScenarioAction modified(ScenarioLine line, ScenarioAction fault) {
+    /** Parses the optional "as NAME" and "for DURATION" modifiers, in either order. */
+    private ScenarioAction parseModifiers(ScenarioLine line, ScenarioAction fault) {
         ScenarioAction action = fault;
-        while (!line.isEmpty()) {
-            String word = line.next("");
-            if (word.equals("for") && action.time() == null) {
-                action = action.lasting(line.duration(line.nextAfter("for", "a duration")));
-            } else if (word.equals("as") && action.name() == null) {
-                action = action.as(name(line));
+        while (!line.isAtEnd()) {
+            String modifier = line.take();
+            if (modifier.equals("for") && action.time() == null) {
+                action = action.withDuration(line.takeDurationAfter("for"));
+            } else if (modifier.equals("as") && action.name() == null) {
+                action = action.withName(defineName(line));
             } else {
-                throw line.wrong("'" + word + "' is not expected here: only 'as NAME' and 'for DURATION' are.");
+                throw line.error("'" + modifier + "' is not expected here: only 'as NAME' and 'for DURATION' are.");
             }
         }
         return action;
     }
 
-    private String name(ScenarioLine line) {
-        String name = line.nextAfter("as", "a name");
+    private String defineName(ScenarioLine line) {
+        String name = line.takeAfter("as", "a name");
         if (name.equals(MAJORITY)) {
             name = NODE_NAMED_MAJORITY;
         }
-        if (!name.matches("[a-z][a-z0-9-]*") || name.matches("all|" + NODE + "|" + ROLE)) {
-            throw line.wrong("'" + name + "' cannot be a name: use lower-case letters, digits and dashes,"
+
+        boolean isReserved = name.matches("all|" + NODE + "|" + ROLE_REGEX);
+        if (!name.matches(NAME_REGEX) || isReserved) {
+            throw line.error("'" + name + "' cannot be a name: use lower-case letters, digits and dashes,"
                     + " and none of the roles.");
         }
-        names.add(name);
+
+        definedNames.add(name);
         return name;
     }
 
-    /** Reads links, as actions have them. */
-    private String link(ScenarioLine line) {
-        String single = ROLE.replace(MAJORITY + "|random|", "");
-        return LinkTarget.read(line, node -> idOf(node).matches(NODE + "|" + single) || names.contains(node))
-                .with(this::idOf)
+    private ScenarioAction parseCut(ScenarioLine line) {
+        return parseModifiers(line, line.newAction().on(parseLink(line)));
+    }
+
+    private ScenarioAction parseHeal(ScenarioLine line) {
+        return line.isAtEnd() ? line.newAction() : line.newAction().on(parseLink(line));
+    }
+
+    /** Returns the link in the form that {@link ScenarioAction#target()} stores. */
+    private String parseLink(ScenarioLine line) {
+        return LinkTarget.read(line, this::isLinkEndpoint)
+                .mapNodes(this::normalizeNode)
                 .toString();
     }
 
-    /** Reads what slows a link by a duration, or a node for one. */
-    private ScenarioAction slow(ScenarioLine line) {
-        if (line.has("by")) {
-            ScenarioAction action = ScenarioAction.of(line.number, "slow-link").on(link(line));
-            String word = line.next("by DURATION");
-            if (!word.equals("by")) {
-                throw line.wrong("'" + word + "' is not expected here: only 'by DURATION' is.");
-            }
-            return action.lasting(line.duration(line.nextAfter("by", "a duration")));
+    private boolean isLinkEndpoint(String node) {
+        return normalizeNode(node).matches(NODE + "|" + SINGLE_ROLE_REGEX) || definedNames.contains(node);
+    }
+
+    /** Parses either "slow LINK by DURATION" or "slow NODE for DURATION". */
+    private ScenarioAction parseSlow(ScenarioLine line) {
+        if (line.hasRemaining("by")) {
+            return parseSlowLink(line);
         }
-        ScenarioAction action = fault(line);
+
+        ScenarioAction action = parseFault(line);
         if (action.time() == null) {
-            throw line.wrong("slow needs a duration: add 'for DURATION'.");
+            throw line.error("slow needs a duration: add 'for DURATION'.");
         }
         return action;
     }
 
-    /** Reads a fault on the wire, in the words of witness --fault. */
-    private static ScenarioAction wire(ScenarioLine line) {
-        String text = line.isEmpty() ? line.word : line.word + " " + line.rest();
+    private ScenarioAction parseSlowLink(ScenarioLine line) {
+        ScenarioAction action = ScenarioAction.of(line.number, "slow-link").on(parseLink(line));
+
+        String token = line.take("by DURATION");
+        if (!token.equals("by")) {
+            throw line.error("'" + token + "' is not expected here: only 'by DURATION' is.");
+        }
+        return action.withDuration(line.takeDurationAfter("by"));
+    }
+
+    /** Wire faults use the same syntax as {@code witness --fault}. */
+    private static ScenarioAction parseWireFault(ScenarioLine line) {
+        String specification = line.isAtEnd() ? line.keyword : line.keyword + " " + line.takeText();
         try {
-            return line.action().saying(WireFaultParser.parse(text).text());
-        } catch (Cli.Exit notUnderstood) {
-            throw line.wrong(notUnderstood.getMessage());
+            return line.newAction()
+                    .withText(WireFaultParser.parse(specification).text());
+        } catch (Cli.Exit e) {
+            throw line.error(e.getMessage());
         }
     }
 
-    private ScenarioAction change(ScenarioLine line) {
-        if (List.of("add-controller", "upgrade-features").contains(line.word)) {
-            return line.action();
+    private ScenarioAction parseClusterChange(ScenarioLine line) {
+        if (List.of("add-controller", "upgrade-features").contains(line.keyword)) {
+            return line.newAction();
         }
-        String nodes = "a number, controller, or a name that an earlier line gave with 'as'";
-        return line.action().on(node(line, nodes, "controller|" + NODE));
+
+        String hint = "a number, controller, or a name that an earlier line gave with 'as'";
+        return line.newAction().on(parseNode(line, hint, "controller|" + NODE));
     }
 
-    private ScenarioAction start(ScenarioLine line) {
-        String nodes = "a number, all, or a name that an earlier line gave with 'as'";
-        return line.action().on(node(line, nodes, "all|" + NODE));
+    private ScenarioAction parseStart(ScenarioLine line) {
+        String hint = "a number, all, or a name that an earlier line gave with 'as'";
+        return line.newAction().on(parseNode(line, hint, "all|" + NODE));
     }
 
-    private String node(ScenarioLine line, String nodes, String pattern) {
-        String node = line.next("a node: " + nodes);
-        if (node.equals(MAJORITY) && names.contains(NODE_NAMED_MAJORITY)) {
+    /**
+     * Parses a target that either matches {@code allowedRegex} or is a defined name.
+     *
+     * @param hint describes the allowed targets in error messages
+     */
+    private String parseNode(ScenarioLine line, String hint, String allowedRegex) {
+        String node = line.take("a node: " + hint);
+        if (node.equals(MAJORITY) && definedNames.contains(NODE_NAMED_MAJORITY)) {
             return NODE_NAMED_MAJORITY;
         }
-        if (!idOf(node).matches(pattern) && !names.contains(node)) {
-            throw line.wrong("'" + node + "' is not a node here: use " + nodes + ".");
+
+        String normalized = normalizeNode(node);
+        if (!normalized.matches(allowedRegex) && !definedNames.contains(node)) {
+            throw line.error("'" + node + "' is not a node here: use " + hint + ".");
         }
-        return idOf(node);
+        return normalized;
     }
 
-    /** Returns the id of a node that was typed as KAFKA1 or node1, unless an earlier line gave that name. */
-    private String idOf(String node) {
-        return names.contains(node) || node.matches(NODE) ? node : NodeName.id(node);
+    /** Converts spellings such as "KAFKA1" and "node1" to a node ID, unless the scenario defined that name. */
+    private String normalizeNode(String node) {
+        return definedNames.contains(node) || node.matches(NODE) ? node : NodeName.id(node);
     }
 
-    private ScenarioAction member(ScenarioLine line) {
-        ScenarioAction action = line.action();
-        if (line.word.equals("add-member")) {
+    private static ScenarioAction parseMemberAction(ScenarioLine line) {
+        ScenarioAction action = line.newAction();
+        if (line.keyword.equals("add-member")) {
             return action;
         }
-        if (line.next().matches("m-\\d+")) {
-            action = action.on(line.next("a member"));
+
+        if (line.peek().matches(MEMBER_REGEX)) {
+            action = action.on(line.take());
         }
-        if (!line.word.equals("pause-member")) {
+        if (!line.keyword.equals("pause-member")) {
             return action;
         }
-        String word = line.next("for DURATION");
-        if (!word.equals("for")) {
-            throw line.wrong("'" + word + "' is not expected here: pause-member needs 'for DURATION'.");
+
+        String token = line.take("for DURATION");
+        if (!token.equals("for")) {
+            throw line.error("'" + token + "' is not expected here: pause-member needs 'for DURATION'.");
         }
-        return action.lasting(line.duration(line.nextAfter("for", "a duration")));
+        return action.withDuration(line.takeDurationAfter("for"));
     }
 
-    private ScenarioAction await(ScenarioLine line) {
+    private static ScenarioAction parseAwait(ScenarioLine line) {
         String conditions = String.join(", ", CONDITIONS);
-        String condition = line.next("a condition: " + conditions);
+        String condition = line.take("a condition: " + conditions);
         if (!CONDITIONS.contains(condition)) {
-            throw line.wrong("'" + condition + "' is not a condition: use one of " + conditions + ".");
+            throw line.error("'" + condition + "' is not a condition: use one of " + conditions + ".");
         }
-        return line.action().on(condition);
+        return line.newAction().on(condition);
     }
 
-    private ScenarioAction wait(ScenarioLine line) {
-        return line.isEmpty() ? line.action() : line.action().lasting(line.duration(line.next("")));
+    private static ScenarioAction parseWait(ScenarioLine line) {
+        ScenarioAction action = line.newAction();
+        return line.isAtEnd() ? action : action.withDuration(line.takeDurationAfter(line.keyword));
+    }
+
+    private static ScenarioAction parseText(ScenarioLine line) {
+        return line.newAction().withText(line.takeText());
     }
 }

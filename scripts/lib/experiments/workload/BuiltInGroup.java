@@ -11,51 +11,66 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.events.EventFields;
 
-/** The lab's own group: resilient-consumer. Its members are processes, which may be broken as well. */
+/**
+ * Runs the lab's built-in consumer group with resilient-consumer. Each member is a separate process, so that scenarios
+ * can kill or pause it.
+ *
+ * <p>The methods that act on a member return that member's name. If their argument is null, they choose the first
+ * running member.
+ */
 public final class BuiltInGroup implements ConsumingGroup {
-    /** A dead member's partitions are given to others after this time, instead of Kafka's 45 s. */
+    /** Reassigns a dead member's partitions after 10 seconds instead of Kafka's default of 45 seconds. */
     public static final String SESSION = "session.timeout.ms=10000";
 
+    private static final long ABORT_TIMEOUT_SECONDS = 10;
+
     private final ExperimentCluster cluster;
-    private final String name;
+    private final String groupId;
     private final Consumer<Map<String, Object>> listener;
     private final ProcessingGroup group;
-    private MemberProcess frozen;
-    private Future<ProcessingGroup.Summary> consuming;
+    private MemberProcess pausedMember;
+    private Future<ProcessingGroup.Summary> consumeTask;
 
     /**
-     * @param options what its members do, each in a process of its own
-     * @param listener gets the events of the members
+     * @param options the members' configuration; this constructor enables its {@code processes} option
+     * @param listener receives the members' events
      */
     public BuiltInGroup(ExperimentCluster cluster, GroupOptions options, Consumer<Map<String, Object>> listener) {
         this.cluster = cluster;
-        name = options.group;
         this.listener = listener;
+        groupId = options.group;
+
         options.processes = true;
         group = new ProcessingGroup(options, cluster.connection("resilient-consumer", cluster.err(), listener));
     }
 
-    /** Starts the members, and waits until each has a partition as well. */
     @Override
     public void start(ExecutorService background) throws Exception {
-        consuming = background.submit(group::consume);
+        consumeTask = background.submit(group::consume);
         awaitShared();
     }
 
+    /** Waits until every partition is assigned and, if there are enough partitions, every member has one. */
     public void awaitShared() throws Exception {
         await("assigned", group::isShared);
     }
 
     @Override
     public boolean awaitCaughtUp() throws Exception {
-        Await.requireAlive(consuming); // one that has ended can be asked nothing
+        // A group that has stopped can't be queried.
+        Await.requireAlive(consumeTask);
+
         await("caught-up", group.caughtUp());
         return true;
     }
 
-    /** Waits for a condition as long as the group works. @param condition its text is await.CONDITION */
-    public void await(String condition, Callable<Boolean> test) throws Exception {
-        cluster.await(condition, consuming, test);
+    /**
+     * Waits for a condition, and fails early if the group stops.
+     *
+     * @param conditionName selects the message "await.NAME", which describes the condition
+     */
+    public void await(String conditionName, Callable<Boolean> condition) throws Exception {
+        cluster.await(conditionName, consumeTask, condition);
     }
 
     @Override
@@ -63,74 +78,71 @@ public final class BuiltInGroup implements ConsumingGroup {
         return group.partitions();
     }
 
-    /** Returns what the group has done so far. */
     public GroupHistory history() {
         return group.history();
     }
 
-    /** Has the members leave, and returns what they did. */
+    /** Makes all members leave the group, and waits for their summary. */
     public ProcessingGroup.Summary stop() throws Exception {
         group.stop();
-        return consuming.get();
+        return consumeTask.get();
     }
 
     @Override
     public void abort() throws Exception {
-        if (frozen != null) {
-            frozen.kill(); // it could not leave
+        if (pausedMember != null) {
+            // A paused process can't leave the group gracefully.
+            pausedMember.kill();
         }
-        if (consuming != null && !consuming.isDone()) {
+
+        if (consumeTask != null && !consumeTask.isDone()) {
             group.stop();
             try {
-                consuming.get(10, TimeUnit.SECONDS);
+                consumeTask.get(ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
             } catch (ExecutionException | TimeoutException e) {
-                consuming.cancel(true);
+                consumeTask.cancel(true);
             }
         }
     }
 
-    // ---- Members. Without a name, the first that runs is meant. ----
-
-    /** Starts one more member. @return its name */
     public String add() throws Exception {
         return group.members().add();
     }
 
-    /** Kills a member's process. @return its name */
     public String kill(String member) throws Exception {
-        MemberProcess process = process(member);
+        MemberProcess process = findProcess(member);
         process.kill();
         return process.id;
     }
 
-    /** Has a member leave the group. @return its name */
+    /** Makes a member leave the group gracefully. */
     public String leave(String member) throws Exception {
-        String id = process(member).id;
+        String id = findProcess(member).id;
         group.members().leave(id);
         return id;
     }
 
-    /** Freezes a member's process until {@link #thaw()}. @return its name */
+    /** Pauses a member's process until {@link #resumeMember()} is called. */
     public String freeze(String member) throws Exception {
-        frozen = process(member);
-        frozen.signal("STOP");
-        report("paused");
-        return frozen.id;
+        pausedMember = findProcess(member);
+        pausedMember.signal("STOP");
+        reportPausedMemberState("paused");
+        return pausedMember.id;
     }
 
-    /** Has the frozen member go on. */
     public void thaw() throws Exception {
-        report("resumed"); // before it gets partitions again
-        frozen.signal("CONT");
-        frozen = null;
+        // This event must precede the assignment events that the member emits after it resumes.
+        reportPausedMemberState("resumed");
+        pausedMember.signal("CONT");
+        pausedMember = null;
     }
 
-    private void report(String state) {
-        EventFields event = new EventFields().with("group", name).with("member", frozen.id);
-        listener.accept(cluster.event("member", event.with("state", state)));
+    private void reportPausedMemberState(String state) {
+        EventFields fields = new EventFields().with("group", groupId).with("member", pausedMember.id);
+        listener.accept(cluster.event("member", fields.with("state", state)));
     }
 
-    private MemberProcess process(String member) {
+    private MemberProcess findProcess(String member) {
         return group.members().process(member == null ? group.members().firstAlive() : member);
     }
 }

@@ -15,25 +15,32 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
-/** The lab's own producer: resilient-producer in this JVM. */
+/** Runs the lab's built-in producer, which is resilient-producer, inside this JVM. */
 public final class BuiltInProducer implements ProducingClient {
     /**
-     * What it sends, and where it notes what became of that.
+     * The producer's configuration.
      *
-     * @param isWitnessed whether something is to hurt what passes between it and the brokers
+     * @param rate records per second
+     * @param ledger the file that records the outcome of every send
+     * @param isWitnessed true if the producer must connect through the witness proxy, which wire faults require
      */
     public record Load(
             String topic, double rate, Path ledger, String acks, boolean isIdempotent, boolean isWitnessed) {}
 
-    private final ExperimentCluster cluster;
-    private final Load load;
-    private final ResilientProducer script = new ResilientProducer();
-    private final CountDownLatch ended = new CountDownLatch(1);
-    private Future<ResilientProducer.Summary> producing;
-    /** The first part of each key; null: one of its own. */
+    private static final Duration ACK_POLL_TIMEOUT = Duration.ofSeconds(1);
+    private static final int LIST_OFFSETS_TIMEOUT_MS = 2_000;
+    private static final long ABORT_TIMEOUT_SECONDS = 4;
+
+    /** The prefix of every record key. If it is null, resilient-producer generates one. */
     public String runId;
 
-    /** Null: none. */
+    private final ExperimentCluster cluster;
+    private final Load load;
+    private final ResilientProducer producer = new ResilientProducer();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private Future<ResilientProducer.Summary> produceTask;
+
+    /** Is null if the producer connects to the brokers directly. */
     private ClusterWitness witness;
 
     public BuiltInProducer(ExperimentCluster cluster, Load load) {
@@ -50,74 +57,93 @@ public final class BuiltInProducer implements ProducingClient {
                 "--acks=" + load.acks,
                 "--command-property=enable.idempotence=" + load.isIdempotent,
                 "--send-timeout=1h"));
-        args.addAll(load.isWitnessed ? reachingWitness() : cluster.clientOptions());
+        if (load.isWitnessed) {
+            startWitness();
+            args.addAll(witnessConnectionArgs());
+        } else {
+            args.addAll(cluster.clientOptions());
+        }
         if (runId != null) {
             args.add("--run-id=" + runId);
         }
-        script.common.configure(script, cluster.err(), cluster.common.listener, args);
-        long start = System.nanoTime();
-        producing = background.submit(this::produce);
-        awaitWritesAfter(start);
+        producer.common.configure(producer, cluster.err(), cluster.common.listener, args);
+
+        long startNanos = System.nanoTime();
+        produceTask = background.submit(this::produce);
+        awaitWritesAfter(startNanos);
     }
 
-    /** Returns how it connects through a witness: in plain text, whatever that speaks to the brokers. */
-    private List<String> reachingWitness() throws Exception {
+    private void startWitness() throws Exception {
         Path ledger = load.ledger.resolveSibling("ledger-witness.jsonl");
         witness = new ClusterWitness(cluster, ledger, event -> {
             if ("wire-fault".equals(event.get("type"))) {
                 cluster.common.listener.accept(event);
             }
         });
-        String protocol = "" + cluster.common.client().getOrDefault("security.protocol", "PLAINTEXT");
-        List<String> options = new ArrayList<>(
+    }
+
+    /** Clients connect to the witness proxy without TLS, even if the proxy uses TLS to reach the brokers. */
+    private List<String> witnessConnectionArgs() throws Exception {
+        String brokerProtocol = "" + cluster.common.client().getOrDefault("security.protocol", "PLAINTEXT");
+        String witnessProtocol = brokerProtocol.replaceFirst("(^|_)SSL$", "$1PLAINTEXT");
+
+        List<String> args = new ArrayList<>(
                 ExperimentCluster.options("-b", witness.bootstrap(), "--command-config", cluster.common.commandConfig));
-        options.add("--command-property=security.protocol=" + protocol.replaceFirst("(^|_)SSL$", "$1PLAINTEXT"));
-        return options;
+        args.add("--command-property=security.protocol=" + witnessProtocol);
+        return args;
     }
 
     private ResilientProducer.Summary produce() throws Exception {
         try {
-            return script.produce();
+            return producer.produce();
         } finally {
-            ended.countDown();
+            stopped.countDown();
         }
     }
 
     @Override
     public int awaitWritesAfter(long nanoTime) throws Exception {
-        long deadline = System.nanoTime() + ExperimentCluster.PATIENCE.toNanos();
-        awaitUntil(deadline, 0, () -> script.partitions() > 0);
-        for (int p = 0; p < script.partitions(); p++) {
-            int partition = p;
-            Callable<Boolean> isAcknowledged = () -> script.awaitAckAfter(partition, nanoTime, Duration.ofSeconds(1));
-            awaitUntil(deadline, partition, load.acks.equals("0") ? growthOf(partition) : isAcknowledged);
+        long deadlineNanos = System.nanoTime() + ExperimentCluster.PATIENCE.toNanos();
+        awaitPartition(0, deadlineNanos, () -> producer.partitions() > 0);
+
+        for (int partition = 0; partition < producer.partitions(); partition++) {
+            awaitPartition(partition, deadlineNanos, writeCondition(partition, nanoTime));
         }
         return partitions();
     }
 
-    private void awaitUntil(long deadline, int partition, Callable<Boolean> condition) throws Exception {
-        Duration left = Duration.ofNanos(deadline - System.nanoTime());
-        long patience = ExperimentCluster.PATIENCE.toSeconds();
+    private void awaitPartition(int partition, long deadlineNanos, Callable<Boolean> condition) throws Exception {
+        Duration remaining = Duration.ofNanos(deadlineNanos - System.nanoTime());
+        long timeoutSeconds = ExperimentCluster.PATIENCE.toSeconds();
         Await.until(
                 condition,
-                left,
-                producing,
-                () -> cluster.words.text("producer.partition", partition, load.topic, patience));
+                remaining,
+                produceTask,
+                () -> cluster.words.text("producer.partition", partition, load.topic, timeoutSeconds));
     }
 
-    /** Returns the condition that the log's end has moved: nothing else shows it without acknowledgements. */
-    private Callable<Boolean> growthOf(int partition) {
-        TopicPartition asked = new TopicPartition(load.topic, partition);
-        List<Long> ends = new ArrayList<>();
+    /** With acks=0, a growing end offset is the only evidence of a successful write. */
+    private Callable<Boolean> writeCondition(int partition, long nanoTime) {
+        if (load.acks.equals("0")) {
+            return endOffsetGrowthCondition(new TopicPartition(load.topic, partition));
+        }
+        return () -> producer.awaitAckAfter(partition, nanoTime, ACK_POLL_TIMEOUT);
+    }
+
+    /** Returns a condition that becomes true when the end offset exceeds the first value that the condition fetched. */
+    private Callable<Boolean> endOffsetGrowthCondition(TopicPartition partition) {
+        List<Long> endOffsets = new ArrayList<>();
         return () -> {
             try (Admin admin = cluster.common.admin()) {
-                ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(2000);
-                ends.add(admin.listOffsets(Map.of(asked, OffsetSpec.latest()), options)
-                        .partitionResult(asked)
+                ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(LIST_OFFSETS_TIMEOUT_MS);
+                long endOffset = admin.listOffsets(Map.of(partition, OffsetSpec.latest()), options)
+                        .partitionResult(partition)
                         .get()
-                        .offset());
-                return ends.get(ends.size() - 1) > ends.get(0);
-            } catch (ExecutionException leaderless) {
+                        .offset();
+                endOffsets.add(endOffset);
+                return endOffset > endOffsets.get(0);
+            } catch (ExecutionException e) {
+                // The partition may have no leader yet.
                 return false;
             }
         };
@@ -130,26 +156,28 @@ public final class BuiltInProducer implements ProducingClient {
 
     @Override
     public long acknowledged() {
-        return script.acknowledged();
+        return producer.acknowledged();
     }
 
     @Override
     public Duration longestGap() {
-        synchronized (script) { // as it does itself to change them
-            ResilientProducer.Gap longest = script.gaps.longest.get(-1);
+        // ResilientProducer holds this lock while it updates the gaps.
+        synchronized (producer) {
+            ResilientProducer.Gap longest = producer.gaps.longest.get(WitnessedWrites.WHOLE_TOPIC);
             return longest == null ? Duration.ZERO : longest.length();
         }
     }
 
     @Override
     public int partitions() {
-        return script.partitions();
+        return producer.partitions();
     }
 
     @Override
     public ResilientProducer.Summary stop() throws Exception {
-        script.stop();
-        ResilientProducer.Summary summary = producing.get();
+        producer.stop();
+        ResilientProducer.Summary summary = produceTask.get();
+
         if (witness != null) {
             witness.close();
         }
@@ -163,10 +191,11 @@ public final class BuiltInProducer implements ProducingClient {
 
     @Override
     public void abort() throws Exception {
-        if (producing != null && !producing.isDone()) {
-            producing.cancel(true);
-            ended.await(4, TimeUnit.SECONDS);
+        if (produceTask != null && !produceTask.isDone()) {
+            produceTask.cancel(true);
+            stopped.await(ABORT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
+
         if (witness != null) {
             witness.close();
         }

@@ -14,32 +14,35 @@ import scripts.lib.core.events.EventWriter;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
-/** A witness between some clients and the experiment's cluster. */
+/** Runs a witness proxy between clients and the experiment's cluster. */
 public final class ClusterWitness {
-    /** How long what ended clients have sent may take to the brokers. */
-    private static final Duration LAST_WORDS = Duration.ofSeconds(10);
+    /** Limits how long {@link #close()} waits for the final requests of stopped clients to reach the brokers. */
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final int ANY_FREE_PORT = 0;
 
     private final WitnessLedger ledger;
     private final WitnessProxy proxy;
-    private final EventWriter events = new EventWriter();
+    private final EventWriter eventWriter = new EventWriter();
     private boolean isClosed;
 
     /**
-     * Begins to listen.
+     * Starts the proxy on a local port.
      *
-     * @param ledgerFile gets what clients are told
-     * @param listener gets the events of the witness
+     * @param ledgerFile the file that records the brokers' responses to the clients
+     * @param listener receives the proxy's events
      */
     public ClusterWitness(ExperimentCluster cluster, Path ledgerFile, Consumer<Map<String, Object>> listener)
             throws Exception {
         Cli.Common common = cluster.connection("witness", cluster.err(), listener);
-        common.writer = events;
+        common.writer = eventWriter;
+
         Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
         ledger = new WitnessLedger(ledgerFile, common);
-        proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
+        proxy = new WitnessProxy(new InetSocketAddress("localhost", ANY_FREE_PORT), upstream, ledger);
     }
 
-    /** Returns the address for clients. */
+    /** Returns the address that clients must use as their bootstrap server. */
     public String bootstrap() {
         return "localhost:" + proxy.port();
     }
@@ -48,15 +51,16 @@ public final class ClusterWitness {
         return proxy.apply(fault);
     }
 
-    /** Ends the connections, so that the ledger has an end. */
+    /** Closes all connections and completes the ledger. */
     public synchronized void close() throws Exception {
         if (isClosed) {
             return;
         }
-        proxy.awaitClients(LAST_WORDS);
+
+        proxy.awaitClients(DRAIN_TIMEOUT);
         proxy.close();
         ledger.close();
-        events.await();
+        eventWriter.await();
         isClosed = true;
     }
 }

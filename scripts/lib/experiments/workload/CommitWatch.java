@@ -7,52 +7,58 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupOffsets;
 
-/** Watches how a group gets on that says nothing itself: by what it commits, and where the log ends. */
+/**
+ * Measures the stalls of a consumer group that doesn't report its own progress. A partition is stalled while it has lag
+ * and its committed offset doesn't change.
+ */
 final class CommitWatch {
-    private static final long LOOK_MS = 100;
+    private static final long POLL_INTERVAL_MS = 100;
 
     private final GroupOffsets offsets;
-    private final Map<TopicPartition, Long> committed = new HashMap<>();
-    /** By partition, since when records wait and nothing is committed, by System.nanoTime(). */
-    private final Map<TopicPartition, Long> waitingSince = new HashMap<>();
+    private final Map<TopicPartition, Long> lastCommitted = new HashMap<>();
 
-    private long longestNanos;
+    /** Holds the {@link System#nanoTime()} at which each current stall started. */
+    private final Map<TopicPartition, Long> stallStartNanos = new HashMap<>();
+
+    private long longestStallNanos;
 
     CommitWatch(GroupOffsets offsets) {
         this.offsets = offsets;
     }
 
-    /** Looks until it is interrupted. */
+    /** Polls the offsets until the thread is interrupted. */
     Void run() throws Exception {
         while (true) {
             try {
-                look(offsets.committed(), offsets.ends(OffsetSpec.latest()), System.nanoTime());
-            } catch (ExecutionException noAnswer) {
-                // Nothing is committed meanwhile, either.
+                onOffsets(offsets.committed(), offsets.ends(OffsetSpec.latest()), System.nanoTime());
+            } catch (ExecutionException e) {
+                // While the cluster doesn't respond, the group can't commit either, so the stalls continue.
             }
-            Thread.sleep(LOOK_MS);
+            Thread.sleep(POLL_INTERVAL_MS);
         }
     }
 
-    synchronized void look(Map<TopicPartition, Long> now, Map<TopicPartition, Long> ends, long time) {
-        ends.forEach((partition, end) -> {
-            long offset = now.getOrDefault(partition, 0L);
-            Long before = committed.put(partition, offset);
-            Long since = waitingSince.get(partition);
-            if (since != null) {
-                longestNanos = Math.max(longestNanos, time - since);
+    synchronized void onOffsets(
+            Map<TopicPartition, Long> committedOffsets, Map<TopicPartition, Long> endOffsets, long nowNanos) {
+        endOffsets.forEach((partition, endOffset) -> {
+            Long startNanos = stallStartNanos.get(partition);
+            if (startNanos != null) {
+                longestStallNanos = Math.max(longestStallNanos, nowNanos - startNanos);
             }
-            boolean isStill = before != null && before == offset;
-            if (offset >= end) {
-                waitingSince.remove(partition);
-            } else if (since == null || !isStill) {
-                waitingSince.put(partition, time);
+
+            long committed = committedOffsets.getOrDefault(partition, 0L);
+            Long previous = lastCommitted.put(partition, committed);
+            boolean isUnchanged = previous != null && previous == committed;
+            if (committed >= endOffset) {
+                stallStartNanos.remove(partition);
+            } else if (startNanos == null || !isUnchanged) {
+                stallStartNanos.put(partition, nowNanos);
             }
         });
     }
 
-    /** Returns the longest time in which records of a partition waited and nothing was committed there. */
+    /** Returns the longest stall of any partition so far. */
     synchronized Duration longestStall() {
-        return Duration.ofNanos(longestNanos);
+        return Duration.ofNanos(longestStallNanos);
     }
 }

@@ -5,44 +5,50 @@ import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.Cli;
 
 /**
- * The command that starts a program of the user's own. A shell runs it, as it does --kill-command.
+ * The command that starts the user's program. Like --kill-command, it runs in a shell.
  *
- * @param option the one that gave it
+ * @param option the option that supplied the command, for use in error messages
  */
 public record ProgramCommand(String option, String line) {
-    /** Returns the command that an option gave, null without one, and makes sure that there is such a program. */
+    private static final long LOOKUP_TIMEOUT_SECONDS = 5;
+
+    /** Creates a command and checks that its program exists. Returns null if {@code line} is null. */
     public static ProgramCommand of(String option, String line) throws Exception {
         if (line == null) {
             return null;
         }
+
         ProgramCommand command = new ProgramCommand(option, line);
         command.requireProgram();
         return command;
     }
 
-    /** Throws an Exit if there is no such program, which would be seen only when the cluster runs. */
+    /** Throws {@link Cli.Exit} if the program doesn't exist, so that a typo is reported before the cluster starts. */
     public void requireProgram() throws Exception {
         String program = line.strip().split("\\s")[0];
         if (program.isEmpty()) {
             throw new Cli.Exit(Cli.USAGE, option + " is empty: name the program to run.");
         }
-        boolean isPlain = program.matches("[\\w./+-]+"); // else the shell has more to say about it
+
         Process lookup = new ProcessBuilder("sh", "-c", "command -v -- \"$1\"", "sh", program)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        boolean isFound = !lookup.waitFor(5, TimeUnit.SECONDS) || lookup.exitValue() == 0;
-        if (isPlain && !isFound) {
+        boolean isMissing = lookup.waitFor(LOOKUP_TIMEOUT_SECONDS, TimeUnit.SECONDS) && lookup.exitValue() != 0;
+
+        // If the first word contains shell syntax, such as a variable, the lookup is inconclusive.
+        boolean isPlainName = program.matches("[\\w./+-]+");
+        if (isPlainName && isMissing) {
             throw new Cli.Exit(Cli.USAGE, "There is no program '" + program + "': correct " + option + ".");
         }
     }
 
-    /** Returns the command with the values of what stands in braces. */
-    String filled(Map<String, String> values) {
-        String filled = line;
-        for (var value : values.entrySet()) {
-            filled = filled.replace("{" + value.getKey() + "}", value.getValue());
+    /** Returns the command line with each placeholder, such as {topic}, replaced by its value. */
+    String expand(Map<String, String> placeholders) {
+        String expanded = line;
+        for (var placeholder : placeholders.entrySet()) {
+            expanded = expanded.replace("{" + placeholder.getKey() + "}", placeholder.getValue());
         }
-        return filled;
+        return expanded;
     }
 }

@@ -7,28 +7,28 @@ import java.time.Instant;
 import scripts.lib.core.cli.Messages;
 
 /**
- * How a program of the user's own ended, where nobody had asked it to.
+ * An exit of the user's program that the lab didn't request.
  *
- * @param output has what it printed
+ * @param output the file that contains the program's stdout and stderr
  */
 public record ProgramExit(int code, Instant at, Path output) {
-    /** Returns whether it did not end because it was done. */
     public boolean isFailure() {
         return code != 0;
     }
 
-    /** Returns why a run cannot go on whose program ended at its start. */
-    String atItsStart(String command, Messages words) {
-        String last = lastLine();
-        return words.text(last.isEmpty() ? "program.ended-silent" : "program.ended-first", command, code, output, last);
+    /** Returns the error message for a program that exited during startup. */
+    String describeStartupFailure(String command, Messages messages) {
+        String lastLine = lastLine();
+        String key = lastLine.isEmpty() ? "program.ended-silent" : "program.ended-first";
+        return messages.text(key, command, code, output, lastLine);
     }
 
-    /** Returns the last line that it printed; an empty one if there is none. */
+    /** Returns the last line of the program's output, or an empty string if the output is empty or unreadable. */
     public String lastLine() {
         try {
             String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
             return text.substring(text.lastIndexOf('\n') + 1).strip();
-        } catch (IOException gone) {
+        } catch (IOException e) {
             return "";
         }
     }

@@ -7,42 +7,52 @@ import scripts.lib.checks.delivery.ClientSettings;
 import scripts.lib.core.events.EventFields;
 
 /**
- * What is known of a producer of the user's own when it has run.
+ * Summarizes a run of the user's program.
  *
- * @param clients how it is set up, as far as that is seen from outside
- * @param end how it ended, if it did so by itself
+ * @param clients the producer settings that the witness proxy observed
+ * @param exit present if the program exited before the lab stopped it
  */
 public record ProgramReport(String command, List<ClientSettings> clients, Optional<ProgramExit> end) {
-    /** Reads what {@link #fields()} has written; null from null. */
+    /** Parses the output of {@link #fields()}. Returns null if {@code fields} is null. */
     public static ProgramReport of(Map<?, ?> fields) {
         if (fields == null) {
             return null;
         }
+
         List<ClientSettings> clients = new ArrayList<>();
         for (Object client : (List<?>) fields.get("clients")) {
             ClientSettings.of((Map<?, ?>) client).ifPresent(clients::add);
         }
-        Optional<ProgramExit> end = fields.get("exitCode") instanceof Integer code
-                ? Optional.of(new ProgramExit(
-                        code, Instant.parse(fields.get("endedAt").toString()), null))
-                : Optional.empty();
-        return new ProgramReport((String) fields.get("command"), clients, end);
+        return new ProgramReport((String) fields.get("command"), clients, parseExit(fields));
+    }
+
+    /** The fields don't include the path of the output file, so that path is null in the result. */
+    private static Optional<ProgramExit> parseExit(Map<?, ?> fields) {
+        if (fields.get("exitCode") instanceof Integer code) {
+            Instant exitedAt = Instant.parse(fields.get("endedAt").toString());
+            return Optional.of(new ProgramExit(code, exitedAt, null));
+        }
+        return Optional.empty();
     }
 
     public EventFields fields() {
-        List<EventFields> settings =
+        List<EventFields> clientFields =
                 clients.stream().map(ClientSettings::fields).toList();
-        EventFields fields = new EventFields().with("command", command).with("clients", settings);
-        end.ifPresent(e -> fields.with("exitCode", e.code()).with("endedAt", e.at().toString()));
+        EventFields fields = new EventFields().with("command", command).with("clients", clientFields);
+
+        end.ifPresent(programExit -> {
+            fields.with("exitCode", programExit.code());
+            fields.with("endedAt", programExit.at().toString());
+        });
         return fields;
     }
 
-    /** Returns whether the program gave up. */
+    /** Returns true if the program exited with an error before the lab stopped it. */
     public boolean hasFailed() {
         return end.map(ProgramExit::isFailure).orElse(false);
     }
 
-    /** Returns the settings as a part of a sentence. */
+    /** Formats the distinct client settings for use inside a sentence. */
     public String settings() {
         return clients.stream().map(ClientSettings::toString).distinct().collect(Collectors.joining("; "));
     }

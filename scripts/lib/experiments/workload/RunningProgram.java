@@ -11,81 +11,91 @@ import java.util.stream.Stream;
 import scripts.lib.checks.reported.OutputFollower;
 import scripts.lib.core.cli.Cli;
 
-/** The process of a program of the user's own, with those that it has started. */
+/** Starts and stops the user's program, including its child processes. */
 public final class RunningProgram {
-    private static final Set<RunningProgram> ALL = ConcurrentHashMap.newKeySet();
-    /** How long it may take to end when it is asked to. */
-    private static final long GRACE_NANOS = 10_000_000_000L;
+    private static final Set<RunningProgram> RUNNING = ConcurrentHashMap.newKeySet();
+
+    /** A program has this long to exit after SIGTERM before it is killed. */
+    private static final long STOP_TIMEOUT_NANOS = 10_000_000_000L;
+
+    private static final long POLL_INTERVAL_MS = 20;
 
     private final Process process;
     private final Path output;
-    private volatile ProgramExit ended;
-    private volatile boolean isAskedToEnd;
-    private boolean hadSeveral;
+    private volatile ProgramExit exit;
+    private volatile boolean isStopRequested;
+    private boolean hadSeveralProcesses;
 
     /**
-     * Starts it.
+     * Starts the program.
      *
-     * @param values of what stands in braces in the command
-     * @param output gets what it prints
+     * @param placeholders the values of the command's placeholders, which must include "bootstrap"
+     * @param output the file to which the program's stdout and stderr are appended
      */
-    public RunningProgram(ProgramCommand command, Map<String, String> values, Path output) {
+    public RunningProgram(ProgramCommand command, Map<String, String> placeholders, Path output) {
         this.output = output;
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command.filled(values));
-        builder.environment().put("KAFKA_BOOTSTRAP", values.get("bootstrap"));
-        builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1"); // else its last lines are lost with it
+
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command.expand(placeholders));
+        builder.environment().put("KAFKA_BOOTSTRAP", placeholders.get("bootstrap"));
+        // A Python program would otherwise lose its buffered output when it is killed.
+        builder.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
         builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
         builder.redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")));
+
         try {
             process = builder.start();
         } catch (IOException e) {
             throw new Cli.Exit(Cli.FAILED, "Cannot run " + command.option() + ": " + Cli.reason(e) + ".");
         }
-        ALL.add(this);
-        process.onExit().thenAccept(this::note);
+
+        RUNNING.add(this);
+        process.onExit().thenAccept(this::recordExit);
     }
 
-    private void note(Process over) {
-        Instant at = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        if (!isAskedToEnd) {
-            ended = new ProgramExit(over.exitValue(), at, output);
+    private void recordExit(Process exited) {
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        if (!isStopRequested) {
+            exit = new ProgramExit(exited.exitValue(), now, output);
         }
     }
 
-    /** Returns how it ended, if it did so by itself. */
+    /** Returns the program's exit if the program exited before it was asked to stop. */
     public Optional<ProgramExit> ended() {
-        return Optional.ofNullable(ended);
+        return Optional.ofNullable(exit);
     }
 
-    /** Kills all programs that run, for a script that is ended at once. */
+    /** Kills all running programs immediately. Use this if the script must exit without its normal cleanup. */
     public static void killAll() {
-        ALL.forEach(program -> program.processes().forEach(ProcessHandle::destroyForcibly));
+        RUNNING.forEach(program -> program.processTree().forEach(ProcessHandle::destroyForcibly));
     }
 
-    private List<ProcessHandle> processes() {
+    private List<ProcessHandle> processTree() {
         return Stream.concat(process.descendants(), Stream.of(process.toHandle()))
                 .toList();
     }
 
-    /** Returns whether several of its processes could print when it was asked to end. */
-    boolean hadSeveral() {
-        return hadSeveral;
+    /** Returns true if several processes could write to the output file when the program was stopped. */
+    boolean hadSeveralProcesses() {
+        return hadSeveralProcesses;
     }
 
-    /** Asks it to end, and kills what is left of it after a while. */
+    /** Sends SIGTERM to all of the program's processes, and kills any that don't exit in time. */
     public void end() throws InterruptedException {
-        isAskedToEnd = true;
-        List<ProcessHandle> all = processes();
-        hadSeveral |= OutputFollower.areSeveral(all.stream()); // it may be asked again when they are gone
+        isStopRequested = true;
+        List<ProcessHandle> processes = processTree();
+
+        // This method may run again after the processes have exited, and that must not reset the flag.
+        hadSeveralProcesses |= OutputFollower.areSeveral(processes.stream());
+
         try {
-            all.forEach(ProcessHandle::destroy);
-            long deadline = System.nanoTime() + GRACE_NANOS;
-            while (all.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - deadline < 0) {
-                Thread.sleep(20);
+            processes.forEach(ProcessHandle::destroy);
+            long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
+            while (processes.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - deadlineNanos < 0) {
+                Thread.sleep(POLL_INTERVAL_MS);
             }
         } finally {
-            all.forEach(ProcessHandle::destroyForcibly);
-            ALL.remove(this);
+            processes.forEach(ProcessHandle::destroyForcibly);
+            RUNNING.remove(this);
         }
     }
 }

@@ -17,145 +17,159 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 
 /**
- * A consumer group of the user's own: a program in any language, behind a witness, with as many members as it likes.
- * Whether it has processed what it commits, nobody sees from outside.
+ * Runs the user's consumer group behind a witness proxy. The program may use any language and any number of members.
+ * The proxy sees deliveries and commits, but it can't tell whether the program processed the records.
  */
 public final class UserGroup implements ConsumingGroup {
-    /** Until the group owns all partitions. */
-    private static final Duration FIRST = Duration.ofMinutes(1);
+    /** All partitions must be assigned within this time after the program starts. */
+    private static final Duration ASSIGNMENT_TIMEOUT = Duration.ofMinutes(1);
 
     private final ExperimentCluster cluster;
     private final String topic;
-    private final String group;
-    private final WitnessedProgram.Task task;
+    private final String groupId;
+    private final WitnessedProgram.Config config;
     private WitnessedProgram program;
     private Admin admin;
-    private CommitWatch watch;
-    private Future<?> watching;
-    private int partitions;
-    private int members;
+    private CommitWatch commitWatch;
+    private Future<?> commitWatchTask;
+    private int partitionCount;
+    private int memberCount;
 
     /**
-     * @param command {topic}, {group} and {bootstrap} are replaced in it
-     * @param ledger gets what the program was delivered, and what it committed
-     * @param output gets what it prints
+     * @param command the program's command, which may contain {topic}, {group} and {bootstrap}
+     * @param ledger the file that records the program's deliveries and commits
+     * @param output the file that receives the program's stdout and stderr
      */
     public UserGroup(
-            ExperimentCluster cluster, ProgramCommand command, String topic, String group, Path ledger, Path output) {
+            ExperimentCluster cluster, ProgramCommand command, String topic, String groupId, Path ledger, Path output) {
         this.cluster = cluster;
         this.topic = topic;
-        this.group = group;
-        task = new WitnessedProgram.Task(command, Map.of("topic", topic, "group", group), ledger, output);
+        this.groupId = groupId;
+        config = new WitnessedProgram.Config(command, Map.of("topic", topic, "group", groupId), ledger, output);
     }
 
     @Override
     public void start(ExecutorService background) throws Exception {
         admin = cluster.common.admin();
-        partitions = new GroupOffsets(admin, group, topic, false)
-                .ends(OffsetSpec.latest())
-                .size();
-        program = new WitnessedProgram(cluster, task, cluster.common.listener);
-        if (program.becomesTrue(FIRST, () -> owned() == partitions)) {
-            watch = new CommitWatch(new GroupOffsets(admin, group, topic, false));
-            watching = background.submit(watch::run);
-            return;
+        partitionCount = groupOffsets().ends(OffsetSpec.latest()).size();
+
+        program = new WitnessedProgram(cluster, config, cluster.common.listener);
+        if (!program.awaitWhileRunning(ASSIGNMENT_TIMEOUT, () -> pollAssignedPartitions() == partitionCount)) {
+            throw new Cli.Exit(Cli.INCOMPLETE, describeStartupFailure());
         }
-        String command = task.command().line();
-        String why = program.ended()
-                .map(end -> end.atItsStart(command, cluster.words))
-                .orElseGet(() -> cluster.words.text(
-                        "program.no-member", command, group, partitions, topic, FIRST.toSeconds(), task.output()));
-        throw new Cli.Exit(Cli.INCOMPLETE, why);
+
+        commitWatch = new CommitWatch(groupOffsets());
+        commitWatchTask = background.submit(commitWatch::run);
     }
 
-    /** Returns how many partitions have an owner. */
-    private int owned() throws Exception {
-        Set<TopicPartition> owned = new HashSet<>();
+    private GroupOffsets groupOffsets() {
+        return new GroupOffsets(admin, groupId, topic, false);
+    }
+
+    /** Returns the number of the topic's partitions that are assigned, and updates {@link #memberCount}. */
+    private int pollAssignedPartitions() throws Exception {
+        ConsumerGroupDescription description;
         try {
-            var description = admin.describeConsumerGroups(List.of(group))
+            description = admin.describeConsumerGroups(List.of(groupId))
                     .describedGroups()
-                    .get(group)
+                    .get(groupId)
                     .get();
-            members = description.members().size();
-            description
-                    .members()
-                    .forEach(member -> owned.addAll(member.assignment().topicPartitions()));
-        } catch (ExecutionException notYet) {
-            return 0; // the group is made by its first member
+        } catch (ExecutionException e) {
+            // The group doesn't exist until its first member joins.
+            return 0;
         }
-        owned.removeIf(partition -> !partition.topic().equals(topic));
-        return owned.size();
+        memberCount = description.members().size();
+
+        Set<TopicPartition> assigned = new HashSet<>();
+        for (MemberDescription member : description.members()) {
+            assigned.addAll(member.assignment().topicPartitions());
+        }
+        assigned.removeIf(partition -> !partition.topic().equals(topic));
+        return assigned.size();
+    }
+
+    private String describeStartupFailure() {
+        String command = config.command().line();
+        Optional<ProgramExit> exit = program.unexpectedExit();
+        if (exit.isPresent()) {
+            return exit.get().describeStartupFailure(command, cluster.words);
+        }
+
+        long timeoutSeconds = ASSIGNMENT_TIMEOUT.toSeconds();
+        return cluster.words.text(
+                "program.no-member", command, groupId, partitionCount, topic, timeoutSeconds, config.output());
     }
 
     @Override
     public boolean awaitCaughtUp() throws Exception {
-        Callable<Boolean> caughtUp = new GroupOffsets(admin, group, topic, false).caughtUp();
-        return program.becomesTrue(ExperimentCluster.PATIENCE, caughtUp);
+        Callable<Boolean> caughtUp = groupOffsets().caughtUp();
+        return program.awaitWhileRunning(ExperimentCluster.PATIENCE, caughtUp);
     }
 
     @Override
     public int partitions() {
-        return partitions;
+        return partitionCount;
     }
 
-    /** Returns how many members the group had when it began. */
+    /** Returns the number of members that the group had at startup. */
     public int members() {
-        return members;
+        return memberCount;
     }
 
-    /** Returns how many records it has not committed. */
+    /** Returns the number of records that the group hasn't committed yet. */
     public long lag() throws Exception {
-        return new GroupOffsets(admin, group, topic, false).lag();
+        return groupOffsets().lag();
     }
 
-    /** Returns how the program ended, if it did so by itself. */
+    /** Returns the program's exit if the program exited before it was asked to stop. */
     public Optional<ProgramExit> ended() {
-        return program.ended();
+        return program.unexpectedExit();
     }
 
-    /** Returns whether several processes could print when the program was asked to end. */
+    /** Returns true if several processes could write to the output file when the program was stopped. */
     public boolean hadSeveralProcesses() {
-        return program.hadSeveral();
+        return program.hadSeveralProcesses();
     }
 
-    /** Ends the program. Returns the longest time in which records waited and it committed nothing. */
+    /** Stops the program. Returns the longest time during which a partition had lag but received no commit. */
     public Duration stop() throws Exception {
-        watching.cancel(true);
-        program.end();
-        return watch.longestStall();
+        commitWatchTask.cancel(true);
+        program.stop();
+        return commitWatch.longestStall();
     }
 
     /**
-     * Checks what it committed, and what its clients wrote to other topics: returns a verdict on each, that on the
-     * group first.
+     * Checks the group's commits, and any records that the program produced. The verdicts on the commits come first.
      *
-     * @param mayAllHaveLostPower whether as many nodes lost their power as have to have a record
+     * @param mayAllHaveLostPower true if a power cut hit enough nodes to destroy every copy of an acknowledged record
      */
     public List<Verdict<?>> check(Cli.Common common, boolean mayAllHaveLostPower) throws Exception {
-        List<File> ledgers = List.of(task.ledger().toFile());
+        List<File> ledgers = List.of(config.ledger().toFile());
+
         List<Verdict<?>> verdicts = new ArrayList<>(DeliveryCheck.checkGroups(common, ledgers));
         if (verdicts.isEmpty()) {
-            verdicts.add(nothingCommitted());
+            verdicts.add(noCommitsVerdict());
         }
+
         verdicts.addAll(DeliveryCheck.checkWitnessed(common, ledgers, mayAllHaveLostPower));
         return verdicts;
     }
 
-    private ConsumerVerdict nothingCommitted() {
-        List<String> why = List.of("it committed nothing, so that nothing shows what it would not read again");
-        Findings<ConsumerAnomaly> none = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
+    private ConsumerVerdict noCommitsVerdict() {
+        List<String> reasons = List.of("it committed nothing, so that nothing shows what it would not read again");
+        Findings<ConsumerAnomaly> noFindings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
         Verdict.Outcome<ConsumerAnomaly> outcome =
-                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, none, Set.of(), why, false);
-        return new ConsumerVerdict(outcome, group, topic, List.of(), 0, 0);
+                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, noFindings, Set.of(), reasons, false);
+        return new ConsumerVerdict(outcome, groupId, topic, List.of(), 0, 0);
     }
 
     @Override
     public void abort() throws Exception {
-        if (watching != null) {
-            watching.cancel(true);
+        if (commitWatchTask != null) {
+            commitWatchTask.cancel(true);
         }
         if (program != null) {
-            program.end();
+            program.stop();
         }
         if (admin != null) {
             admin.close(Duration.ZERO);

@@ -4,8 +4,8 @@ import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
+import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.ResilientProducer;
 import scripts.ResilientProducer.Gap;
@@ -20,96 +20,103 @@ import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
 /**
- * A producer of the user's own, in any language, behind a witness. It writes what it likes, and may end by itself: that
- * is a result. So of what it does not do, nothing is awaited for long.
+ * Runs the user's producer behind a witness proxy. The program may use any language and write to any partitions. It may
+ * also exit early, which is a valid result, so every wait has a limit and ends when the program exits.
  */
 public final class UserProducer implements ProducingClient {
-    /** Until its first record is acknowledged. */
-    private static final Duration FIRST = Duration.ofMinutes(1);
-    /** Until it has written to all partitions that it writes to, as far as one can know. */
-    private static final Duration SETTLING = Duration.ofSeconds(5);
-    /** Until those partitions have acknowledged again that it still writes to. */
-    private static final Duration SOME = Duration.ofMinutes(1);
+    private static final Duration FIRST_WRITE_TIMEOUT = Duration.ofMinutes(1);
 
-    /** A gap that is reported. */
-    private static final Duration STALL = Duration.ofSeconds(1);
+    /** Allows time to discover which partitions the program writes to, because it may not use all of them. */
+    private static final Duration PARTITION_DISCOVERY_TIMEOUT = Duration.ofSeconds(5);
+
+    /** After a fault, the lab waits this long for writes to resume on every partition that the program used. */
+    private static final Duration ALL_PARTITIONS_TIMEOUT = Duration.ofMinutes(1);
+
+    private static final Duration MIN_REPORTED_STALL = Duration.ofSeconds(1);
 
     private final ExperimentCluster cluster;
     private final String topic;
-    private final WitnessedProgram.Task task;
+    private final WitnessedProgram.Config config;
     private final WitnessedWrites writes;
     private WitnessedProgram program;
 
     /**
-     * @param command {topic} and {bootstrap} are replaced in it
-     * @param ledger gets what the program was promised
-     * @param output gets what it prints
+     * @param command the program's command, which may contain {topic} and {bootstrap}
+     * @param ledger the file that records the acknowledgements that the program received
+     * @param output the file that receives the program's stdout and stderr
      */
     public UserProducer(ExperimentCluster cluster, ProgramCommand command, String topic, Path ledger, Path output) {
         this.cluster = cluster;
         this.topic = topic;
-        task = new WitnessedProgram.Task(command, Map.of("topic", topic), ledger, output);
+        config = new WitnessedProgram.Config(command, Map.of("topic", topic), ledger, output);
         writes = new WitnessedWrites(topic);
     }
 
     @Override
     public void start(ExecutorService background) throws Exception {
-        program = new WitnessedProgram(cluster, task, this::take);
-        if (!program.becomesTrue(FIRST, () -> partitions() > 0)) {
-            throw nothingWritten();
+        program = new WitnessedProgram(cluster, config, this::onWitnessEvent);
+        if (!program.awaitWhileRunning(FIRST_WRITE_TIMEOUT, () -> partitions() > 0)) {
+            throw new Cli.Exit(Cli.INCOMPLETE, describeStartupFailure());
         }
-        int all = partitionsOfTopic();
-        program.becomesTrue(SETTLING, () -> partitions() == all);
+
+        int partitionCount = fetchPartitionCount();
+        program.awaitWhileRunning(PARTITION_DISCOVERY_TIMEOUT, () -> partitions() == partitionCount);
     }
 
-    /** Passes events of the witness on, and reports long gaps, as resilient-producer does. */
-    private void take(Map<String, Object> event) {
+    /** Forwards the event, and emits the same "stall" events as resilient-producer. */
+    private void onWitnessEvent(Map<String, Object> event) {
         cluster.common.listener.accept(event);
+
         for (Gap gap : writes.accept(event)) {
-            if (gap.length().compareTo(STALL) < 0) {
-                continue;
+            if (gap.length().compareTo(MIN_REPORTED_STALL) >= 0) {
+                EventFields stall = new EventFields()
+                        .with("topic", topic)
+                        .with("partition", gap.partition())
+                        .with("from", gap.from().toString())
+                        .with("ms", gap.length().toMillis());
+                cluster.emit("stall", stall.with("ended", true));
             }
-            EventFields stall = new EventFields().with("topic", topic).with("partition", gap.partition());
-            stall.with("from", gap.from().toString()).with("ms", gap.length().toMillis());
-            cluster.emit("stall", stall.with("ended", true));
         }
     }
 
-    private int partitionsOfTopic() throws Exception {
+    private int fetchPartitionCount() throws Exception {
         try (Admin admin = cluster.common.admin()) {
-            return admin.describeTopics(List.of(topic))
-                    .allTopicNames()
-                    .get()
-                    .get(topic)
-                    .partitions()
-                    .size();
+            var descriptions =
+                    admin.describeTopics(List.of(topic)).allTopicNames().get();
+            return descriptions.get(topic).partitions().size();
         }
     }
 
-    private Cli.Exit nothingWritten() {
-        String command = task.command().line();
-        return program.ended()
-                .map(end -> new Cli.Exit(Cli.INCOMPLETE, end.atItsStart(command, cluster.words)))
-                .orElseGet(() -> new Cli.Exit(
-                        Cli.INCOMPLETE,
-                        cluster.words.text("program.silent", command, topic, FIRST.toSeconds(), task.output())));
+    private String describeStartupFailure() {
+        String command = config.command().line();
+        Optional<ProgramExit> exit = program.unexpectedExit();
+        if (exit.isPresent()) {
+            return exit.get().describeStartupFailure(command, cluster.words);
+        }
+        return cluster.words.text("program.silent", command, topic, FIRST_WRITE_TIMEOUT.toSeconds(), config.output());
     }
 
-    /** Here the partitions are those that it has written to before this call. */
+    /**
+     * Considers only the partitions that the program wrote to before this call. The program may have stopped using some
+     * of them, so after a timeout, a write to any one of them ends the wait.
+     */
     @Override
     public int awaitWritesAfter(long nanoTime) throws Exception {
-        Set<Integer> before = writes.partitions();
-        Callable<Integer> count = () -> writes.countSince(nanoTime, before);
-        boolean areAll = program.becomesTrue(SOME, () -> count.call() == before.size());
-        if (!areAll) {
-            program.becomesTrue(ExperimentCluster.PATIENCE.minus(SOME), () -> count.call() > 0);
+        Set<Integer> usedPartitions = writes.partitions();
+        IntSupplier resumedCount = () -> writes.countWrittenSince(nanoTime, usedPartitions);
+
+        boolean allResumed = program.awaitWhileRunning(
+                ALL_PARTITIONS_TIMEOUT, () -> resumedCount.getAsInt() == usedPartitions.size());
+        if (!allResumed) {
+            Duration remaining = ExperimentCluster.PATIENCE.minus(ALL_PARTITIONS_TIMEOUT);
+            program.awaitWhileRunning(remaining, () -> resumedCount.getAsInt() > 0);
         }
-        return count.call();
+        return resumedCount.getAsInt();
     }
 
     @Override
     public ActiveWireFault hurt(WireFault fault) {
-        return program.hurt(fault);
+        return program.injectFault(fault);
     }
 
     @Override
@@ -119,7 +126,7 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public Duration longestGap() {
-        return writes.gaps().get(WitnessedWrites.TOPIC).length();
+        return writes.longestGaps().get(WitnessedWrites.WHOLE_TOPIC).length();
     }
 
     @Override
@@ -129,43 +136,42 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public Optional<ProgramReport> report() {
-        return Optional.of(new ProgramReport(task.command().line(), writes.settings(), program.ended()));
+        return Optional.of(new ProgramReport(config.command().line(), writes.settings(), program.unexpectedExit()));
     }
 
-    /** Counts only what the program was told. What became of records that it sends again, the ledger knows. */
+    /** The summary counts only acknowledgements and errors. The outcome of retried records is in the ledger. */
     @Override
     public ResilientProducer.Summary stop() throws Exception {
-        program.end();
+        program.stop();
+
         long acknowledged = acknowledged();
-        return new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, writes.errors(), writes.gaps());
+        return new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, writes.errors(), writes.longestGaps());
     }
 
     @Override
     public List<DeliveryVerdict> check(Cli.Common common, boolean mayAllHaveLostPower) throws Exception {
-        List<File> ledgers = List.of(task.ledger().toFile());
+        List<File> ledgers = List.of(config.ledger().toFile());
         return worstFirst(DeliveryCheck.checkWitnessed(common, ledgers, mayAllHaveLostPower), topic);
     }
 
     @Override
     public List<ConsumerVerdict> checkGroups(Cli.Common common) throws Exception {
-        return DeliveryCheck.checkGroups(common, List.of(task.ledger().toFile()));
+        return DeliveryCheck.checkGroups(common, List.of(config.ledger().toFile()));
     }
 
-    /** Returns verdicts by how bad they are, and of equal ones first that on the topic that it was given. */
-    static List<DeliveryVerdict> worstFirst(List<DeliveryVerdict> verdicts, String topic) {
+    /** Sorts by result and then by the number of lost records. In a tie, the lab's topic comes first. */
+    static List<DeliveryVerdict> worstFirst(List<DeliveryVerdict> verdicts, String labTopic) {
         Comparator<DeliveryVerdict> byResult =
                 Comparator.comparing(verdict -> verdict.outcome().result());
-        return verdicts.stream()
-                .sorted(byResult.thenComparing(verdict -> verdict.count(Anomaly.LOST))
-                        .thenComparing(verdict -> verdict.topic().equals(topic))
-                        .reversed())
-                .toList();
+        Comparator<DeliveryVerdict> bestFirst = byResult.thenComparing(verdict -> verdict.count(Anomaly.LOST))
+                .thenComparing(verdict -> verdict.topic().equals(labTopic));
+        return verdicts.stream().sorted(bestFirst.reversed()).toList();
     }
 
     @Override
     public void abort() throws Exception {
         if (program != null) {
-            program.end();
+            program.stop();
         }
     }
 }

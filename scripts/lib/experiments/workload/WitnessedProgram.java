@@ -9,52 +9,64 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
-/** A program of the user's own, whose Kafka clients reach the cluster through a witness. */
+/** Runs the user's program together with the witness proxy through which its Kafka clients reach the cluster. */
 final class WitnessedProgram {
-    private static final long LOOK_MS = 20;
+    private static final long POLL_INTERVAL_MS = 20;
 
-    /** What to run, and where the witness writes what clients were told, and the program what it prints. */
-    record Task(ProgramCommand command, Map<String, String> values, Path ledger, Path output) {}
+    /**
+     * Specifies the program and its files.
+     *
+     * @param placeholders the values of the command's placeholders, except for {bootstrap}
+     * @param ledger the file in which the proxy records the brokers' responses
+     * @param output the file that receives the program's stdout and stderr
+     */
+    record Config(ProgramCommand command, Map<String, String> placeholders, Path ledger, Path output) {}
 
     private final ClusterWitness witness;
     private final RunningProgram program;
 
-    /** Starts it. @param listener gets the events of the witness */
-    WitnessedProgram(ExperimentCluster cluster, Task task, Consumer<Map<String, Object>> listener) throws Exception {
-        witness = new ClusterWitness(cluster, task.ledger, listener);
-        Map<String, String> values = new HashMap<>(task.values);
-        values.put("bootstrap", witness.bootstrap());
-        program = new RunningProgram(task.command, values, task.output);
+    /**
+     * Starts the proxy and then the program.
+     *
+     * @param listener receives the proxy's events
+     */
+    WitnessedProgram(ExperimentCluster cluster, Config config, Consumer<Map<String, Object>> listener)
+            throws Exception {
+        witness = new ClusterWitness(cluster, config.ledger, listener);
+
+        Map<String, String> placeholders = new HashMap<>(config.placeholders);
+        placeholders.put("bootstrap", witness.bootstrap());
+        program = new RunningProgram(config.command, placeholders, config.output);
     }
 
-    ActiveWireFault hurt(WireFault fault) {
+    ActiveWireFault injectFault(WireFault fault) {
         return witness.apply(fault);
     }
 
-    /** Returns how the program ended, if it did so by itself. */
-    Optional<ProgramExit> ended() {
+    /** Returns the program's exit if the program exited before it was asked to stop. */
+    Optional<ProgramExit> unexpectedExit() {
         return program.ended();
     }
 
-    /** Returns whether several of its processes could print when it was asked to end. */
-    boolean hadSeveral() {
-        return program.hadSeveral();
+    /** Returns true if several processes could write to the output file when the program was stopped. */
+    boolean hadSeveralProcesses() {
+        return program.hadSeveralProcesses();
     }
 
-    /** Waits for a condition as long as the program runs. Returns whether it holds. */
-    boolean becomesTrue(Duration limit, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + limit.toNanos();
+    /** Waits until the condition is true, the program exits or the timeout expires. Returns the condition's value. */
+    boolean awaitWhileRunning(Duration timeout, Callable<Boolean> condition) throws Exception {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
         while (!condition.call()) {
-            if (ended().isPresent() || System.nanoTime() - deadline > 0) {
+            if (unexpectedExit().isPresent() || System.nanoTime() - deadlineNanos > 0) {
                 return condition.call();
             }
-            Thread.sleep(LOOK_MS);
+            Thread.sleep(POLL_INTERVAL_MS);
         }
         return true;
     }
 
-    /** Ends the program, if it still runs, and then its connections, so that the ledger has an end. */
-    synchronized void end() throws Exception {
+    /** Stops the program if it is still running. Then closes the proxy, which completes the ledger. */
+    synchronized void stop() throws Exception {
         program.end();
         witness.close();
     }

@@ -6,103 +6,121 @@ import java.util.*;
 import scripts.ResilientProducer.Gap;
 import scripts.lib.checks.delivery.ClientSettings;
 
-/** What a producer was told that a witness watches: of how many records, where, and how long it had to wait. */
+/**
+ * Derives a producer's statistics for one topic from the witness proxy's events. A gap is a period in which a record
+ * was in flight and no acknowledgement arrived. Gaps are tracked for each partition and for the whole topic.
+ */
 final class WitnessedWrites {
-    /** Stands for the topic among its partitions. */
-    static final int TOPIC = -1;
+    /** The partition number under which the topic-wide gap is stored, here and in resilient-producer. */
+    static final int WHOLE_TOPIC = -1;
 
     private final String topic;
-    /** By partition, when the newest of its records was sent that has an answer, by System.nanoTime(). */
-    private final Map<Integer, Long> newest = new TreeMap<>();
 
-    private final Map<Integer, Instant> latest = new HashMap<>();
-    private final Map<Integer, Gap> longest = new TreeMap<>();
-    /** By the name of the producer, also of those that write to other topics. */
-    private final Map<Object, ClientSettings> settings = new LinkedHashMap<>();
+    /** Holds, for each partition, the {@link System#nanoTime()} at which its newest completed write was sent. */
+    private final Map<Integer, Long> lastSendNanos = new TreeMap<>();
+
+    private final Map<Integer, Instant> lastAckTimes = new HashMap<>();
+    private final Map<Integer, Gap> longestGaps = new TreeMap<>();
+
+    /** Also includes the producers that write only to other topics. */
+    private final Map<Object, ClientSettings> settingsByProducer = new LinkedHashMap<>();
 
     private long acknowledged;
     private long errors;
 
     WitnessedWrites(String topic) {
         this.topic = topic;
-        longest.put(TOPIC, new Gap(TOPIC, Instant.now().truncatedTo(ChronoUnit.SECONDS), Duration.ZERO));
+
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        longestGaps.put(WHOLE_TOPIC, new Gap(WHOLE_TOPIC, now, Duration.ZERO));
     }
 
-    /** Takes an event of the witness. Returns the gaps that it ends, of a partition or of the topic. */
+    /** Processes an event. For an acknowledgement, returns the topic's and the partition's gaps that it ended. */
     synchronized List<Gap> accept(Map<String, Object> event) {
         String type = event.get("type").toString();
         if (type.equals("producer")) {
-            ClientSettings.of(event).ifPresent(client -> settings.put(event.get("producer"), client));
+            ClientSettings.of(event).ifPresent(client -> settingsByProducer.put(event.get("producer"), client));
         } else if (topic.equals(event.get("topic"))) {
             if (type.equals("ack")) {
-                return acknowledged(event);
+                return onAck(event);
             }
             if (type.equals("send-error")) {
-                unanswered(event);
+                onSendError(event);
             }
         }
         return List.of();
     }
 
-    private List<Gap> acknowledged(Map<String, Object> event) {
+    private List<Gap> onAck(Map<String, Object> event) {
         acknowledged += ((Number) event.get("records")).longValue();
-        List<Gap> ended = gapsUntil(event);
-        ended.forEach(gap -> latest.put(gap.partition(), gap.from().plus(gap.length())));
-        answered(event);
-        return ended;
+
+        List<Gap> gaps = recordGaps(event);
+        gaps.forEach(gap -> lastAckTimes.put(gap.partition(), gap.from().plus(gap.length())));
+
+        recordCompletedWrite(event);
+        return gaps;
     }
 
-    /** Returns how long the records of an event have waited since the acknowledgement before. */
-    private List<Gap> gapsUntil(Map<String, Object> event) {
-        Instant now = Instant.parse(event.get("ts").toString());
-        Instant sent = now.minus(waited(event));
+    private void onSendError(Map<String, Object> event) {
+        ClientSettings client = settingsByProducer.get(event.get("producer"));
+        if (client != null && !client.acks().equals("0")) {
+            errors++;
+            // Record the gap now, because the program may never receive another acknowledgement.
+            recordGaps(event);
+        } else {
+            // With acks=0, brokers don't respond, so a write counts as completed when it is sent.
+            recordCompletedWrite(event);
+        }
+    }
+
+    /** Each gap starts at the send or at the previous acknowledgement, whichever is later, and ends at the event. */
+    private List<Gap> recordGaps(Map<String, Object> event) {
+        Instant eventTime = timestamp(event);
+        Instant sendTime = eventTime.minus(latency(event));
+
         List<Gap> gaps = new ArrayList<>();
-        for (int of : List.of(TOPIC, partition(event))) {
-            Instant before = latest.getOrDefault(of, sent);
-            Instant from = before.isAfter(sent) ? before : sent;
-            Gap gap = new Gap(of, from, Duration.between(from, now));
-            longest.merge(of, gap, (a, b) -> b.length().compareTo(a.length()) > 0 ? b : a);
+        for (int partition : List.of(WHOLE_TOPIC, partition(event))) {
+            Instant lastAck = lastAckTimes.getOrDefault(partition, sendTime);
+            Instant start = lastAck.isAfter(sendTime) ? lastAck : sendTime;
+            Gap gap = new Gap(partition, start, Duration.between(start, eventTime));
+            longestGaps.merge(partition, gap, WitnessedWrites::longer);
             gaps.add(gap);
         }
         return gaps;
     }
 
-    /** With acks=0 there are no answers: what was sent is all that can be known. */
-    private void unanswered(Map<String, Object> event) {
-        ClientSettings client = settings.get(event.get("producer"));
-        if (client != null && !client.acks().equals("0")) {
-            errors++;
-            gapsUntil(event); // it may be the last sign of a program that never gets through again
-        } else {
-            answered(event);
-        }
+    private static Gap longer(Gap previous, Gap next) {
+        return next.length().compareTo(previous.length()) > 0 ? next : previous;
     }
 
-    /** Notes when a record was sent that has an answer. Its event may come much later, when the machine is busy. */
-    private void answered(Map<String, Object> event) {
-        Duration sinceAnswer = Duration.between(Instant.parse(event.get("ts").toString()), Instant.now());
-        long sent = System.nanoTime() - sinceAnswer.plus(waited(event)).toNanos();
-        newest.merge(partition(event), sent, Math::max);
+    /** Derives the send time from the event's timestamp, because a busy machine may deliver the event much later. */
+    private void recordCompletedWrite(Map<String, Object> event) {
+        Duration eventAge = Duration.between(timestamp(event), Instant.now());
+        long sendNanos = System.nanoTime() - eventAge.plus(latency(event)).toNanos();
+        lastSendNanos.merge(partition(event), sendNanos, Math::max);
     }
 
     private static int partition(Map<String, Object> event) {
         return (Integer) event.get("partition");
     }
 
-    private static Duration waited(Map<String, Object> event) {
+    private static Instant timestamp(Map<String, Object> event) {
+        return Instant.parse(event.get("ts").toString());
+    }
+
+    private static Duration latency(Map<String, Object> event) {
         return Duration.of(((Number) event.get("latencyUs")).longValue(), ChronoUnit.MICROS);
     }
 
-    // ---- What it comes to ----
-
+    /** Returns the partitions that have at least one completed write. */
     synchronized Set<Integer> partitions() {
-        return Set.copyOf(newest.keySet());
+        return Set.copyOf(lastSendNanos.keySet());
     }
 
-    /** Returns how many of these partitions have taken a record that was sent after a System.nanoTime(). */
-    synchronized int countSince(long nanoTime, Set<Integer> partitions) {
+    /** Counts the given partitions that completed a write that was sent after {@code nanoTime}. */
+    synchronized int countWrittenSince(long nanoTime, Set<Integer> partitions) {
         return (int) partitions.stream()
-                .filter(partition -> newest.get(partition) - nanoTime > 0)
+                .filter(partition -> lastSendNanos.get(partition) - nanoTime > 0)
                 .count();
     }
 
@@ -114,13 +132,13 @@ final class WitnessedWrites {
         return errors;
     }
 
-    /** Returns the longest gap of each partition, and that of the topic, -1. */
-    synchronized Map<Integer, Gap> gaps() {
-        return new TreeMap<>(longest);
+    /** Returns the longest gap of each partition, and the topic's longest gap under {@link #WHOLE_TOPIC}. */
+    synchronized Map<Integer, Gap> longestGaps() {
+        return new TreeMap<>(longestGaps);
     }
 
-    /** Returns the settings of the clients, as far as they are seen from outside. */
+    /** Returns the distinct producer settings that the proxy observed. */
     synchronized List<ClientSettings> settings() {
-        return settings.values().stream().distinct().toList();
+        return settingsByProducer.values().stream().distinct().toList();
     }
 }

@@ -5,27 +5,29 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests that late timers are worth a word only if they are many, or very late. */
+/** Tests which timer delays are reported as CPU saturation. */
 class CpuSaturationMonitorTest {
-    private final CpuSaturationMonitor machine = new CpuSaturationMonitor();
+    private final CpuSaturationMonitor monitor = new CpuSaturationMonitor();
 
-    private void tick(int times, long ms) {
-        for (int i = 0; i < times; i++) {
-            machine.tick(ms * 1_000_000);
+    private void recordTicks(int count, long elapsedMs) {
+        for (int i = 0; i < count; i++) {
+            monitor.recordTick(elapsedMs * 1_000_000);
         }
     }
 
     @Test
-    void whatIsALittleLateIsNoSign() {
-        tick(1_000, 150);
-        assertEquals(Duration.ZERO, machine.late());
-        tick(3, 900);
-        assertEquals(Duration.ZERO, machine.late(), "less than three seconds in all");
+    void ignoresShortDelaysAndSmallTotals() {
+        recordTicks(1_000, 150);
+        assertEquals(Duration.ZERO, monitor.late());
+
+        recordTicks(3, 900);
+        assertEquals(Duration.ZERO, monitor.late(), "the total delay is below three seconds");
     }
 
     @Test
-    void allThatTheyAreLateCounts() {
-        tick(8, 600);
-        assertEquals(Duration.ofSeconds(4), machine.late());
+    void sumsTheDelaysOfLateTicks() {
+        recordTicks(8, 600);
+
+        assertEquals(Duration.ofSeconds(4), monitor.late());
     }
 }

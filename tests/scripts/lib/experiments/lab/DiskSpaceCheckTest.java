@@ -6,29 +6,30 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
 
-/** A lab that would fill the disk is refused before it starts. */
+/** Tests that the lab refuses to start if the load would fill the disk. */
 class DiskSpaceCheckTest {
-    private static String refusal(long free, long records) {
-        return assertThrows(
-                        Cli.Exit.class,
-                        () -> DiskSpaceCheck.require(free, records, Path.of("/data"), LabJournal.messages("en")))
+    private static void checkSpace(long freeBytes, long records) {
+        DiskSpaceCheck.require(freeBytes, records, Path.of("/data"), LabJournal.messages("en"));
+    }
+
+    private static String errorMessage(long freeBytes, long records) {
+        return assertThrows(Cli.Exit.class, () -> checkSpace(freeBytes, records))
                 .getMessage();
     }
 
     @Test
-    void aLoadThatFitsIsRun() {
-        assertDoesNotThrow(
-                () -> DiskSpaceCheck.require(4_000_000_000L, 1_000_000, Path.of("/data"), LabJournal.messages("en")));
+    void acceptsLoadThatFits() {
+        assertDoesNotThrow(() -> checkSpace(4_000_000_000L, 1_000_000));
     }
 
     @Test
-    void aSmallerLoadIsNamedWhereThatFits() {
+    void suggestsSmallerLoadOnlyIfItFits() {
         assertEquals(
                 "The run takes some 3.5 GB in /data, where 2.0 GB are free: try --records 100000, or free some.",
-                refusal(2_000_000_000, 1_000_000));
+                errorMessage(2_000_000_000, 1_000_000));
         assertEquals(
                 "The run takes some 3.5 GB in /data, where 0.1 GB are free: free some, or name another folder with"
                         + " --data-dir.",
-                refusal(100_000_000, 1_000_000));
+                errorMessage(100_000_000, 1_000_000));
     }
 }

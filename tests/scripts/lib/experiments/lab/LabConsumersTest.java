@@ -22,7 +22,7 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import support.ChildArchive;
 import support.TestCluster;
 
-/** Runs the consumers of several labs, one after the other, on one cluster that was up before. */
+/** Runs the consumer groups of several consecutive labs on one cluster that is already running. */
 @Tag("records")
 @Order(64)
 class LabConsumersTest {
@@ -30,43 +30,84 @@ class LabConsumersTest {
     private static final String TOPIC = "several-labs";
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final ExecutorService background = Executors.newCachedThreadPool();
     private ExperimentCluster cluster;
 
     @BeforeEach
-    void cluster() throws Exception {
+    void connectToCluster() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic(TOPIC, "--partitions", "2");
-        Path data = Path.of(TestCluster.DATA);
+
+        Path dataDir = Path.of(TestCluster.DATA);
         var settings = new ExperimentCluster.Settings(
-                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), data, null, null, folder);
+                KillNode.RuntimeKind.EMBEDDED, Optional.empty(), dataDir, null, null, directory);
         cluster = new FoundCluster(settings, connection(), EN);
     }
 
     @AfterEach
-    void end() {
+    void stopBackgroundTasks() {
         background.shutdownNow();
     }
 
-    private static Cli.Common connection() {
-        Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
-        common.out = TestCluster.quiet();
-        return common;
+    /** The regular suite covers a group's starting offsets in OffsetResetTest. */
+    @Tag("soak")
+    @Test
+    void eachLabReusesGroupIdAndCountsOnlyItsOwnRecords() throws Exception {
+        for (int records : List.of(60, 40)) {
+            Map<String, Object> verdict = runAndCheckBuiltInGroup(records);
+            assertEquals(
+                    List.of("pass", "lab", (long) records, (long) records),
+                    List.of(
+                            verdict.get("verdict"),
+                            verdict.get("group"),
+                            verdict.get("committed"),
+                            verdict.get("processed")),
+                    verdict.toString());
+        }
+
+        Map<String, Object> verdict = runAndCheckUserGroup(20);
+        assertEquals(
+                List.of("pass", "lab", 20L),
+                List.of(verdict.get("verdict"), verdict.get("group"), verdict.get("committed")),
+                verdict.toString());
     }
 
-    /** Has the group of a lab work while records are written. */
-    private LabConsumers lab(Path ledger, int records, ProgramCommand program) throws Exception {
+    private Map<String, Object> runAndCheckBuiltInGroup(int records) throws Exception {
+        Path ledger = directory.resolve(records + ".jsonl");
+        runGroup(ledger, records, null);
+
+        return ProcessingChecker.check(connection(), List.of(ledger.toFile()))
+                .fields()
+                .asMap();
+    }
+
+    private Map<String, Object> runAndCheckUserGroup(int records) throws Exception {
+        String java = String.join(" ", ChildArchive.java());
+        String commandLine = java + " scripts.ResilientConsumer --topic {topic} -b {bootstrap} --group lab";
+        ProgramCommand command = new ProgramCommand("--consumer-command", commandLine);
+        LabConsumers consumers = runGroup(directory.resolve("own.jsonl"), records, command);
+
+        var verdicts = consumers.own().orElseThrow().check(connection(), false);
+        return verdicts.get(0).fields().asMap();
+    }
+
+    /** Runs one lab's consumer group while records are produced. A null program selects the built-in group. */
+    private LabConsumers runGroup(Path ledger, int records, ProgramCommand program) throws Exception {
         LabJournal journal = new LabJournal(connection(), EN, Writer.nullWriter(), e -> {});
         LabConsumers consumers = new LabConsumers(journal, TOPIC, program);
         try {
             consumers.leaveOutEarlierRecords(cluster);
-            produce(records / 2); // as the lab's producer does, which begins before the group
+
+            // In a real lab, the producer also starts before the group.
+            produce(records / 2);
             consumers.begin(cluster, ledger, background);
             produce(records - records / 2);
+
             assertEquals("lab", consumers.name());
             TestCluster.killNode("coordinator:lab", "--dry-run").exits(0);
+
             consumers.end();
             return consumers;
         } finally {
@@ -84,40 +125,9 @@ class LabConsumersTest {
         }
     }
 
-    private Map<String, Object> processed(int records) throws Exception {
-        Path ledger = folder.resolve(records + ".jsonl");
-        lab(ledger, records, null);
-        return ProcessingChecker.check(connection(), List.of(ledger.toFile()))
-                .fields()
-                .asMap();
-    }
-
-    @Tag("soak") // GroupStartTest has where a group begins
-    @Test
-    void eachHasTheGroupLabAndCountsWhatItsOwnRunHasWritten() throws Exception {
-        for (int records : List.of(60, 40)) {
-            Map<String, Object> verdict = processed(records);
-            assertEquals(
-                    List.of("pass", "lab", (long) records, (long) records),
-                    List.of(
-                            verdict.get("verdict"),
-                            verdict.get("group"),
-                            verdict.get("committed"),
-                            verdict.get("processed")),
-                    verdict.toString());
-        }
-        String java = String.join(" ", ChildArchive.java());
-        String command = java + " scripts.ResilientConsumer --topic {topic} -b {bootstrap} --group lab";
-        LabConsumers own = lab(folder.resolve("own.jsonl"), 20, new ProgramCommand("--consumer-command", command));
-        Map<String, Object> verdict = own.own()
-                .orElseThrow()
-                .check(connection(), false)
-                .get(0)
-                .fields()
-                .asMap();
-        assertEquals(
-                List.of("pass", "lab", 20L),
-                List.of(verdict.get("verdict"), verdict.get("group"), verdict.get("committed")),
-                verdict.toString());
+    private static Cli.Common connection() {
+        Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
+        common.out = TestCluster.quiet();
+        return common;
     }
 }

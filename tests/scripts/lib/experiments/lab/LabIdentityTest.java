@@ -18,48 +18,56 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.teaching.notebook.MarkdownNotebook;
 import support.PlantedRun;
 
-/** Tests that a run says which it is, whose, and where it was made. */
+/** Tests that a run's output shows its ID, its student and its machine. */
 class LabIdentityTest {
     private static LabJournal journal(String language) {
         Cli.Common common = new Cli.Common();
         common.out = LabJournal.quiet();
+
         LabJournal journal = new LabJournal(common, LabJournal.messages(language), new StringWriter(), e -> {});
         journal.identity = new LabIdentity("20261222T101112123456", "Ann", "lab-7");
         return journal;
     }
 
     @Test
-    void twoRunsHaveDifferentIds() throws Exception {
-        LabIdentity one = LabIdentity.of(" Ann ");
+    void consecutiveRunsHaveDifferentIds() throws Exception {
+        LabIdentity first = LabIdentity.of(" Ann ");
         Thread.sleep(1);
-        assertNotEquals(one.run(), LabIdentity.of("Ann").run());
-        assertTrue(one.run().matches("\\d{8}T\\d{12}"), one.run());
-        assertEquals("Ann", one.student());
+        LabIdentity second = LabIdentity.of("Ann");
+
+        assertNotEquals(first.run(), second.run());
+        assertTrue(first.run().matches("\\d{8}T\\d{12}"), first.run());
+        assertEquals("Ann", first.student());
     }
 
     @Test
-    void notebookAndVerdictSayIt(@TempDir Path folder) throws Exception {
+    void notebookAndVerdictFileContainIdentity(@TempDir Path directory) throws Exception {
         for (String language : List.of("en", "ru")) {
             LabJournal journal = journal(language);
-            LabNotebook.Head head =
+            LabNotebook.Head header =
                     new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
-            String notebook = MarkdownNotebook.text(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
-            for (String part : List.of("Ann", "20261222T101112123456", "lab-7")) {
-                assertTrue(notebook.contains(part), notebook);
+            String notebook = MarkdownNotebook.text(LabNotebook.parts(header, journal, ReportRun.ofEnded(directory)));
+
+            for (String expected : List.of("Ann", "20261222T101112123456", "lab-7")) {
+                assertTrue(notebook.contains(expected), notebook);
             }
         }
+
         LabVerdict.End end = new LabVerdict.End("classic", "INTERRUPTED", Duration.ofSeconds(1));
         Map<String, Object> verdict =
                 JSON.std.mapFrom(new LabVerdict("critical_data", "test_topic").json(end, journal("en")));
+
         assertEquals(
                 List.of("20261222T101112123456", "Ann", "lab-7"),
                 List.of(verdict.get("run"), verdict.get("student"), verdict.get("machine")));
     }
 
     @Test
-    void thePageSaysIt(@TempDir Path folder) throws Exception {
+    void htmlReportContainsEscapedIdentity(@TempDir Path directory) throws Exception {
         PlantedRun run = PlantedRun.controllerKilled().experiment("classic", "run", "r1", "student", "Ann <b>");
-        String page = ReportPage.html(List.of(run.validate().in(folder)));
-        assertTrue(page.contains(">Ann &lt;b&gt;: run r1 on ?</p>"), "the name is text");
+
+        String html = ReportPage.html(List.of(run.validate().in(directory)));
+
+        assertTrue(html.contains(">Ann &lt;b&gt;: run r1 on ?</p>"), "the student's name must be HTML-escaped");
     }
 }

@@ -7,19 +7,19 @@ import java.util.*;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
 
-/** Tests that nothing names the fault of a mystery before the answers. */
+/** Tests that the lab's output doesn't reveal a mystery's fault before the student has answered. */
 class LabMysteryTest {
-    private final StringWriter printed = new StringWriter();
+    private final StringWriter stdout = new StringWriter();
     private final StringWriter events = new StringWriter();
 
     private LabJournal journal(boolean json) {
         Cli.Common common = new Cli.Common();
-        common.out = new PrintWriter(printed, true);
+        common.out = new PrintWriter(stdout, true);
         common.json = json;
         return new LabJournal(common, LabJournal.messages("en"), events, e -> fail(e));
     }
 
-    private static void breakNode(LabJournal journal) {
+    private static void logKillStep(LabJournal journal) {
         journal.begin("Kill the active controller", "kill-node controller");
         journal.line("Killed kafka02 (SIGKILL).");
         journal.emit("fault", "node", 2, "mode", "kill");
@@ -27,36 +27,40 @@ class LabMysteryTest {
     }
 
     @Test
-    void whatIsDoneIsKeptBackAndThenTold() {
+    void withholdsOutputUntilRevealed() {
         for (boolean json : List.of(false, true)) {
-            printed.getBuffer().setLength(0);
+            stdout.getBuffer().setLength(0);
             events.getBuffer().setLength(0);
             LabJournal journal = journal(json);
-            List<Object> heard = new ArrayList<>();
-            journal.listen(event -> heard.add(event.get("type")));
+            List<Object> receivedTypes = new ArrayList<>();
+            journal.listen(event -> receivedTypes.add(event.get("type")));
+
             journal.hide();
-            breakNode(journal);
-            assertEquals("", printed.toString() + events);
-            assertEquals(List.of("phase", "fault", "phase"), heard);
+            logKillStep(journal);
+            assertEquals("", stdout.toString() + events);
+            assertEquals(List.of("phase", "fault", "phase"), receivedTypes);
 
             journal.reveal();
-            String expected = printed.toString();
-            assertTrue(expected.contains(json ? "\"mode\":\"kill\"" : "Killed kafka02"), expected);
+            String revealed = stdout.toString();
+            assertTrue(revealed.contains(json ? "\"mode\":\"kill\"" : "Killed kafka02"), revealed);
             assertEquals(3, events.toString().lines().count(), events.toString());
+
             journal.reveal();
-            assertEquals(expected, printed.toString(), "once");
+            assertEquals(revealed, stdout.toString(), "the output must be revealed only once");
         }
     }
 
     @Test
-    void whatIsToldLaterIsTheSameAsWithoutAMystery() {
-        breakNode(journal(false));
-        String usual = printed.toString();
-        printed.getBuffer().setLength(0);
+    void revealedOutputMatchesNormalOutput() {
+        logKillStep(journal(false));
+        String normalOutput = stdout.toString();
+        stdout.getBuffer().setLength(0);
+
         LabJournal journal = journal(false);
         journal.hide();
-        breakNode(journal);
+        logKillStep(journal);
         journal.reveal();
-        assertEquals(usual, printed.toString());
+
+        assertEquals(normalOutput, stdout.toString());
     }
 }

@@ -31,12 +31,13 @@ import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
 import scripts.lib.faults.node.Faults;
 
-/** Tests that each question of a lab is judged by itself, whatever became of the others. */
+/** Tests how the lab combines its checks into one verdict. No check may hide the result of another. */
 class LabVerdictTest {
     private static final Messages EN = LabJournal.messages("en");
+    private static final Instant GAP_START = Instant.parse("2026-12-21T08:00:00Z");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Cli.Common common = new Cli.Common();
     private final LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
@@ -44,293 +45,316 @@ class LabVerdictTest {
     private LabChecks checks;
 
     @BeforeEach
-    void prepare() {
+    void setUp() {
         common.out = LabJournal.quiet();
         common.err = LabJournal.quiet();
         journal = new LabJournal(common, EN, Writer.nullWriter(), e -> {});
         journal.begin("Check", "check");
-        var settings = new ExperimentCluster.Settings(null, Optional.empty(), folder, null, null, folder);
+
+        var settings = new ExperimentCluster.Settings(null, Optional.empty(), directory, null, null, directory);
         ExperimentCluster cluster = new FoundCluster(settings, common, EN);
         checks = new LabChecks(
                 cluster,
                 new Faults(cluster, List.of()),
                 journal,
-                new LabFolder(folder),
+                new LabFolder(directory),
                 verdict,
                 new ReportedStoredStep(new StoredOptions(), journal),
-                new ReportedProcessedStep(new LabOptions(), new LabFolder(folder)));
-        Instant from = Instant.parse("2026-12-21T08:00:00Z");
-        verdict.sent = new ResilientProducer.Summary(
-                10, 10, 0, 0, 0, Map.of(-1, new ResilientProducer.Gap(-1, from, Duration.ofMillis(4250))));
-    }
+                new ReportedProcessedStep(new LabOptions(), new LabFolder(directory)));
 
-    private static LabDelivery lost(String topic, long lost) {
-        return new LabDelivery(List.of(PlantedVerdicts.lost(topic, lost)));
-    }
-
-    private String sentence() {
-        return verdict.sentence(EN, new LabFolder(folder));
+        var gap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4250));
+        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, gap));
     }
 
     @Test
-    void aLossWinsOverAQuestionWithoutAnAnswer() throws Exception {
-        checks.run(List.of(() -> verdict.delivery = lost("critical_data", 3), () -> {
+    void dataLossTakesPrecedenceOverInconclusiveCheck() throws Exception {
+        LabChecks.Check findsLoss = () -> verdict.delivery = deliveryWithLoss("critical_data", 3);
+        LabChecks.Check inconclusive = () -> {
             throw new Cli.Exit(Cli.INCOMPLETE, "Nothing was sent, and no group committed.");
-        }));
+        };
+
+        checks.run(List.of(findsLoss, inconclusive));
+
         assertEquals(Cli.ANOMALY, verdict.exitCode());
         assertEquals(
                 "FAIL: 3 acknowledged records are lost (producer: 10 acknowledged, 3 lost, 0 duplicated, no ack for"
                         + " 4.25 s); `./jbang check-delivery "
-                        + folder.resolve("ledger.jsonl") + "` shows where.",
-                sentence());
-        LabVerdict.End end = new LabVerdict.End("classic", sentence(), Duration.ZERO);
-        assertEquals("fail", JSON.std.mapFrom(verdict.json(end, journal)).get("verdict"));
+                        + directory.resolve("ledger.jsonl") + "` shows where.",
+                finalLine());
+        assertEquals("fail", verdictJson("classic").get("verdict"));
     }
 
     @Test
-    void whatComesAfterACheckThatBrokeOffIsStillChecked() {
-        Cli.Exit thrown = assertThrows(
-                Cli.Exit.class,
-                () -> checks.run(List.of(
-                        () -> {
-                            throw new Cli.Exit(Cli.INCOMPLETE, "first");
-                        },
-                        () -> verdict.delivery = lost("critical_data", 0),
-                        () -> {
-                            throw new IllegalStateException("second");
-                        })));
+    void runsRemainingChecksAndThrowsFirstError() {
+        LabChecks.Check throwsFirst = () -> {
+            throw new Cli.Exit(Cli.INCOMPLETE, "first");
+        };
+        LabChecks.Check passes = () -> verdict.delivery = deliveryWithLoss("critical_data", 0);
+        LabChecks.Check throwsSecond = () -> {
+            throw new IllegalStateException("second");
+        };
+
+        Cli.Exit thrown = assertThrows(Cli.Exit.class, () -> checks.run(List.of(throwsFirst, passes, throwsSecond)));
+
         assertEquals("first", thrown.getMessage());
         assertNotNull(verdict.delivery);
     }
 
-    /** Ctrl-C ends all of them. */
     @Test
-    void anInterruptEndsTheChecks() {
-        assertThrows(
-                InterruptedException.class,
-                () -> checks.run(List.of(
-                        () -> {
-                            throw new InterruptedException();
-                        },
-                        () -> fail("it goes on"))));
+    void interruptSkipsRemainingChecks() {
+        LabChecks.Check interrupted = () -> {
+            throw new InterruptedException();
+        };
+        LabChecks.Check next = () -> fail("no check may run after an interrupt");
+
+        assertThrows(InterruptedException.class, () -> checks.run(List.of(interrupted, next)));
     }
 
     @Test
-    void consumersThatCommitNothingAreNotJudged() throws Exception {
+    void groupWithoutCommitsIsInconclusive() throws Exception {
         Path ledger = Files.writeString(
-                folder.resolve("consumers.jsonl"),
+                directory.resolve("consumers.jsonl"),
                 "{\"ledger\":3,\"run\":\"r\",\"consumer\":1,\"client\":\"c\"}\n{\"end\":true,\"consumers\":1}\n");
         ProgramCommand command = new ProgramCommand("--consumer-command", "cat");
-        var own = new UserGroup(null, command, "critical_data", "lab", ledger, folder.resolve("consumers.log"));
-        verdict.group = new LabGroupResult("lab", own.check(common, false));
-        verdict.delivery = lost("critical_data", 3);
+        var group = new UserGroup(null, command, "critical_data", "lab", ledger, directory.resolve("consumers.log"));
+        verdict.group = new LabGroupResult("lab", group.check(common, false));
         verdict.load = PlantedVerdicts.load("test_topic");
+
+        verdict.delivery = deliveryWithLoss("critical_data", 3);
         assertEquals(Cli.ANOMALY, verdict.exitCode());
-        verdict.delivery = lost("critical_data", 0);
+
+        verdict.delivery = deliveryWithLoss("critical_data", 0);
         assertEquals(Cli.INCOMPLETE, verdict.exitCode());
         assertTrue(
-                sentence().endsWith(" lab: it committed nothing, so that nothing shows what it would not read again."),
-                sentence());
+                finalLine().endsWith(" lab: it committed nothing, so that nothing shows what it would not read again."),
+                finalLine());
     }
 
-    /** They were delivered everything: only what the program says shows that it commits first. */
+    /** Every record was delivered, so only the program's output reveals that it commits before processing. */
     @Test
-    void recordsThatAreCommittedFirstAndNeverProcessedFailTheGroup() {
-        verdict.delivery = lost("critical_data", 0);
+    void failsIfCommittedRecordsWereNotReportedAsProcessed() {
+        verdict.delivery = deliveryWithLoss("critical_data", 0);
         verdict.load = PlantedVerdicts.load("test_topic");
-        verdict.group = new LabGroupResult("lab", List.of(delivered(), processed(0)));
-        assertEquals(List.of("said", Cli.OK), List.of(verdict.group.meaning(), verdict.exitCode()), sentence());
-        verdict.group = new LabGroupResult("lab", List.of(delivered(), processed(4)));
+
+        verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(0)));
+        assertEquals(List.of("said", Cli.OK), List.of(verdict.group.meaning(), verdict.exitCode()), finalLine());
+
+        verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(4)));
         assertEquals(List.of("unsaid", Cli.ANOMALY), List.of(verdict.group.meaning(), verdict.exitCode()));
-        String found = "FAIL: your consumers committed 4 records that they do not say to have processed (";
-        assertTrue(sentence().startsWith(found), sentence());
-    }
-
-    private static ConsumerVerdict delivered() {
-        Findings<ConsumerAnomaly> none = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
-        var pass = new Verdict.Outcome<>(Verdict.Result.PASS, none, Set.<ConsumerAnomaly>of(), List.of(), false);
-        return new ConsumerVerdict(pass, "lab", "critical_data", List.of(), 90, 90);
-    }
-
-    private static ReportedVerdict processed(int missing) {
-        Findings<ReportedAnomaly> findings = new Findings<>(EnumSet.of(ReportedAnomaly.NOT_PROCESSED));
-        findings.count(ReportedAnomaly.NOT_PROCESSED, missing);
-        Set<ReportedAnomaly> failed = missing == 0 ? Set.of() : Set.of(ReportedAnomaly.NOT_PROCESSED);
-        Verdict.Result result = Verdict.Result.of(missing > 0, true);
-        var outcome = new Verdict.Outcome<>(result, findings, failed, List.of(), false);
-        return new ReportedVerdict(outcome, "critical_data", "lab", 90 - missing);
+        String expectedStart = "FAIL: your consumers committed 4 records that they do not say to have processed (";
+        assertTrue(finalLine().startsWith(expectedStart), finalLine());
     }
 
     @Test
-    void aLossIsSaidFirstWithTheLedgerThatHasIt() {
-        verdict.delivery = lost("critical_data", 1);
+    void finalLineStartsWithLossAndNamesLedgerWithMostLosses() {
+        verdict.delivery = deliveryWithLoss("critical_data", 1);
+
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000);
-        assertTrue(sentence().startsWith("FAIL: 20,001 acknowledged records are lost ("), sentence());
-        assertTrue(
-                sentence()
-                        .endsWith(
-                                "load-ledger.jsonl` shows where. Acknowledged with acks=1, when only the leader had to"
-                                        + " have them, and lost: 20,000. Set acks=all."),
-                sentence());
+        String expectedEnd = "load-ledger.jsonl` shows where. Acknowledged with acks=1, when only the leader had to"
+                + " have them, and lost: 20,000. Set acks=all.";
+        assertTrue(finalLine().startsWith("FAIL: 20,001 acknowledged records are lost ("), finalLine());
+        assertTrue(finalLine().endsWith(expectedEnd), finalLine());
+
         verdict.load = PlantedVerdicts.load("test_topic");
-        assertTrue(sentence().startsWith("FAIL: an acknowledged record is lost ("), sentence());
-        assertTrue(sentence().endsWith("/ledger.jsonl` shows where."), sentence());
+        assertTrue(finalLine().startsWith("FAIL: an acknowledged record is lost ("), finalLine());
+        assertTrue(finalLine().endsWith("/ledger.jsonl` shows where."), finalLine());
     }
 
-    /** A power cut takes what the producer wrote, and the load. */
+    /** A power cut destroys records of both the producer and the load test. */
     @Test
-    void whatHasOneReasonIsSaidOnce() throws Exception {
+    void explainsSharedCauseOnlyOnce() throws Exception {
         verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.afterPowerCut("critical_data", 3, 10)));
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000, true);
-        assertTrue(
-                sentence()
-                        .endsWith(" shows where. Lost in a power cut: 20,003. Every node that had to have these records"
-                                + " lost its power before they were on its disk. acks=all does not help against that;"
-                                + " flush.messages=1 does, and so do power supplies that do not fail together."),
-                sentence());
-        LabVerdict.End end = new LabVerdict.End("power-cut-all", sentence(), Duration.ZERO);
-        Map<?, ?> load =
-                (Map<?, ?>) JSON.std.mapFrom(verdict.json(end, journal)).get("load");
-        assertEquals("power-cut", ((Map<?, ?>) ((List<?>) load.get("reasons")).get(0)).get("cause"));
-    }
 
-    /** Plants orders with acks=all beside an audit topic, whose client with acks=1 has lost records. */
-    private LabDelivery ordersAndAudit() {
-        return new LabDelivery(List.of(
-                PlantedVerdicts.witnessed("audit", new TreeMap<>(Map.of("0", 0L, "1", 990L))),
-                PlantedVerdicts.witnessed("critical_data", Map.of("all", 0L))));
+        String expectedEnd = " shows where. Lost in a power cut: 20,003. Every node that had to have these records"
+                + " lost its power before they were on its disk. acks=all does not help against that;"
+                + " flush.messages=1 does, and so do power supplies that do not fail together.";
+        assertTrue(finalLine().endsWith(expectedEnd), finalLine());
+
+        Map<?, ?> load = (Map<?, ?>) verdictJson("power-cut-all").get("load");
+        assertEquals("power-cut", firstReason(load).get("cause"));
     }
 
     @Test
-    void theReasonIsThatOfTheTopicThatLostRecords() throws Exception {
-        verdict.delivery = ordersAndAudit();
+    void attributesCauseToTopicThatLostRecords() throws Exception {
+        verdict.delivery = deliveryWithLossInAuditTopic();
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000);
         verdict.program = Optional.of(new ProgramReport("app", List.of(), Optional.empty()));
+
         String reason = "Acknowledged with acks=1, when only the leader had to have them, and lost: 990.";
-        assertTrue(
-                sentence()
-                        .contains("(producer (audit): 1000 acknowledged, 990 lost, 0 duplicated; producer"
-                                + " (critical_data): 1000 acknowledged, 0 lost, 0 duplicated, no ack for 4.25 s; load"),
-                sentence());
-        assertTrue(
-                sentence()
-                        .endsWith("/ledger.jsonl` shows where. audit: " + reason + " Set acks=all. test_topic: "
-                                + reason.replace("990", "20,000") + " Set acks=all."),
-                sentence());
-        assertFalse(sentence().contains("acks=all,"), "it is not to blame: " + sentence());
-        Map<String, Object> json =
-                JSON.std.mapFrom(verdict.json(new LabVerdict.End("classic", sentence(), Duration.ZERO), journal));
+        String expectedCounts = "(producer (audit): 1000 acknowledged, 990 lost, 0 duplicated; producer"
+                + " (critical_data): 1000 acknowledged, 0 lost, 0 duplicated, no ack for 4.25 s; load";
+        String expectedEnd = "/ledger.jsonl` shows where. audit: " + reason + " Set acks=all. test_topic: "
+                + reason.replace("990", "20,000") + " Set acks=all.";
+        assertTrue(finalLine().contains(expectedCounts), finalLine());
+        assertTrue(finalLine().endsWith(expectedEnd), finalLine());
+        assertFalse(finalLine().contains("acks=all,"), "the client with acks=all lost no records: " + finalLine());
+
+        Map<String, Object> json = verdictJson("classic");
         assertEquals(
-                List.of("audit", "1", 990), List.of(json.get("topic"), json.get("acks"), json.get("lost")), "released");
+                List.of("audit", "1", 990),
+                List.of(json.get("topic"), json.get("acks"), json.get("lost")),
+                "the top-level fields are part of the released format");
+
         List<?> topics = (List<?>) json.get("topics");
         Map<?, ?> audit = (Map<?, ?>) topics.get(0);
-        Map<?, ?> why = (Map<?, ?>) ((List<?>) audit.get("reasons")).get(0);
+        Map<?, ?> diagnosis = firstReason(audit);
         assertEquals(
                 List.of("fail", "leader-alone", 990, reason, "Set acks=all."),
                 List.of(
                         audit.get("verdict"),
-                        why.get("cause"),
-                        why.get("records"),
-                        why.get("reason"),
-                        why.get("advice")));
-        Map<?, ?> orders = (Map<?, ?>) topics.get(1);
+                        diagnosis.get("cause"),
+                        diagnosis.get("records"),
+                        diagnosis.get("reason"),
+                        diagnosis.get("advice")));
+
+        Map<?, ?> intact = (Map<?, ?>) topics.get(1);
         assertEquals(
                 List.of("critical_data", "pass", 0, List.of()),
-                List.of(orders.get("topic"), orders.get("verdict"), orders.get("lost"), orders.get("reasons")));
+                List.of(intact.get("topic"), intact.get("verdict"), intact.get("lost"), intact.get("reasons")));
     }
 
-    /** A program that writes may consume as well. */
     @Test
-    void aProducersOwnGroupThatSkipsFails() throws Exception {
-        verdict.delivery = lost("critical_data", 0);
+    void failsIfUserProducerAlsoConsumesAndSkipsRecords() throws Exception {
+        verdict.delivery = deliveryWithLoss("critical_data", 0);
         verdict.readers =
                 new LabGroupResult("billing", List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
+
         assertEquals(Cli.ANOMALY, verdict.exitCode());
-        assertTrue(sentence().startsWith("FAIL: your consumers failed their check ("), sentence());
-        assertTrue(sentence().contains("105 skipped"), sentence());
+        assertTrue(finalLine().startsWith("FAIL: your consumers failed their check ("), finalLine());
+        assertTrue(finalLine().contains("105 skipped"), finalLine());
     }
 
-    /** A program that consumes may write as well. */
     @Test
-    void whatConsumersWroteHasItsReason() {
+    void explainsLossOfRecordsThatUserConsumersProduced() {
         verdict.group = new LabGroupResult(
                 "lab", List.of(PlantedVerdicts.load("any"), PlantedVerdicts.witnessed("output", Map.of("1", 5L))));
-        assertTrue(sentence().endsWith(" lost: 5. Set acks=all."), sentence());
+
+        assertTrue(finalLine().endsWith(" lost: 5. Set acks=all."), finalLine());
     }
 
     @Test
-    void theNotebookHasTheSameReason() throws Exception {
-        String meaning = checks.meaning(ordersAndAudit());
+    void notebookGivesSameCauseAsFinalLine() throws Exception {
+        String explanation = checks.meaning(deliveryWithLossInAuditTopic());
+
         assertEquals(
                 "audit: Acknowledged with acks=1, when only the leader had to have them, and lost: 990. Set acks=all."
                         + " `check-delivery ledger.jsonl` shows the details.",
-                meaning);
+                explanation);
     }
 
-    /** A build server compares the cases of one build with those of the last. */
+    /** CI servers compare the test cases of consecutive builds. */
     @Test
-    void aBuildServerHasTheSameCasesWhateverHappened() throws Exception {
+    void junitReportHasSameTestCasesForEveryOutcome() throws Exception {
         verdict.hasBrokenOff = true;
-        List<String> brokenOff = cases("broken-off.xml");
+        List<String> abortedCases = junitTestCases("broken-off.xml");
+
         verdict.hasBrokenOff = false;
-        verdict.delivery = lost("critical_data", 3);
-        List<String> lost = cases("lost.xml");
-        assertEquals(brokenOff, lost);
-        assertTrue(lost.contains("classname=\"producer.critical_data\" name=\"lost\""), lost.toString());
-        assertTrue(lost.contains("classname=\"check-replicas\" name=\"all replicas are the same\""), lost.toString());
-        verdict.delivery = ordersAndAudit();
-        List<String> ofTwoTopics = cases("two.xml");
-        assertTrue(ofTwoTopics.containsAll(lost), ofTwoTopics.toString());
-        assertTrue(ofTwoTopics.contains("classname=\"producer.audit\" name=\"lost\""), ofTwoTopics.toString());
+        verdict.delivery = deliveryWithLoss("critical_data", 3);
+        List<String> lossCases = junitTestCases("lost.xml");
+        assertEquals(abortedCases, lossCases);
+        assertTrue(lossCases.contains("classname=\"producer.critical_data\" name=\"lost\""), lossCases.toString());
+        assertTrue(
+                lossCases.contains("classname=\"check-replicas\" name=\"all replicas are the same\""),
+                lossCases.toString());
+
+        verdict.delivery = deliveryWithLossInAuditTopic();
+        List<String> twoTopicCases = junitTestCases("two.xml");
+        assertTrue(twoTopicCases.containsAll(lossCases), twoTopicCases.toString());
+        assertTrue(twoTopicCases.contains("classname=\"producer.audit\" name=\"lost\""), twoTopicCases.toString());
     }
 
-    private List<String> cases(String file) throws Exception {
-        JUnitReport junit = new JUnitReport();
-        new CommandLine(CommandLine.Model.CommandSpec.forAnnotatedObject(junit))
-                .parseArgs("--junit", "" + folder.resolve(file));
-        verdict.addTo(junit, "ended");
-        junit.write("lab");
-        return Pattern.compile("classname=\"[^\"]*\" name=\"[^\"]*\"")
-                .matcher(Files.readString(folder.resolve(file)))
-                .results()
-                .map(MatchResult::group)
-                .sorted()
-                .toList();
-    }
-
-    /** A page says the outcome by its colour. */
+    /** The HTML report uses this sentence, and shows the outcome with a color instead. */
     @Test
-    void theSentenceStandsWithoutItsOutcome() {
-        Map<String, String> sentences = Map.of(
+    void sentenceOmitsOutcomePrefix() {
+        Map<String, String> sentencesByFinalLine = Map.of(
                 "FAIL: 3 acknowledged records are lost (a: b).",
                 "3 acknowledged records are lost (a: b).",
                 EN.text("ended.incomplete", 3, "Load test", "kafka02 ended."),
                 "Step 3 (Load test) did not end: kafka02 ended.",
                 EN.text("ended.interrupted", 3),
                 "Interrupted in step 3: nothing is proved.");
-        sentences.forEach((text, sentence) ->
-                assertEquals(sentence, new LabVerdict.End("classic", text, Duration.ZERO).sentence()));
+
+        sentencesByFinalLine.forEach((finalLine, sentence) ->
+                assertEquals(sentence, new LabVerdict.End("classic", finalLine, Duration.ZERO).sentence()));
     }
 
-    /** A program may write to several topics; the worst of them is judged. */
+    /** The user's producer may write to other topics, and the verdict describes the worst one. */
     @Test
-    void theTopicIsTheOneThatWasJudged() throws Exception {
-        verdict.delivery = lost("audit", 3);
+    void namesCheckedTopicIfItIsNotTheLabTopic() throws Exception {
+        verdict.delivery = deliveryWithLoss("audit", 3);
         verdict.load = PlantedVerdicts.load("test_topic");
-        assertTrue(sentence().contains(" lost (producer (audit): 10 acknowledged, 3 lost"), sentence());
-        LabVerdict.End end = new LabVerdict.End("classic", sentence(), Duration.ZERO);
-        Map<String, Object> json = JSON.std.mapFrom(verdict.json(end, journal));
+
+        assertTrue(finalLine().contains(" lost (producer (audit): 10 acknowledged, 3 lost"), finalLine());
+        Map<String, Object> json = verdictJson("classic");
         assertEquals(List.of("audit", 3), List.of(json.get("topic"), json.get("totalLost")));
     }
 
-    /** As with an isolated leader: other partitions go on, and the one that waits is somebody's order. */
+    /** If one leader is isolated, the other partitions keep working, so the topic's stall understates the impact. */
     @Test
-    void thePartitionThatWaitedLongestIsNamed() {
-        Instant from = Instant.parse("2026-12-21T08:00:00Z");
-        var all = new ResilientProducer.Gap(-1, from, Duration.ofMillis(4140));
-        var worst = new ResilientProducer.Gap(3, from, Duration.ofMillis(70_190));
-        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, all, 3, worst));
-        verdict.delivery = lost("critical_data", 1);
-        assertTrue(sentence().contains("no ack for 4.14 s (one partition: 70.19 s)"), sentence());
+    void reportsLongestPartitionStallSeparately() {
+        var topicGap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4140));
+        var partitionGap = new ResilientProducer.Gap(3, GAP_START, Duration.ofMillis(70_190));
+        verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
+        verdict.delivery = deliveryWithLoss("critical_data", 1);
+
+        assertTrue(finalLine().contains("no ack for 4.14 s (one partition: 70.19 s)"), finalLine());
+    }
+
+    private static LabDelivery deliveryWithLoss(String topic, long lostRecords) {
+        return new LabDelivery(List.of(PlantedVerdicts.lost(topic, lostRecords)));
+    }
+
+    /** A client with acks=1 lost records in "audit", while "critical_data" was written with acks=all and is intact. */
+    private static LabDelivery deliveryWithLossInAuditTopic() {
+        return new LabDelivery(List.of(
+                PlantedVerdicts.witnessed("audit", new TreeMap<>(Map.of("0", 0L, "1", 990L))),
+                PlantedVerdicts.witnessed("critical_data", Map.of("all", 0L))));
+    }
+
+    private static ConsumerVerdict allDelivered() {
+        Findings<ConsumerAnomaly> noFindings = new Findings<>(EnumSet.allOf(ConsumerAnomaly.class));
+        var pass = new Verdict.Outcome<>(Verdict.Result.PASS, noFindings, Set.<ConsumerAnomaly>of(), List.of(), false);
+        return new ConsumerVerdict(pass, "lab", "critical_data", List.of(), 90, 90);
+    }
+
+    private static ReportedVerdict reportedAsProcessedExcept(int missing) {
+        Findings<ReportedAnomaly> findings = new Findings<>(EnumSet.of(ReportedAnomaly.NOT_PROCESSED));
+        findings.count(ReportedAnomaly.NOT_PROCESSED, missing);
+
+        Set<ReportedAnomaly> failed = missing == 0 ? Set.of() : Set.of(ReportedAnomaly.NOT_PROCESSED);
+        Verdict.Result result = Verdict.Result.of(missing > 0, true);
+        var outcome = new Verdict.Outcome<>(result, findings, failed, List.of(), false);
+        return new ReportedVerdict(outcome, "critical_data", "lab", 90 - missing);
+    }
+
+    private String finalLine() {
+        return verdict.sentence(EN, new LabFolder(directory));
+    }
+
+    private Map<String, Object> verdictJson(String scenario) throws Exception {
+        LabVerdict.End end = new LabVerdict.End(scenario, finalLine(), Duration.ZERO);
+        return JSON.std.mapFrom(verdict.json(end, journal));
+    }
+
+    private static Map<?, ?> firstReason(Map<?, ?> topic) {
+        List<?> reasons = (List<?>) topic.get("reasons");
+        return (Map<?, ?>) reasons.get(0);
+    }
+
+    /** Writes the JUnit report, and returns the sorted class and name attributes of its test cases. */
+    private List<String> junitTestCases(String fileName) throws Exception {
+        Path file = directory.resolve(fileName);
+        JUnitReport junit = new JUnitReport();
+        new CommandLine(CommandLine.Model.CommandSpec.forAnnotatedObject(junit)).parseArgs("--junit", "" + file);
+        verdict.addTo(junit, "ended");
+        junit.write("lab");
+
+        return Pattern.compile("classname=\"[^\"]*\" name=\"[^\"]*\"")
+                .matcher(Files.readString(file))
+                .results()
+                .map(MatchResult::group)
+                .sorted()
+                .toList();
     }
 }

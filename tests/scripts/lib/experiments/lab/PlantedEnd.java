@@ -19,63 +19,65 @@ import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
-/** Prints how a lab ends, from the events of its folder and what its checks have found. */
+/** Prints a lab's final summary from the events in a run directory and from synthetic check results. */
 public final class PlantedEnd {
-    private static final int ACKNOWLEDGED = 982, LOADED = 1_000_000;
+    private static final int ACKNOWLEDGED_RECORDS = 982;
+    private static final int LOAD_RECORDS = 1_000_000;
 
     private final Cli.Common common;
-    private final Messages words;
-    private final LabFolder folder;
-    private final LabVerdict verdict = verdict(ACKNOWLEDGED);
+    private final Messages messages;
+    private final LabFolder directory;
+    private final LabVerdict verdict = uncheckedVerdict(ACKNOWLEDGED_RECORDS);
 
-    /** @param folder with the events of the run */
-    public PlantedEnd(Cli.Common common, Messages words, Path folder) {
+    public PlantedEnd(Cli.Common common, Messages messages, Path runDirectory) {
         this.common = common;
-        this.words = words;
-        this.folder = new LabFolder(folder);
+        this.messages = messages;
+        directory = new LabFolder(runDirectory);
     }
 
-    /** Returns a verdict before the checks, when only the producer has ended. */
-    static LabVerdict verdict(int acknowledged) {
+    /** Returns the verdict of a run whose producer has stopped but whose checks haven't started. */
+    static LabVerdict uncheckedVerdict(int acknowledged) {
+        Instant gapStart = Instant.parse("2026-12-21T08:00:00Z");
+        ResilientProducer.Gap gap = new ResilientProducer.Gap(-1, gapStart, Duration.ofMillis(11_250));
+
         LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
-        Instant from = Instant.parse("2026-12-21T08:00:00Z");
-        ResilientProducer.Gap gap = new ResilientProducer.Gap(-1, from, Duration.ofMillis(11_250));
         verdict.sent = new ResilientProducer.Summary(acknowledged, acknowledged, 0, 0, 0, Map.of(-1, gap));
         return verdict;
     }
 
-    /** Prints the end of a run that was checked. @param lost of the producer's records, and of the load's */
-    public void checked(int width, long lost, long lostOfLoad) throws Exception {
-        verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lost, ACKNOWLEDGED)));
-        verdict.load = PlantedVerdicts.load("test_topic", lostOfLoad, LOADED);
-        verdict.group = LabGroupResult.of(processed(ACKNOWLEDGED));
-        print(width, verdict.sentence(words, folder));
-    }
+    /** Returns the verdict on a group that processed every record exactly once. */
+    static ProcessingVerdict passingGroupVerdict(int records) {
+        Findings<ProcessingAnomaly> noFindings = new Findings<>(EnumSet.allOf(ProcessingAnomaly.class));
+        GroupLedger.Head header = new GroupLedger.Head(
+                "lab", "critical_data", ProcessingMode.AT_LEAST_ONCE, false, "read_uncommitted", null);
 
-    /** Prints the end of a run that Ctrl-C broke off in its third step. */
-    public void interrupted(int width) throws Exception {
-        print(width, words.text("ended.interrupted", 3));
-    }
-
-    /** Returns the verdict on a group that has processed each record once. */
-    static ProcessingVerdict processed(int records) {
         return new ProcessingVerdict(
-                new Verdict.Outcome<>(
-                        Verdict.Result.PASS,
-                        new Findings<>(EnumSet.allOf(ProcessingAnomaly.class)),
-                        Set.of(),
-                        List.of(),
-                        false),
-                new GroupLedger.Head(
-                        "lab", "critical_data", ProcessingMode.AT_LEAST_ONCE, false, "read_uncommitted", null),
+                new Verdict.Outcome<>(Verdict.Result.PASS, noFindings, Set.of(), List.of(), false),
+                header,
                 List.of("m-1"),
                 new ProcessingVerdict.Counts(records, records, 0));
     }
 
-    private void print(int width, String sentence) throws Exception {
-        LabJournal journal = new LabJournal(common, words, Writer.nullWriter(), e -> {});
+    /** Prints the summary of a run that completed all checks. */
+    public void checked(int width, long lostProducerRecords, long lostLoadRecords) throws Exception {
+        verdict.delivery = new LabDelivery(
+                List.of(PlantedVerdicts.lost("critical_data", lostProducerRecords, ACKNOWLEDGED_RECORDS)));
+        verdict.load = PlantedVerdicts.load("test_topic", lostLoadRecords, LOAD_RECORDS);
+        verdict.group = LabGroupResult.of(passingGroupVerdict(ACKNOWLEDGED_RECORDS));
+
+        print(width, verdict.sentence(messages, directory));
+    }
+
+    /** Prints the summary of a run that Ctrl-C interrupted in its third step. */
+    public void interrupted(int width) throws Exception {
+        print(width, messages.text("ended.interrupted", 3));
+    }
+
+    private void print(int width, String finalLine) throws Exception {
+        LabJournal journal = new LabJournal(common, messages, Writer.nullWriter(), e -> {});
         LabNotebook.Run run = new LabNotebook.Run("A run", "lab", false, 3);
-        LabVerdict.End end = new LabVerdict.End("classic", sentence, Duration.ofSeconds(104));
-        new LabReport(common, journal, folder, run, width).write(verdict, end);
+        LabVerdict.End end = new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104));
+
+        new LabReport(common, journal, directory, run, width).write(verdict, end);
     }
 }

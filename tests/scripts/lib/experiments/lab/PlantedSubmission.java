@@ -17,91 +17,104 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.events.EventFields;
 import support.PlantedRun;
 
-/** Plants the folder of a student's run, with all its files, which the lab's own code writes at the end. */
+/**
+ * Builds a synthetic run directory that resembles a student's submission. The events and ledgers are generated here, and the
+ * lab's real code writes the remaining files.
+ */
 public final class PlantedSubmission {
-    private static final Instant BEGAN = Instant.parse("2026-11-23T12:00:00Z");
-    private static final int LOADED = 1_000_000;
+    private static final Instant START = Instant.parse("2026-11-23T12:00:00Z");
+    private static final int LOAD_RECORDS = 1_000_000;
 
-    private final int number;
+    private final int variant;
     private final LabIdentity identity;
     private final String language;
-    private long lost;
-    private boolean isBrokenOff;
+    private long lostRecords;
+    private boolean isAborted;
 
-    /** @param number by which runs differ: in their times, their latencies, and how long the outage was */
-    public PlantedSubmission(int number, String student, String language) {
-        this.number = number;
+    /** @param variant a number that varies the timestamps, the latencies and the length of the outage between runs */
+    public PlantedSubmission(int variant, String student, String language) {
+        this.variant = variant;
         this.language = language;
-        identity = new LabIdentity("20261123T" + (120_000_000_000L + number), student, "lab-" + number);
+        identity = new LabIdentity("20261123T" + (120_000_000_000L + variant), student, "lab-" + variant);
     }
 
     public PlantedSubmission lost(long records) {
-        lost = records;
+        lostRecords = records;
         return this;
     }
 
+    /** Simulates a run that was interrupted before its checks finished. */
     public PlantedSubmission brokenOff() {
-        isBrokenOff = true;
+        isAborted = true;
         return this;
     }
 
-    public Path write(Path folder) throws Exception {
-        Files.createDirectories(folder);
-        PlantedRun run = events();
+    public Path write(Path directory) throws Exception {
+        Files.createDirectories(directory);
+        PlantedRun run = generateEvents();
         List<Map<String, Object>> acks = run.events.stream()
                 .filter(event -> event.get("type").equals("ack"))
                 .toList();
-        LabVerdict verdict = PlantedEnd.verdict(acks.size());
-        verdict.hasBrokenOff = isBrokenOff;
-        if (!isBrokenOff) {
-            check(verdict, run, acks.size());
+
+        LabVerdict verdict = PlantedEnd.uncheckedVerdict(acks.size());
+        verdict.hasBrokenOff = isAborted;
+        if (!isAborted) {
+            addCheckResults(verdict, run, acks.size());
         }
-        run.inOrder().write(folder);
-        ledgers(folder, acks);
-        end(folder, verdict, acks.size());
-        return folder;
+
+        run.inOrder().write(directory);
+        writeLedgers(directory, acks);
+        finishRun(directory, verdict, acks.size());
+        return directory;
     }
 
-    private PlantedRun events() {
-        PlantedRun run = new PlantedRun(BEGAN.plusSeconds(1000L * number).plusNanos(number * 7_000L), language);
-        run.begin(number % 2 == 0 ? "default" : "fast", "all", 0).writes(10);
-        run.kill(1, number % 2 == 0 ? 11 : 4).writes(15).start(1).writes(6).checked(0, 0);
+    private PlantedRun generateEvents() {
+        boolean usesDefaultTimeouts = variant % 2 == 0;
+        PlantedRun run = new PlantedRun(START.plusSeconds(1000L * variant).plusNanos(variant * 7_000L), language);
+        run.begin(usesDefaultTimeouts ? "default" : "fast", "all", 0).writes(10);
+        run.kill(1, usesDefaultTimeouts ? 11 : 4).writes(15).start(1).writes(6).checked(0, 0);
+
+        // Later steps generate these events, so that they agree with this submission's verdict.
         run.events.removeIf(event -> ("" + event.get("type")).matches("outage|phase|.*verdict"));
+
         for (Map<String, Object> event : run.events) {
             String type = "" + event.get("type");
             if (type.equals("ack")) {
-                event.merge("latencyUs", number * 3L, (a, b) -> ((Number) a).longValue() + (Long) b);
+                event.merge("latencyUs", variant * 3L, (base, extra) -> ((Number) base).longValue() + (Long) extra);
             }
             if (type.equals("experiment")) {
-                event.putAll(identity.addTo(new scripts.lib.core.events.EventFields())
-                        .asMap());
+                event.putAll(identity.addTo(new EventFields()).asMap());
             }
         }
         return run;
     }
 
-    private void check(LabVerdict verdict, PlantedRun run, int acknowledged) {
-        verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lost, acknowledged)));
-        verdict.load = PlantedVerdicts.load("test_topic", 0, LOADED);
-        verdict.group = LabGroupResult.of(PlantedEnd.processed(acknowledged));
-        found(run, "verdict", verdict.delivery.worst());
-        found(run, "load-verdict", verdict.load);
-        for (Verdict<?> group : verdict.group.verdicts()) {
-            found(run, "processing-verdict", group);
+    private void addCheckResults(LabVerdict verdict, PlantedRun run, int acknowledged) {
+        verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lostRecords, acknowledged)));
+        verdict.load = PlantedVerdicts.load("test_topic", 0, LOAD_RECORDS);
+        verdict.group = LabGroupResult.of(PlantedEnd.passingGroupVerdict(acknowledged));
+
+        addVerdictEvent(run, "verdict", verdict.delivery.worst());
+        addVerdictEvent(run, "load-verdict", verdict.load);
+        for (Verdict<?> groupVerdict : verdict.group.verdicts()) {
+            addVerdictEvent(run, "processing-verdict", groupVerdict);
         }
-        run.events.stream()
-                .filter(event ->
-                        "end".equals(event.get("state")) && event.get("type").equals("producer"))
-                .forEach(event -> event.put("acknowledged", acknowledged));
+
+        for (Map<String, Object> event : run.events) {
+            if ("end".equals(event.get("state")) && event.get("type").equals("producer")) {
+                event.put("acknowledged", acknowledged);
+            }
+        }
     }
 
-    private static void found(PlantedRun run, String type, Verdict<?> verdict) {
+    private static void addVerdictEvent(PlantedRun run, String type, Verdict<?> verdict) {
         run.event(100, "check", type, verdict.fields().toArray());
     }
 
-    private void ledgers(Path folder, List<Map<String, Object>> acks) throws IOException {
+    private void writeLedgers(Path directory, List<Map<String, Object>> acks) throws IOException {
         List<String> lines = new ArrayList<>();
         lines.add("{\"ledger\":2,\"run\":\"" + identity.run() + "\",\"producer\":\"p1\",\"topic\":\"critical_data\"}");
         for (Map<String, Object> ack : acks) {
@@ -109,36 +122,40 @@ public final class PlantedSubmission {
                     "{\"seq\":%s,\"partition\":%s,\"offset\":%s,\"at\":1,\"latencyUs\":%s}",
                     ack.get("seq"), ack.get("partition"), ack.get("offset"), ack.get("latencyUs")));
         }
-        if (!isBrokenOff) {
+        if (!isAborted) {
             lines.add("{\"end\":true,\"by\":1,\"acknowledged\":" + acks.size() + "}");
         }
-        Files.write(folder.resolve("ledger.jsonl"), lines);
-        Files.write(
-                folder.resolve("load-ledger.jsonl"),
-                List.of("{\"ranges\":1,\"run\":\"r\"}", "{\"end\":true,\"acknowledged\":" + LOADED + ",\"twice\":0}"));
+        Files.write(directory.resolve("ledger.jsonl"), lines);
+
+        List<String> loadLines = List.of(
+                "{\"ranges\":1,\"run\":\"r\"}", "{\"end\":true,\"acknowledged\":" + LOAD_RECORDS + ",\"twice\":0}");
+        Files.write(directory.resolve("load-ledger.jsonl"), loadLines);
     }
 
-    /** Ends the run as the lab does: a last step, and all files. */
-    private void end(Path folder, LabVerdict verdict, int acknowledged) throws Exception {
-        Messages words = LabJournal.messages(language);
-        LabFolder files = new LabFolder(folder);
+    /** Logs a final step, and writes the verdict, the notebooks and the HTML report as a real lab does. */
+    private void finishRun(Path directory, LabVerdict verdict, int acknowledged) throws Exception {
+        Messages messages = LabJournal.messages(language);
+        LabFolder files = new LabFolder(directory);
         Cli.Common common = new Cli.Common();
         common.out = LabJournal.quiet();
         common.err = LabJournal.quiet();
-        String ended = isBrokenOff ? words.text("ended.interrupted", 1) : verdict.sentence(words, files);
-        Writer more = Files.newBufferedWriter(folder.resolve("events.jsonl"), StandardOpenOption.APPEND);
+        String finalLine = isAborted ? messages.text("ended.interrupted", 1) : verdict.sentence(messages, files);
+
+        Writer eventWriter = Files.newBufferedWriter(directory.resolve("events.jsonl"), StandardOpenOption.APPEND);
         LabReport report;
-        try (LabJournal journal = new LabJournal(common, words, more, e -> fail(e))) {
+        try (LabJournal journal = new LabJournal(common, messages, eventWriter, e -> fail(e))) {
             journal.identity = identity;
             journal.begin("Check the delivery", "check-delivery ledger.jsonl");
-            journal.line("Acknowledged " + acknowledged + ": lost " + lost + ".");
-            if (!isBrokenOff) {
+            journal.line("Acknowledged " + acknowledged + ": lost " + lostRecords + ".");
+            if (!isAborted) {
                 journal.end("Each record was looked for.");
             }
+
             LabNotebook.Run notebook = new LabNotebook.Run("A run", "lab", false, 3);
             report = new LabReport(common, journal, files, notebook, TerminalWidth.NO_LIMIT);
-            report.write(verdict, new LabVerdict.End("classic", ended, Duration.ofSeconds(104)));
+            report.write(verdict, new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104)));
         }
+
         report.writePage();
     }
 }

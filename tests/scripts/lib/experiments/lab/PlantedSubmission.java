@@ -21,8 +21,8 @@ import scripts.lib.core.events.EventFields;
 import support.PlantedRun;
 
 /**
- * Builds a synthetic run directory that resembles a student's submission. The events and ledgers are generated here, and the
- * lab's real code writes the remaining files.
+ * Builds a synthetic run directory that resembles a student's submission. The events and ledgers are generated here,
+ * and the lab's real code writes the remaining files.
  */
 public final class PlantedSubmission {
     private static final Instant START = Instant.parse("2026-11-23T12:00:00Z");

@@ -4,7 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
-// Compression is native code, of which newer JVMs warn.
+// The compression codecs load native code, and newer JVMs print a warning unless that is enabled.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //SOURCES sources/Witness.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
@@ -41,8 +41,8 @@ import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /**
- * Stands between a client and its cluster, notes what the client is promised, and compares that with the log. The
- * client is used as it is, in any language: it is only given another address.
+ * Runs a proxy between a client and its cluster, records acknowledgements and commits in a ledger, and then compares
+ * the ledger with the log. The client can be written in any language, and needs only a different bootstrap address.
  *
  * <pre>witness -- python3 app.py
  * witness -- kcat -P -b {bootstrap} -t orders -l orders.txt
@@ -55,11 +55,13 @@ import scripts.lib.faults.wire.WireFaultParser;
                 + " record is lost or skipped; 14: not everything could be read, or a program that succeeded"
                 + " sent and committed nothing; else the program's own exit code.")
 public class Witness implements Callable<Integer> {
-    private static final int INTERRUPTED = 130;
-    /** Of ledgers of this release and of an earlier one. */
-    private static final String[] BEGINNINGS = {"{\"ledger\":4,", "{\"ledger\":3,"};
+    /** A witness ledger starts with one of these prefixes, in the current format or the previous one. */
+    private static final String[] LEDGER_PREFIXES = {"{\"ledger\":4,", "{\"ledger\":3,"};
 
-    private static final JUnitReport.TestCase PROMISED = new JUnitReport.TestCase("witness", "something was promised");
+    private static final Pattern LISTEN_ADDRESS = Pattern.compile("(?:(?<host>.+):)?(?<port>\\d{1,5})");
+
+    private static final JUnitReport.TestCase LEDGER_NOT_EMPTY =
+            new JUnitReport.TestCase("witness", "something was promised");
 
     @Parameters(
             paramLabel = "COMMAND",
@@ -92,7 +94,7 @@ public class Witness implements Callable<Integer> {
     List<String> faults = List.of();
 
     @Mixin
-    ReportedRecordsOptions word = new ReportedRecordsOptions();
+    ReportedRecordsOptions reported = new ReportedRecordsOptions();
 
     @Mixin
     TopicFilter topics = new TopicFilter();
@@ -100,19 +102,19 @@ public class Witness implements Callable<Integer> {
     @Mixin
     JUnitReport junit = new JUnitReport();
 
-    /** The topics that clients were seen to write to. */
-    private final Set<String> writtenTo = new TreeSet<>();
-    /** Whether the ledger is of no use any more. */
-    private boolean isPassed;
-
     @Mixin
     public Cli.Common common = new Cli.Common();
+
+    private final Set<String> producedTopics = new TreeSet<>();
+
+    /** A temporary ledger is kept for another run of check-delivery, unless it is empty or its check has passed. */
+    private boolean isLedgerDisposable;
 
     public static void main(String... args) {
         System.exit(run(Terminal.OUT, Terminal.ERR, args));
     }
 
-    /** Runs the script without a process. @return the exit code */
+    /** Runs the script in the current JVM, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
         Witness script = new Witness();
         return script.common.run(script, out, err, args);
@@ -120,238 +122,276 @@ public class Witness implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (command.isEmpty() == (listen == null)) {
-            throw new Cli.Exit(2, "Name a program after --, as in 'witness -- python3 app.py', or a port by --listen.");
+        boolean runsProgram = listen == null;
+        if (command.isEmpty() == runsProgram) {
+            throw new Cli.Exit(
+                    Cli.USAGE, "Name a program after --, as in 'witness -- python3 app.py', or a port by --listen.");
         }
         junit.requireUsable();
-        word.requireUsable(listen == null);
-        InetSocketAddress address = address();
-        List<WireFault> hurting = faults.stream().map(WireFaultParser::parse).toList();
-        Properties client = common.client();
-        common.usable(client);
-        common.patience = common.timeout.multipliedBy(2); // of Ctrl-C, after which the log is still read
-        word.begin(common);
-        Path file = ledger == null ? Files.createTempFile("witness-", ".jsonl") : ledger.toPath();
-        WitnessLedger written = begin(file);
-        Upstream cluster = new Upstream(Cli.Common.nodes(common.bootstrapServer), client);
-        int code;
-        String whyNothing;
-        List<ActiveWireFault> effects;
-        try (WitnessProxy proxy = new WitnessProxy(address, cluster, written)) {
-            effects = hurting.stream().map(proxy::apply).toList();
-            code = listen == null ? runProgram(proxy) : awaitInterrupt(proxy, address.getHostString());
-            if (listen == null) {
+        reported.requireUsable(runsProgram);
+        InetSocketAddress address = listenAddress();
+        List<WireFault> parsedFaults =
+                faults.stream().map(WireFaultParser::parse).toList();
+
+        // Fail early if the cluster is unreachable.
+        Properties clientConfig = common.client();
+        common.usable(clientConfig);
+
+        // The script still has to read the log after Ctrl-C, so it needs more time than usual to shut down.
+        common.patience = common.timeout.multipliedBy(2);
+
+        reported.begin(common);
+        Path ledgerFile = ledger == null ? Files.createTempFile("witness-", ".jsonl") : ledger.toPath();
+        WitnessLedger witnessLedger = openLedger(ledgerFile);
+        Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), clientConfig);
+
+        int programExitCode;
+        String emptyLedgerReason;
+        List<ActiveWireFault> activeFaults;
+        try (WitnessProxy proxy = new WitnessProxy(address, upstream, witnessLedger)) {
+            activeFaults = parsedFaults.stream().map(proxy::apply).toList();
+            if (runsProgram) {
+                programExitCode = runProgram(proxy);
                 proxy.awaitClients(common.timeout);
+            } else {
+                awaitInterrupt(proxy, address.getHostString());
+                programExitCode = Cli.OK;
             }
-            whyNothing = proxy.whyNothing();
-        } catch (Cli.Exit notBegun) {
-            end(written, file);
-            boolean isFile = Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS); // and no device
-            if (written.isEmpty() && isFile) {
-                Files.delete(file);
-            }
-            throw notBegun;
+            emptyLedgerReason = proxy.explainEmptyLedger();
+        } catch (Cli.Exit startFailure) {
+            closeLedger(witnessLedger, ledgerFile);
+            deleteIfEmpty(witnessLedger, ledgerFile);
+            throw startFailure;
         }
-        end(written, file);
-        word.end(common);
-        effects.forEach(this::report);
-        int judged = written.isEmpty() ? reportNothing(whyNothing, code) : judge(file, code);
-        judged = worse(judged, judgeWord(file));
-        if (ledger == null && isPassed) {
-            Files.delete(file);
+
+        closeLedger(witnessLedger, ledgerFile);
+        reported.end(common);
+        activeFaults.forEach(this::reportHits);
+
+        int exitCode = witnessLedger.isEmpty()
+                ? reportEmptyLedger(emptyLedgerReason, programExitCode)
+                : checkLedger(ledgerFile, programExitCode);
+        exitCode = combineExitCodes(exitCode, checkReported(ledgerFile));
+        if (ledger == null && isLedgerDisposable) {
+            Files.delete(ledgerFile);
         }
-        boolean isTried = effects.stream().allMatch(effect -> effect.hits() > 0);
-        return judged == 0 && !isTried ? Cli.INCOMPLETE : judged;
+
+        boolean allFaultsHit = activeFaults.stream().allMatch(fault -> fault.hits() > 0);
+        return exitCode == Cli.OK && !allFaultsHit ? Cli.INCOMPLETE : exitCode;
     }
 
-    private WitnessLedger begin(Path file) {
-        OwnFiles.requireOurs(file, "a witness's ledger", BEGINNINGS);
-        try {
-            keepUnended(file);
-            return new WitnessLedger(file, common);
-        } catch (IOException e) {
-            throw new Cli.Exit(2, Cli.Common.notWritten("--ledger " + file, e));
-        }
-    }
-
-    /** Keeps a ledger without an end under another name: it is all that is left of a witness that was killed. */
-    private void keepUnended(Path file) throws IOException {
-        if (!isOfWitness(file) || !ResilientProducer.LedgerWriter.isUnended(file)) {
-            return;
-        }
-        Path kept = Path.of(file + ".before-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
-        Files.move(file, kept);
-        common.say("%s has no last line, its witness was killed or still runs: kept as %s.", file, kept);
-    }
-
-    private static void end(WitnessLedger written, Path file) {
-        try {
-            written.close();
-        } catch (IOException e) {
-            throw new Cli.Exit(1, Cli.Common.notWritten("--ledger " + file, e));
-        }
-    }
-
-    /** Returns whether a file is a ledger of this release's witness, or of an earlier one's. */
-    private static boolean isOfWitness(Path file) {
-        return Stream.of(BEGINNINGS).anyMatch(beginning -> OwnFiles.begins(file, beginning));
-    }
-
-    private void report(ActiveWireFault effect) {
-        String fault = effect.fault().text();
-        if (effect.hits() == 0) {
-            common.say("The fault '%s' hit nothing, so this run does not show what it does.", fault);
-        } else {
-            common.say("The fault '%s' hit %s.", fault, effect.hits() == 1 ? "once" : effect.hits() + " times");
-        }
-    }
-
-    /** Returns where to listen: clients of this machine, unless another address is named. */
-    private InetSocketAddress address() {
+    /** Returns the address from --listen. By default, the proxy accepts only local connections. */
+    private InetSocketAddress listenAddress() {
         if (listen == null) {
             return new InetSocketAddress("localhost", 0);
         }
-        Matcher address = Pattern.compile("(?:(.+):)?(\\d{1,5})").matcher(listen);
-        if (!address.matches() || Integer.parseInt(address.group(2)) > 65_535) {
-            throw new Cli.Exit(2, "'" + listen + "' is not a port, as in 9092 or 0.0.0.0:9092.");
+
+        Matcher address = LISTEN_ADDRESS.matcher(listen);
+        if (!address.matches() || Integer.parseInt(address.group("port")) > WitnessProxy.MAX_PORT) {
+            throw new Cli.Exit(Cli.USAGE, "'" + listen + "' is not a port, as in 9092 or 0.0.0.0:9092.");
         }
-        String host = Objects.requireNonNullElse(address.group(1), "localhost");
-        return new InetSocketAddress(host, Integer.parseInt(address.group(2)));
+
+        String host = Objects.requireNonNullElse(address.group("host"), "localhost");
+        return new InetSocketAddress(host, Integer.parseInt(address.group("port")));
     }
 
-    // ---- Clients ----
-
-    /** Runs the program until it ends, or until Ctrl-C has ended it. Returns its exit code. */
-    private int runProgram(WitnessProxy proxy) throws IOException, InterruptedException {
-        String bootstrap = "localhost:" + proxy.port();
-        List<String> words =
-                command.stream().map(w -> w.replace("{bootstrap}", bootstrap)).toList();
-        ProcessBuilder builder = new ProcessBuilder(words).inheritIO();
-        if (common.json) {
-            builder.redirectOutput(ProcessBuilder.Redirect.PIPE); // stdout is for JSON alone
-        }
-        if (word.hearsOutput()) {
-            word.prepare(builder);
-        }
-        builder.environment().put("KAFKA_BOOTSTRAP", bootstrap);
-        Process program;
+    private WitnessLedger openLedger(Path file) {
+        OwnFiles.requireOurs(file, "a witness's ledger", LEDGER_PREFIXES);
         try {
-            program = builder.start();
+            backUpIfUnfinished(file);
+            return new WitnessLedger(file, common);
         } catch (IOException e) {
-            throw new Cli.Exit(2, "Cannot run " + words.get(0) + ": " + Cli.reason(e) + ".");
+            throw new Cli.Exit(Cli.USAGE, Cli.Common.notWritten("--ledger " + file, e));
         }
+    }
+
+    /** Renames an existing ledger that lacks its end line, because it is the only evidence from a killed run. */
+    private void backUpIfUnfinished(Path file) throws IOException {
+        if (!isWitnessLedger(file) || !ResilientProducer.LedgerWriter.isUnended(file)) {
+            return;
+        }
+
+        Path backup = Path.of(file + ".before-" + Long.toString(System.currentTimeMillis(), Character.MAX_RADIX));
+        Files.move(file, backup);
+        common.say("%s has no last line, its witness was killed or still runs: kept as %s.", file, backup);
+    }
+
+    private static boolean isWitnessLedger(Path file) {
+        return Stream.of(LEDGER_PREFIXES).anyMatch(prefix -> OwnFiles.begins(file, prefix));
+    }
+
+    private static void closeLedger(WitnessLedger witnessLedger, Path file) {
         try {
-            if (word.hearsOutput()) {
-                word.hear(program, common.json ? System.err : System.out, System.err);
+            witnessLedger.close();
+        } catch (IOException e) {
+            throw new Cli.Exit(Cli.FAILED, Cli.Common.notWritten("--ledger " + file, e));
+        }
+    }
+
+    /** Deletes only a regular file, because --ledger may name a device or a symbolic link. */
+    private static void deleteIfEmpty(WitnessLedger witnessLedger, Path file) throws IOException {
+        if (witnessLedger.isEmpty() && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            Files.delete(file);
+        }
+    }
+
+    /** Runs the program until it exits or the user presses Ctrl-C, and returns its exit code. */
+    private int runProgram(WitnessProxy proxy) throws IOException, InterruptedException {
+        Process program = startProgram("localhost:" + proxy.port());
+        try {
+            if (reported.hearsOutput()) {
+                reported.hear(program, common.json ? System.err : System.out, System.err);
             } else if (common.json) {
-                relay(program);
+                copyOutputToStderr(program);
             }
             return program.waitFor();
         } catch (InterruptedException e) {
-            program.descendants().forEach(ProcessHandle::destroy); // a shell does not pass it on
-            program.destroy(); // in a terminal, Ctrl-C has already ended it
-            return program.waitFor(common.timeout.toMillis(), TimeUnit.MILLISECONDS) ? INTERRUPTED : kill(program);
+            return stopProgram(program);
         }
     }
 
-    private static void relay(Process program) {
-        Thread relay = new Thread(
-                () -> {
-                    try {
-                        program.getInputStream().transferTo(System.err);
-                    } catch (IOException ended) {
-                        // with the program
-                    }
-                },
-                "witness-output");
-        relay.setDaemon(true);
-        relay.start();
+    private Process startProgram(String bootstrap) {
+        List<String> arguments = command.stream()
+                .map(argument -> argument.replace("{bootstrap}", bootstrap))
+                .toList();
+
+        ProcessBuilder builder = new ProcessBuilder(arguments).inheritIO();
+        if (common.json) {
+            // With --json, stdout is reserved for events.
+            builder.redirectOutput(ProcessBuilder.Redirect.PIPE);
+        }
+        if (reported.hearsOutput()) {
+            reported.prepare(builder);
+        }
+        builder.environment().put("KAFKA_BOOTSTRAP", bootstrap);
+
+        try {
+            return builder.start();
+        } catch (IOException e) {
+            throw new Cli.Exit(Cli.USAGE, "Cannot run " + arguments.get(0) + ": " + Cli.reason(e) + ".");
+        }
     }
 
-    private static int kill(Process program) throws InterruptedException {
+    /** Terminates the program after an interrupt. In a terminal, Ctrl-C has usually stopped it already. */
+    private int stopProgram(Process program) throws InterruptedException {
+        // A shell doesn't forward the signal to its children.
+        program.descendants().forEach(ProcessHandle::destroy);
+        program.destroy();
+
+        if (program.waitFor(common.timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            return Cli.INTERRUPTED;
+        }
         return program.destroyForcibly().waitFor();
     }
 
-    private int awaitInterrupt(WitnessProxy proxy, String host) {
+    private static void copyOutputToStderr(Process program) {
+        Runnable copy = () -> {
+            try {
+                program.getInputStream().transferTo(System.err);
+            } catch (IOException closed) {
+                // The program has exited.
+            }
+        };
+
+        Thread thread = new Thread(copy, "witness-output");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void awaitInterrupt(WitnessProxy proxy, String host) {
         common.say(
                 "Give clients %s:%d instead of %s; Ctrl-C ends this, and checks what they were told.",
                 host, proxy.port(), common.bootstrapServer);
         try {
             new CountDownLatch(1).await();
-        } catch (InterruptedException end) {
-            // Ctrl-C
+        } catch (InterruptedException e) {
+            // Ctrl-C is the normal way to stop listening.
         }
-        return 0;
     }
 
-    // ---- The verdict ----
+    private void reportHits(ActiveWireFault fault) {
+        String text = fault.fault().text();
+        if (fault.hits() == 0) {
+            common.say("The fault '%s' hit nothing, so this run does not show what it does.", text);
+        } else {
+            common.say("The fault '%s' hit %s.", text, fault.hits() == 1 ? "once" : fault.hits() + " times");
+        }
+    }
 
-    private int reportNothing(String why, int code) throws IOException {
-        common.say("%s", why);
-        junit.unknown(PROMISED, why);
+    /** Reports the run as inconclusive. Returns the program's exit code instead if the program failed. */
+    private int reportEmptyLedger(String reason, int programExitCode) throws IOException {
+        common.say("%s", reason);
+        junit.unknown(LEDGER_NOT_EMPTY, reason);
         junit.write("witness");
-        isPassed = true; // as far as the ledger goes: it is empty
-        return code == 0 ? Cli.INCOMPLETE : code;
+
+        isLedgerDisposable = true;
+        return programExitCode == Cli.OK ? Cli.INCOMPLETE : programExitCode;
     }
 
-    /** Checks what was promised. Returns the verdict's exit code, or that of the program if nothing is wrong. */
-    private int judge(Path file, int code) throws Exception {
-        List<File> ledgers = List.of(file.toFile());
-        junit.answer(PROMISED, null);
+    /** Compares the ledger with the log. Returns the check's exit code, or the program's if the check passes. */
+    private int checkLedger(Path ledgerFile, int programExitCode) throws Exception {
+        List<File> ledgers = List.of(ledgerFile.toFile());
+        junit.answer(LEDGER_NOT_EMPTY, null);
         junit.expect(() -> DeliveryTestCases.of("witness", ledgers, topics));
+
         try {
             List<Verdict<?>> verdicts =
                     junit.of("witness", () -> DeliveryCheck.checkClients(common, ledgers, null, topics));
             for (Verdict<?> verdict : verdicts) {
-                if (verdict instanceof DeliveryVerdict sent) {
-                    writtenTo.add(sent.topic());
+                if (verdict instanceof DeliveryVerdict delivery) {
+                    producedTopics.add(delivery.topic());
                 }
             }
-            int judged = print(verdicts);
-            isPassed = judged == 0;
-            return isPassed ? code : judged;
+
+            int checkExitCode = printVerdicts(verdicts);
+            isLedgerDisposable = checkExitCode == Cli.OK;
+            return checkExitCode == Cli.OK ? programExitCode : checkExitCode;
         } finally {
-            String arguments = connection() + topics.typed() + typed(file);
-            if (!isPassed) {
+            String arguments = connectionArguments() + topics.typed() + shellQuote(ledgerFile);
+            if (!isLedgerDisposable) {
                 common.say("To look again: ./jbang check-delivery %s", arguments);
             }
         }
     }
 
-    /** Compares what the program said of its records with the log, if it is asked for that. */
-    private int judgeWord(Path file) throws Exception {
-        if (!word.isAsked()) {
-            return 0;
+    /** Compares the records that the program itself reported with the log, if the user requested that check. */
+    private int checkReported(Path ledgerFile) throws Exception {
+        if (!reported.isAsked()) {
+            return Cli.OK;
         }
-        return print(junit.of("witness", () -> word.check(common, writtenTo, file.toFile(), topics)));
+        return printVerdicts(
+                junit.of("witness", () -> reported.check(common, producedTopics, ledgerFile.toFile(), topics)));
     }
 
-    /** Prints verdicts. Returns their exit code. */
-    private int print(List<? extends Verdict<?>> verdicts) {
+    /** Prints the verdicts unless --json is set, and returns their exit code. */
+    private int printVerdicts(List<? extends Verdict<?>> verdicts) {
         if (!common.json) {
             verdicts.forEach(verdict -> verdict.print(common.out));
         }
-        return verdicts.isEmpty() ? 0 : Verdict.exitCode(verdicts);
+        return verdicts.isEmpty() ? Cli.OK : Verdict.exitCode(verdicts);
     }
 
-    /** Returns the worse exit code: one of a check is worse than the program's own. */
-    private static int worse(int first, int second) {
-        if (first == Cli.ANOMALY || second == 0) {
-            return first;
+    /** An anomaly in the ledger takes precedence. Otherwise, a nonzero result for the reported records does. */
+    private static int combineExitCodes(int ledgerExitCode, int reportedExitCode) {
+        if (ledgerExitCode == Cli.ANOMALY || reportedExitCode == Cli.OK) {
+            return ledgerExitCode;
         }
-        return second;
+        return reportedExitCode;
     }
 
-    /** Returns the options that lead to the same cluster, as they are typed. */
-    private String connection() {
-        String cluster =
-                common.bootstrapServer.equals(Cli.Common.LAB_NODES) ? "" : "-b " + common.bootstrapServer + " ";
-        return common.commandConfig == null
-                ? cluster
-                : cluster + "--command-config " + typed(common.commandConfig) + " ";
+    /** Returns the options that connect another script to the same cluster, each followed by a space. */
+    private String connectionArguments() {
+        String arguments = "";
+        if (!common.bootstrapServer.equals(Cli.Common.LAB_NODES)) {
+            arguments += "-b " + common.bootstrapServer + " ";
+        }
+        if (common.commandConfig != null) {
+            arguments += "--command-config " + shellQuote(common.commandConfig) + " ";
+        }
+        return arguments;
     }
 
-    private static String typed(Path file) {
+    private static String shellQuote(Path file) {
         String name = file.toString();
         return name.matches("[\\w./:@%+=-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
     }

@@ -1,92 +1,78 @@
 package scripts.lib.clients.witness;
 
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /**
- * Replaces the addresses of brokers in answers, so that a client stays with the witness. Brokers name each other in
- * their metadata, as coordinators, and, since Kafka 3.7, beside the error that a partition has another leader.
+ * Replaces broker addresses in responses with proxy addresses, so that clients can't bypass the proxy. Addresses appear
+ * in cluster metadata, in coordinator lookups and, since Kafka 3.7, in errors that report a new partition leader.
  */
 final class AddressRewriter {
-    /** An address that a client can connect to. */
     record Address(String host, int port) {}
 
-    private final BiFunction<String, Integer, Address> ours;
-    private boolean replaced;
+    private static final int FIRST_PRODUCE_VERSION_WITH_ENDPOINTS = 10;
+    private static final int FIRST_FETCH_VERSION_WITH_ENDPOINTS = 16;
 
-    /** @param ours returns the address to name instead of a broker's */
-    AddressRewriter(BiFunction<String, Integer, Address> ours) {
-        this.ours = ours;
+    private final BiFunction<String, Integer, Address> proxyAddressOf;
+    private boolean changed;
+
+    /** @param proxyAddressOf maps a broker's host and port to the proxy address that forwards to that broker */
+    AddressRewriter(BiFunction<String, Integer, Address> proxyAddressOf) {
+        this.proxyAddressOf = proxyAddressOf;
     }
 
-    /** Returns whether answers of this kind may have addresses. */
-    static boolean areIn(ApiKeys api, short version) {
+    static boolean mayContainAddresses(ApiKeys api, short version) {
         return switch (api) {
             case METADATA, FIND_COORDINATOR, DESCRIBE_CLUSTER, SHARE_FETCH, SHARE_ACKNOWLEDGE -> true;
-            case PRODUCE -> version >= 10;
-            case FETCH -> version >= 16;
+            case PRODUCE -> version >= FIRST_PRODUCE_VERSION_WITH_ENDPOINTS;
+            case FETCH -> version >= FIRST_FETCH_VERSION_WITH_ENDPOINTS;
             default -> false;
         };
     }
 
-    /** Replaces the addresses in an answer. Returns whether it had any. */
-    boolean replace(ApiMessage answer) {
-        replaced = false;
-        if (answer instanceof MetadataResponseData data) {
-            data.brokers()
-                    .forEach(
-                            b -> with(b.host(), b.port(), a -> b.setHost(a.host).setPort(a.port)));
-        } else if (answer instanceof DescribeClusterResponseData data) {
-            data.brokers()
-                    .forEach(
-                            b -> with(b.host(), b.port(), a -> b.setHost(a.host).setPort(a.port)));
-        } else if (answer instanceof FindCoordinatorResponseData data) {
-            with(data.host(), data.port(), a -> data.setHost(a.host).setPort(a.port));
-            data.coordinators()
-                    .forEach(
-                            c -> with(c.host(), c.port(), a -> c.setHost(a.host).setPort(a.port)));
+    /** Rewrites the response in place, and returns true if it contained an address. */
+    boolean rewrite(ApiMessage response) {
+        changed = false;
+
+        if (response instanceof MetadataResponseData data) {
+            data.brokers().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
+        } else if (response instanceof DescribeClusterResponseData data) {
+            data.brokers().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
+        } else if (response instanceof FindCoordinatorResponseData data) {
+            replace(data.host(), data.port(), data::setHost, data::setPort);
+            data.coordinators().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
         } else {
-            replaceLeaders(answer);
+            rewriteLeaderEndpoints(response);
         }
-        return replaced;
+        return changed;
     }
 
-    /** Replaces what stands beside the error that a partition has another leader. */
-    private void replaceLeaders(ApiMessage answer) {
-        if (answer instanceof ProduceResponseData data) {
-            data.nodeEndpoints()
-                    .forEach(
-                            n -> with(n.host(), n.port(), a -> n.setHost(a.host).setPort(a.port)));
-        }
-        if (answer instanceof FetchResponseData data) {
-            data.nodeEndpoints()
-                    .forEach(
-                            n -> with(n.host(), n.port(), a -> n.setHost(a.host).setPort(a.port)));
-        }
-        if (answer instanceof ShareFetchResponseData data) {
-            data.nodeEndpoints()
-                    .forEach(
-                            n -> with(n.host(), n.port(), a -> n.setHost(a.host).setPort(a.port)));
-        }
-        if (answer instanceof ShareAcknowledgeResponseData data) {
-            data.nodeEndpoints()
-                    .forEach(
-                            n -> with(n.host(), n.port(), a -> n.setHost(a.host).setPort(a.port)));
+    /** Rewrites the endpoints that a broker attaches to a response when a partition has a new leader. */
+    private void rewriteLeaderEndpoints(ApiMessage response) {
+        if (response instanceof ProduceResponseData data) {
+            data.nodeEndpoints().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
+        } else if (response instanceof FetchResponseData data) {
+            data.nodeEndpoints().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
+        } else if (response instanceof ShareFetchResponseData data) {
+            data.nodeEndpoints().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
+        } else if (response instanceof ShareAcknowledgeResponseData data) {
+            data.nodeEndpoints().forEach(node -> replace(node.host(), node.port(), node::setHost, node::setPort));
         }
     }
 
-    private interface Setter {
-        void set(Address address);
-    }
-
-    /** An error has no host, and the port -1. */
-    private void with(String host, int port, Setter setter) {
+    private void replace(String host, int port, Consumer<String> setHost, IntConsumer setPort) {
+        // Error responses contain a placeholder with an empty host and port -1.
         if (port <= 0 || host.isEmpty()) {
             return;
         }
-        setter.set(ours.apply(host, port));
-        replaced = true;
+
+        Address proxyAddress = proxyAddressOf.apply(host, port);
+        setHost.accept(proxyAddress.host());
+        setPort.accept(proxyAddress.port());
+        changed = true;
     }
 }

@@ -7,51 +7,68 @@ import org.apache.kafka.common.record.internal.Record;
 import scripts.lib.core.util.Checksum;
 
 /**
- * Records that a client asks a broker to write to one partition. Each is known by the checksums of its key and value,
- * which find it in the log.
+ * The records that one Produce request writes to one partition.
  *
- * @param acks as in the request: -1 for all replicas in sync
- * @param times when the client got each record, in milliseconds since 1970, unless the application says so
+ * @param acks the request's setting, where -1 means all in-sync replicas
+ * @param checksums one checksum of key and value per record, which is later used to find the record in the log
+ * @param timestampsMs one timestamp per record, which the client assigns on send unless the application sets it
  */
-record Batch(TopicIncarnation topic, int partition, short acks, ProducerSequence number, long[] records, long[] times) {
-    static Batch of(TopicIncarnation topic, int partition, short acks, MemoryRecords data) {
-        long[] records = new long[16];
-        long[] times = new long[16];
+record Batch(
+        TopicIncarnation topic,
+        int partition,
+        short acks,
+        ProducerSequence producerSequence,
+        long[] checksums,
+        long[] timestampsMs) {
+    private static final int INITIAL_CAPACITY = 16;
+
+    static Batch parse(TopicIncarnation topic, int partition, short acks, MemoryRecords records) {
+        long[] checksums = new long[INITIAL_CAPACITY];
+        long[] timestampsMs = new long[INITIAL_CAPACITY];
         int count = 0;
-        ProducerSequence number = new ProducerSequence(-1, (short) -1, -1);
+        ProducerSequence sequence = ProducerSequence.NONE;
+
         try {
-            for (RecordBatch batch : data.batches()) {
-                number = new ProducerSequence(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
+            for (RecordBatch batch : records.batches()) {
+                sequence = new ProducerSequence(batch.producerId(), batch.producerEpoch(), batch.baseSequence());
                 for (Record record : batch) {
-                    if (count == records.length) {
-                        records = Arrays.copyOf(records, 2 * count);
-                        times = Arrays.copyOf(times, 2 * count);
+                    if (count == checksums.length) {
+                        checksums = Arrays.copyOf(checksums, 2 * count);
+                        timestampsMs = Arrays.copyOf(timestampsMs, 2 * count);
                     }
-                    times[count] = record.timestamp();
-                    records[count++] = Checksum.of(Checksum.of(record.key()), Checksum.of(record.value()));
+                    timestampsMs[count] = record.timestamp();
+                    checksums[count++] = Checksum.of(Checksum.of(record.key()), Checksum.of(record.value()));
                 }
             }
-        } catch (KafkaException damaged) {
-            // The broker refuses it.
+        } catch (KafkaException corrupt) {
+            // The broker will reject the batch, so the remaining records don't matter.
         }
-        return new Batch(topic, partition, acks, number, Arrays.copyOf(records, count), Arrays.copyOf(times, count));
+
+        return new Batch(
+                topic, partition, acks, sequence, Arrays.copyOf(checksums, count), Arrays.copyOf(timestampsMs, count));
     }
 
-    TopicIncarnation.Partition place() {
+    TopicIncarnation.Partition topicPartition() {
         return new TopicIncarnation.Partition(topic, partition);
     }
 
+    int recordCount() {
+        return checksums.length;
+    }
+
     boolean isIdempotent() {
-        return number.producerId() >= 0;
+        return producerSequence.producerId() >= 0;
     }
 
-    /** Returns when the client got the oldest record. */
-    long created() {
-        return Arrays.stream(times).min().orElse(Long.MAX_VALUE);
+    long oldestTimestampMs() {
+        return Arrays.stream(timestampsMs).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Returns what tells a record from equal ones that are sent later: most clients keep its time. */
-    long recordInTime(int i) {
-        return Checksum.of(records[i], times[i]);
+    /**
+     * Returns a checksum that also covers the record's timestamp. Most clients keep the timestamp when they retry, so
+     * this checksum distinguishes a retry from a later record with the same key and value.
+     */
+    long checksumWithTimestamp(int index) {
+        return Checksum.of(checksums[index], timestampsMs[index]);
     }
 }

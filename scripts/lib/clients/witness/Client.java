@@ -1,7 +1,7 @@
 package scripts.lib.clients.witness;
 
 /**
- * A client as it names itself, in all of its connections. Several programs may have the same name: librdkafka's is
- * {@code rdkafka} unless a program gives another.
+ * The client ID and software that a client reports on each of its connections. Several programs may share an ID. For
+ * example, librdkafka uses {@code rdkafka} by default.
  */
 public record Client(String id, String software) {}

@@ -7,111 +7,125 @@ import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.clients.witness.WitnessedConsumers.Commit;
 
-/** Knows what groups commit, and where they are told to begin. */
+/** Tracks the offsets that consumer groups commit, and the committed offsets that they fetch. */
 record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions transactions) {
-    /** After these errors a commit may be stored: the coordinator has written it, and does not know what came of it. */
-    private static final Set<Errors> MAYBE_STORED = EnumSet.of(
+    /** The coordinator can return these errors after it has appended the commit, so the commit may be stored. */
+    private static final Set<Errors> INDETERMINATE_ERRORS = EnumSet.of(
             Errors.COORDINATOR_NOT_AVAILABLE,
             Errors.NOT_COORDINATOR,
             Errors.COORDINATOR_LOAD_IN_PROGRESS,
             Errors.REQUEST_TIMED_OUT,
             Errors.UNKNOWN_SERVER_ERROR);
 
-    /** Returns the exchange that a question for a group's offsets begins. */
-    ResponseHandler begin(Client client, OffsetFetchRequestData request) {
-        return answer -> {
-            var data = (OffsetFetchResponseData) answer;
-            data.groups().forEach(group -> consumers.tellOffsets(client, group.groupId(), offsets(group)));
+    ResponseHandler onOffsetFetch(Client client, OffsetFetchRequestData request) {
+        return response -> {
+            var data = (OffsetFetchResponseData) response;
+            for (var group : data.groups()) {
+                consumers.onOffsetsFetched(client, group.groupId(), committedOffsets(group));
+            }
             if (data.groups().isEmpty()) {
-                consumers.tellOffsets(client, request.groupId(), offsets(data));
+                consumers.onOffsetsFetched(client, request.groupId(), legacyCommittedOffsets(data));
             }
         };
     }
 
-    private Map<Partition, Long> offsets(OffsetFetchResponseData.OffsetFetchResponseGroup group) {
+    private Map<Partition, Long> committedOffsets(OffsetFetchResponseData.OffsetFetchResponseGroup group) {
         Map<Partition, Long> offsets = new HashMap<>();
         for (var topic : group.topics()) {
-            for (var p : topic.partitions()) {
-                if (isOffset(p.errorCode(), p.committedOffset())) {
-                    offsets.put(
-                            topics.partition(topic.name(), topic.topicId(), p.partitionIndex()), p.committedOffset());
+            for (var result : topic.partitions()) {
+                if (hasOffset(result.errorCode(), result.committedOffset())) {
+                    Partition partition = topics.partition(topic.name(), topic.topicId(), result.partitionIndex());
+                    offsets.put(partition, result.committedOffset());
                 }
             }
         }
         return offsets;
     }
 
-    /** Returns the offsets in an answer of the form that is older than Kafka 3. */
-    private Map<Partition, Long> offsets(OffsetFetchResponseData data) {
+    /** Reads the single-group response format that predates Kafka 3.0. */
+    private Map<Partition, Long> legacyCommittedOffsets(OffsetFetchResponseData response) {
         Map<Partition, Long> offsets = new HashMap<>();
-        for (var topic : data.topics()) {
-            for (var p : topic.partitions()) {
-                if (isOffset(p.errorCode(), p.committedOffset())) {
-                    offsets.put(
-                            topics.partition(topic.name(), Uuid.ZERO_UUID, p.partitionIndex()), p.committedOffset());
+        for (var topic : response.topics()) {
+            for (var result : topic.partitions()) {
+                if (hasOffset(result.errorCode(), result.committedOffset())) {
+                    Partition partition = topics.partition(topic.name(), Uuid.ZERO_UUID, result.partitionIndex());
+                    offsets.put(partition, result.committedOffset());
                 }
             }
         }
         return offsets;
     }
 
-    /** A group that has committed nothing is told -1. */
-    private static boolean isOffset(short error, long offset) {
-        return error == Errors.NONE.code() && offset >= 0;
+    /** The coordinator returns offset -1 if the group hasn't committed an offset for the partition. */
+    private static boolean hasOffset(short errorCode, long offset) {
+        return errorCode == Errors.NONE.code() && offset >= 0;
     }
 
-    /** Returns the exchange that a commit begins. It may be stored from now on: another member may hear of it first. */
-    ResponseHandler begin(Client client, OffsetCommitRequestData request) {
-        NamedPartitions named = new NamedPartitions();
+    /** Records the commit as pending right away, because another member may fetch it before the response arrives. */
+    ResponseHandler onOffsetCommit(Client client, OffsetCommitRequestData request) {
+        NamedPartitions requested = new NamedPartitions();
         Map<Partition, Long> offsets = new HashMap<>();
         for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                offsets.put(named.add(topics, topic.name(), topic.topicId(), p.partitionIndex()), p.committedOffset());
+            for (var entry : topic.partitions()) {
+                Partition partition = requested.add(topics, topic.name(), topic.topicId(), entry.partitionIndex());
+                offsets.put(partition, entry.committedOffset());
             }
         }
+
         Commit commit = new Commit(request.groupId(), request.generationIdOrMemberEpoch(), offsets);
-        consumers.mayCommit(client, commit);
-        return answer -> {
-            Set<Partition> stored = new HashSet<>();
-            Set<Partition> refused = new HashSet<>();
-            for (var topic : ((OffsetCommitResponseData) answer).topics()) {
-                for (var p : topic.partitions()) {
-                    Errors error = Errors.forCode(p.errorCode());
-                    Partition partition = named.of(topic.name(), topic.topicId(), p.partitionIndex());
-                    if (error == Errors.NONE) {
-                        stored.add(partition);
-                    } else if (!MAYBE_STORED.contains(error)) {
-                        refused.add(partition);
-                    }
-                }
-            }
-            consumers.refuse(client, commit.of(refused));
-            consumers.commit(client, commit.of(stored));
-        };
+        consumers.onCommitSent(client, commit);
+        return response -> onCommitResponse(client, commit, requested, (OffsetCommitResponseData) response);
     }
 
-    /** Returns the exchange that a commit within a transaction begins. */
-    ResponseHandler begin(Client client, TxnOffsetCommitRequestData request) {
-        NamedPartitions named = new NamedPartitions();
-        Map<Partition, Long> offsets = new HashMap<>();
-        for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                offsets.put(named.add(topics, topic.name(), topic.topicId(), p.partitionIndex()), p.committedOffset());
+    private void onCommitResponse(
+            Client client, Commit commit, NamedPartitions requested, OffsetCommitResponseData response) {
+        Set<Partition> stored = new HashSet<>();
+        Set<Partition> rejected = new HashSet<>();
+        for (var topic : response.topics()) {
+            for (var result : topic.partitions()) {
+                Errors error = Errors.forCode(result.errorCode());
+                Partition partition = requested.find(topic.name(), topic.topicId(), result.partitionIndex());
+                if (error == Errors.NONE) {
+                    stored.add(partition);
+                } else if (!INDETERMINATE_ERRORS.contains(error)) {
+                    rejected.add(partition);
+                }
             }
         }
+
+        consumers.onCommitRejected(client, commit.restrictTo(rejected));
+        consumers.onCommitStored(client, commit.restrictTo(stored));
+    }
+
+    ResponseHandler onTxnOffsetCommit(Client client, TxnOffsetCommitRequestData request) {
+        NamedPartitions requested = new NamedPartitions();
+        Map<Partition, Long> offsets = new HashMap<>();
+        for (var topic : request.topics()) {
+            for (var entry : topic.partitions()) {
+                Partition partition = requested.add(topics, topic.name(), topic.topicId(), entry.partitionIndex());
+                offsets.put(partition, entry.committedOffset());
+            }
+        }
+
         Commit commit = new Commit(request.groupId(), request.generationIdOrMemberEpoch(), offsets);
         Transaction transaction =
-                transactions.of(request.transactionalId(), request.producerId(), request.producerEpoch());
-        return answer -> {
-            Set<Partition> taken = new HashSet<>();
-            for (var topic : ((TxnOffsetCommitResponseData) answer).topics()) {
-                for (var p : topic.partitions()) {
-                    if (p.errorCode() == Errors.NONE.code()) {
-                        taken.add(named.of(topic.name(), topic.topicId(), p.partitionIndex()));
-                    }
+                transactions.getOrStart(request.transactionalId(), request.producerId(), request.producerEpoch());
+
+        return response -> {
+            Set<Partition> accepted = acceptedPartitions(requested, (TxnOffsetCommitResponseData) response);
+            consumers.onTransactionalCommit(client, transaction, commit.restrictTo(accepted));
+        };
+    }
+
+    private static Set<Partition> acceptedPartitions(NamedPartitions requested, TxnOffsetCommitResponseData response) {
+        Set<Partition> accepted = new HashSet<>();
+        for (var topic : response.topics()) {
+            for (var result : topic.partitions()) {
+                if (result.errorCode() == Errors.NONE.code()) {
+                    accepted.add(requested.find(topic.name(), topic.topicId(), result.partitionIndex()));
                 }
             }
-            consumers.commitInTransaction(client, transaction, commit.of(taken));
-        };
+        }
+        return accepted;
     }
 }

@@ -6,29 +6,39 @@ import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Records that a program deletes itself, as Kafka Streams does with what it has processed: nobody has lost them. */
+/**
+ * Tracks one DeleteRecords request, so that the deleted records aren't reported as lost. Kafka Streams, for example,
+ * deletes records after it has processed them.
+ */
 record DeleteRecordsHandler(DeleteRecordsRequestData request, Topics topics, WitnessLedger ledger)
         implements ResponseHandler {
     @Override
-    public void answered(ApiMessage answer) {
-        for (var topic : ((DeleteRecordsResponseData) answer).topics()) {
-            for (var p : topic.partitions()) {
-                if (p.errorCode() == Errors.NONE.code()) {
-                    ledger.delete(topics.partition(topic.name(), Uuid.ZERO_UUID, p.partitionIndex()), p.lowWatermark());
+    public void onResponse(ApiMessage response) {
+        for (var topic : ((DeleteRecordsResponseData) response).topics()) {
+            for (var result : topic.partitions()) {
+                if (result.errorCode() == Errors.NONE.code()) {
+                    recordDeletion(topic.name(), result.partitionIndex(), result.lowWatermark());
                 }
             }
         }
     }
 
-    /** They may be deleted. One that asks for all records (-1) does not say up to where. */
+    /**
+     * Assumes that the broker deleted the records. A request to delete all records (offset -1) is ignored, because only
+     * the response would reveal the actual offset.
+     */
     @Override
-    public void unanswered() {
+    public void onNoResponse() {
         for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                if (p.offset() >= 0) {
-                    ledger.delete(topics.partition(topic.name(), Uuid.ZERO_UUID, p.partitionIndex()), p.offset());
+            for (var entry : topic.partitions()) {
+                if (entry.offset() >= 0) {
+                    recordDeletion(topic.name(), entry.partitionIndex(), entry.offset());
                 }
             }
         }
+    }
+
+    private void recordDeletion(String topic, int partition, long beforeOffset) {
+        ledger.recordDeletion(topics.partition(topic, Uuid.ZERO_UUID, partition), beforeOffset);
     }
 }

@@ -5,24 +5,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.internal.*;
+import org.apache.kafka.common.requests.FetchMetadata;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 
 /**
- * Knows what clients fetch. A broker remembers a client's partitions in a session, so that a request names only those
- * whose offset is another than before.
+ * Tracks which offsets clients fetch and receive. It mirrors the brokers' fetch sessions, because an incremental Fetch
+ * request lists only the partitions whose fetch offset has changed.
  */
 final class FetchTracker {
-    /** A session that was given up stays here until so many others have come. */
-    private static final int MOST_SESSIONS = 1000;
+    /** Clients can abandon a session without closing it, so the least recently used session is evicted. */
+    private static final int MAX_SESSIONS = 1000;
 
     private final Topics topics;
     private final WitnessedConsumers consumers;
-    /** By session: from where on records were asked for. */
-    private final Map<Integer, Map<Partition, Long>> sessions =
+
+    private final Map<Integer, Map<Partition, Long>> fetchOffsetsBySession =
             Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true) {
                 @Override
                 protected boolean removeEldestEntry(Map.Entry<Integer, Map<Partition, Long>> eldest) {
-                    return size() > MOST_SESSIONS;
+                    return size() > MAX_SESSIONS;
                 }
             });
 
@@ -31,58 +32,72 @@ final class FetchTracker {
         this.consumers = consumers;
     }
 
-    /** Returns the exchange that a request begins. */
-    ResponseHandler begin(Client client, FetchRequestData request) {
-        Map<Partition, Long> named = new HashMap<>();
+    ResponseHandler onFetch(Client client, FetchRequestData request) {
+        Map<Partition, Long> listedOffsets = new HashMap<>();
         for (var topic : request.topics()) {
-            for (var p : topic.partitions()) {
-                named.put(topics.partition(topic.topic(), topic.topicId(), p.partition()), p.fetchOffset());
+            for (var entry : topic.partitions()) {
+                Partition partition = topics.partition(topic.topic(), topic.topicId(), entry.partition());
+                listedOffsets.put(partition, entry.fetchOffset());
             }
         }
-        consumers.ask(client, named);
-        boolean isWhole = request.sessionEpoch() <= 0;
-        if (isWhole) {
-            sessions.remove(request.sessionId());
-        }
-        Map<Partition, Long> asked = isWhole
-                ? new ConcurrentHashMap<>()
-                : sessions.computeIfAbsent(request.sessionId(), id -> new ConcurrentHashMap<>());
-        asked.putAll(named);
+        consumers.onFetch(client, listedOffsets);
+
+        Map<Partition, Long> fetchOffsets = sessionFor(request);
+        fetchOffsets.putAll(listedOffsets);
         for (var topic : request.forgottenTopicsData()) {
-            for (int p : topic.partitions()) {
-                asked.remove(topics.partition(topic.topic(), topic.topicId(), p));
+            for (int partition : topic.partitions()) {
+                fetchOffsets.remove(topics.partition(topic.topic(), topic.topicId(), partition));
             }
         }
-        return answer -> answered(client, asked, (FetchResponseData) answer);
+
+        return response -> onResponse(client, fetchOffsets, (FetchResponseData) response);
     }
 
-    private void answered(Client client, Map<Partition, Long> asked, FetchResponseData answer) {
-        if (answer.sessionId() != 0) {
-            sessions.put(answer.sessionId(), asked);
+    /** Returns the fetch offsets that the request builds on. A full fetch discards the previous session. */
+    private Map<Partition, Long> sessionFor(FetchRequestData request) {
+        boolean isFullFetch = request.sessionEpoch() <= FetchMetadata.INITIAL_EPOCH;
+        if (isFullFetch) {
+            fetchOffsetsBySession.remove(request.sessionId());
+            return new ConcurrentHashMap<>();
         }
-        for (var topic : answer.responses()) {
+        return fetchOffsetsBySession.computeIfAbsent(request.sessionId(), id -> new ConcurrentHashMap<>());
+    }
+
+    private void onResponse(Client client, Map<Partition, Long> fetchOffsets, FetchResponseData response) {
+        if (response.sessionId() != FetchMetadata.INVALID_SESSION_ID) {
+            fetchOffsetsBySession.put(response.sessionId(), fetchOffsets);
+        }
+
+        for (var topic : response.responses()) {
             for (var data : topic.partitions()) {
                 if (!(data.records() instanceof MemoryRecords records) || records.sizeInBytes() == 0) {
                     continue;
                 }
                 Partition partition = topics.partition(topic.topic(), topic.topicId(), data.partitionIndex());
-                deliver(client, partition, asked.get(partition), records);
+                recordDelivery(client, partition, fetchOffsets.get(partition), records);
             }
         }
     }
 
-    /** Notes all offsets up to the last: those without a record are compacted, or of transactions. */
-    private void deliver(Client client, Partition partition, Long asked, MemoryRecords records) {
-        long first = -1;
-        long last = -1;
+    /**
+     * Records every offset up to the end of the last batch as delivered. Gaps count too, because they come from
+     * compaction or from transactions.
+     *
+     * @param fetchOffset the requested offset, or null if it is unknown
+     */
+    private void recordDelivery(Client client, Partition partition, Long fetchOffset, MemoryRecords records) {
+        long firstOffset = -1;
+        long lastOffset = -1;
         for (RecordBatch batch : records.batches()) {
-            if (first < 0) {
-                first = batch.baseOffset();
+            if (firstOffset < 0) {
+                firstOffset = batch.baseOffset();
             }
-            last = batch.lastOffset();
+            lastOffset = batch.lastOffset();
         }
-        if (last >= 0) {
-            consumers.deliver(client, partition, asked == null ? first : asked, last + 1);
+
+        if (lastOffset >= 0) {
+            long startOffset = fetchOffset == null ? firstOffset : fetchOffset;
+            consumers.onDelivery(client, partition, startOffset, lastOffset + 1);
         }
     }
 }

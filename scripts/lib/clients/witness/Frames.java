@@ -5,52 +5,67 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** Splits what a side of a Kafka connection sends into its messages: a size of four bytes, and as many bytes. */
+/** Splits one direction of a Kafka connection into frames. A frame is a four-byte size followed by the message. */
 final class Frames {
-    /** Kafka's socket.request.max.bytes: what is larger no broker accepts, or is no message of Kafka's. */
-    private static final int LARGEST = 100 << 20;
+    static final int SIZE_PREFIX_BYTES = 4;
 
-    private static final int USUAL = 1 << 16;
-    /** The memory that a connection keeps for its next message: as much as a consumer fetches at once, usually. */
-    private static final int MOST_KEPT = 8 << 20;
+    /** The default of socket.request.max.bytes. A larger size means an oversized request or another protocol. */
+    private static final int MAX_MESSAGE_BYTES = 100 << 20;
+
+    private static final int INITIAL_BUFFER_BYTES = 1 << 16;
+
+    /** A larger buffer is released after use. This size is enough for a typical Fetch response. */
+    private static final int MAX_RETAINED_BYTES = 8 << 20;
 
     private final InputStream in;
-    private byte[] buffer = new byte[USUAL];
-    /** What is read, but not returned yet, is between these. */
-    private int begin;
 
+    /** The bytes from {@code start} to {@code end} have been read but not yet returned. */
+    private byte[] buffer = new byte[INITIAL_BUFFER_BYTES];
+
+    private int start;
     private int end;
 
     Frames(InputStream in) {
         this.in = in;
     }
 
-    /** Returns the next message with its size before it, or null at the end. It is valid until the next call. */
+    /**
+     * Returns the next frame, including its size prefix, or null at the end of the stream. The returned buffer is valid
+     * only until the next call.
+     */
     ByteBuffer next() throws IOException {
-        if (!read(4)) {
+        if (!fill(SIZE_PREFIX_BYTES)) {
             return null;
         }
-        int size = ByteBuffer.wrap(buffer, begin, 4).getInt();
-        if (size < 0 || size > LARGEST) {
-            throw new IOException("no message of Kafka's: its size would be " + size);
+
+        int messageBytes = ByteBuffer.wrap(buffer, start, SIZE_PREFIX_BYTES).getInt();
+        if (messageBytes < 0 || messageBytes > MAX_MESSAGE_BYTES) {
+            throw new IOException("no message of Kafka's: its size would be " + messageBytes);
         }
-        if (!read(size + 4)) {
+
+        int frameBytes = SIZE_PREFIX_BYTES + messageBytes;
+        if (!fill(frameBytes)) {
             return null;
         }
-        ByteBuffer frame = ByteBuffer.wrap(buffer, begin, size + 4).slice();
-        begin += size + 4;
+
+        ByteBuffer frame = ByteBuffer.wrap(buffer, start, frameBytes).slice();
+        start += frameBytes;
         return frame;
     }
 
-    /** Reads until there are so many bytes, and what else has come. What is said to be large has to begin so. */
-    private boolean read(int wanted) throws IOException {
-        if (begin + wanted > buffer.length || begin == end) {
-            moveToFront();
+    /** Reads until at least {@code requiredBytes} are buffered. Returns false if the stream ends first. */
+    private boolean fill(int requiredBytes) throws IOException {
+        if (start + requiredBytes > buffer.length || start == end) {
+            compact();
         }
-        while (end - begin < wanted) {
+
+        while (end - start < requiredBytes) {
             if (end == buffer.length) {
-                buffer = Arrays.copyOf(buffer, end < MOST_KEPT ? Math.min(wanted, 2 * end) : wanted);
+                // Grow gradually at first, so that a bogus size prefix alone can't cause a large allocation.
+                int newSize = end < MAX_RETAINED_BYTES ? Math.min(requiredBytes, 2 * end) : requiredBytes;
+                buffer = Arrays.copyOf(buffer, newSize);
             }
+
             int count = in.read(buffer, end, buffer.length - end);
             if (count < 0) {
                 return false;
@@ -60,11 +75,14 @@ final class Frames {
         return true;
     }
 
-    private void moveToFront() {
-        byte[] next = buffer.length > MOST_KEPT ? new byte[Math.max(USUAL, end - begin)] : buffer;
-        System.arraycopy(buffer, begin, next, 0, end - begin);
-        buffer = next;
-        end -= begin;
-        begin = 0;
+    private void compact() {
+        int bufferedBytes = end - start;
+        boolean isOversized = buffer.length > MAX_RETAINED_BYTES;
+        byte[] target = isOversized ? new byte[Math.max(INITIAL_BUFFER_BYTES, bufferedBytes)] : buffer;
+        System.arraycopy(buffer, start, target, 0, bufferedBytes);
+
+        buffer = target;
+        start = 0;
+        end = bufferedBytes;
     }
 }

@@ -3,33 +3,34 @@ package scripts.lib.clients.witness;
 import java.util.*;
 
 /**
- * Ranges of offsets that grow at their ends. One is enough for a consumer that goes on where it was; there are a few,
- * because several consumers of a partition may have one name.
+ * Merges consecutive offset ranges of one partition, so that the ledger needs few lines. A consumer that reads
+ * sequentially needs only one range. Several ranges stay open because several consumers may share a client ID.
  */
 final class GrowingRanges {
-    /** Takes a range that is to be written down. @param next the offset after its last */
+    /** Writes a range to the ledger. The end offset is exclusive. */
     interface Writer {
-        void write(long first, long next);
+        void write(long startOffset, long endOffset);
     }
 
-    private static final int MOST = 8;
+    private static final int MAX_OPEN_RANGES = 8;
 
     private static final class Range {
-        private long first;
-        private long next;
-        private boolean isWritten;
+        private long startOffset;
+        private long endOffset;
+        private boolean wasWritten;
 
         Range(long offset) {
-            first = offset;
-            next = offset;
+            startOffset = offset;
+            endOffset = offset;
         }
 
-        void write(Writer writer) {
-            if (!isWritten || next > first) {
-                writer.write(first, next);
+        /** Writes the part that hasn't been written yet. A new range is written even if it is empty. */
+        void flush(Writer writer) {
+            if (!wasWritten || endOffset > startOffset) {
+                writer.write(startOffset, endOffset);
             }
-            isWritten = true;
-            first = next;
+            wasWritten = true;
+            startOffset = endOffset;
         }
     }
 
@@ -40,34 +41,35 @@ final class GrowingRanges {
         this.writer = writer;
     }
 
-    /** Returns whether a range ended at an offset already; else one begins there. */
-    boolean isContinuedAt(long offset) {
+    /** Opens an empty range at the offset, unless a range already ends there. Returns true if it opened a range. */
+    boolean openIfAbsent(long offset) {
         for (Range range : ranges) {
-            if (range.next == offset) {
-                return true;
+            if (range.endOffset == offset) {
+                return false;
             }
         }
-        if (ranges.size() == MOST) {
-            ranges.removeFirst().write(writer);
+
+        if (ranges.size() == MAX_OPEN_RANGES) {
+            ranges.removeFirst().flush(writer);
         }
         ranges.add(new Range(offset));
-        return false;
+        return true;
     }
 
-    /** Adds the offsets from one on that are before another. */
-    void add(long first, long next) {
-        isContinuedAt(first);
+    /** Adds the offsets from {@code startOffset} (inclusive) to {@code endOffset} (exclusive). */
+    void add(long startOffset, long endOffset) {
+        openIfAbsent(startOffset);
+
         for (Range range : ranges) {
-            if (range.next != first) {
-                continue;
+            if (range.endOffset == startOffset) {
+                range.endOffset = Math.max(startOffset, endOffset);
+                return;
             }
-            range.next = Math.max(first, next);
-            return;
         }
     }
 
-    /** Writes what has been added since the last time. */
-    void write() {
-        ranges.forEach(range -> range.write(writer));
+    /** Writes the offsets that were added since the previous flush. */
+    void flush() {
+        ranges.forEach(range -> range.flush(writer));
     }
 }

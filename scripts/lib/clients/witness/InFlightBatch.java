@@ -1,22 +1,34 @@
 package scripts.lib.clients.witness;
 
-/** A batch on its way, with the sequences that its records have in the ledger. @param transaction or null */
-record InFlightBatch(WitnessedProducer producer, WitnessedProducer.Sending sending, Transaction transaction) {
-    /** No client keeps a record for longer by default: what is older has a time that the application gave it. */
-    private static final long LONGEST_US = 300_000_000;
+/**
+ * A batch that awaits its Produce response.
+ *
+ * @param transaction the batch's transaction, or null if the producer isn't transactional
+ */
+record InFlightBatch(WitnessedProducer producer, WitnessedProducer.Attempt attempt, Transaction transaction) {
+    /** No client buffers a record for longer by default, so the application must have set any older timestamp. */
+    private static final long MAX_BUFFERING_US = 300_000_000;
+
+    private static final long US_PER_MS = 1000;
 
     Batch batch() {
-        return sending.batch();
+        return attempt.batch();
     }
 
+    /** Returns the ledger sequence number of each record. */
     int[] sequences() {
-        return sending.sequences();
+        return attempt.sequences();
     }
 
-    /** Returns since when the client waits, in microseconds since 1970: without a leader it cannot send yet. */
-    long waitingSince() {
-        long created = batch().created();
-        long sentAt = sending.at();
-        return created <= sentAt / 1000 && created > (sentAt - LONGEST_US) / 1000 ? created * 1000 : sentAt;
+    /**
+     * Estimates when the application started to wait, in microseconds since the epoch. This can be long before the
+     * request, because a client can't send while the partition has no leader.
+     */
+    long waitStartUs() {
+        long createdMs = batch().oldestTimestampMs();
+        long sentUs = attempt.sentAtUs();
+
+        boolean isPlausible = createdMs <= sentUs / US_PER_MS && createdMs > (sentUs - MAX_BUFFERING_US) / US_PER_MS;
+        return isPlausible ? createdMs * US_PER_MS : sentUs;
     }
 }

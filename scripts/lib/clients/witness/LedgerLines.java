@@ -7,13 +7,19 @@ import java.nio.file.*;
 import java.util.concurrent.*;
 import scripts.lib.core.events.EventFields;
 
-/** Writes lines to a ledger. That one cannot be written is reported at the end, and does not hold up the clients. */
+/** Writes JSON lines to the ledger file. Write errors are deferred to {@link #close}, so clients aren't disturbed. */
 final class LedgerLines implements Closeable {
-    /** What a witness lacks in its ledger when it is killed. */
-    private static final Executor SOON = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    /** The value of the "ledger" field in header lines. */
+    static final int FORMAT_VERSION = 4;
+
+    /** If the process is killed, the ledger loses the lines from this last interval. */
+    private static final int FLUSH_DELAY_MS = 50;
+
+    private static final Executor DELAYED_EXECUTOR =
+            CompletableFuture.delayedExecutor(FLUSH_DELAY_MS, TimeUnit.MILLISECONDS);
 
     private final OutputStream out;
-    private boolean isFlushed = true;
+    private boolean isFlushScheduled;
     private IOException failure;
 
     LedgerLines(Path file) throws IOException {
@@ -28,14 +34,15 @@ final class LedgerLines implements Closeable {
         } catch (IOException e) {
             failure = e;
         }
-        if (isFlushed) {
-            SOON.execute(this::flush);
+
+        if (!isFlushScheduled) {
+            DELAYED_EXECUTOR.execute(this::flush);
+            isFlushScheduled = true;
         }
-        isFlushed = false;
     }
 
     private synchronized void flush() {
-        isFlushed = true;
+        isFlushScheduled = false;
         try {
             if (failure == null) {
                 out.flush();

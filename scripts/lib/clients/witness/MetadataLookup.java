@@ -9,78 +9,84 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import scripts.lib.core.cli.Cli;
 
-/** Asks the cluster what does not pass here, in the background: no client waits for an answer. */
+/**
+ * Queries the cluster for metadata that doesn't appear in the proxied traffic. Lookups run in the background so that
+ * they never delay a client. The first call starts a lookup, and later calls return its result once it has completed.
+ */
 class MetadataLookup {
-    private static final int LAST_ANSWERS_SECONDS = 5;
+    private static final int CLOSE_TIMEOUT_SECONDS = 5;
+    private static final String AUTO_CREATE_TOPICS = "auto.create.topics.enable";
 
     private final Cli.Common common;
-    private final Map<String, CompletableFuture<String>> answers = new ConcurrentHashMap<>();
-    private CompletableFuture<Admin> admin;
-    private volatile boolean isEnded;
+    private final Map<String, CompletableFuture<String>> results = new ConcurrentHashMap<>();
+    private CompletableFuture<Admin> futureAdmin;
+    private volatile boolean isClosed;
 
     MetadataLookup(Cli.Common common) {
         this.common = common;
     }
 
-    /** Returns the id that a topic had when it was asked for first; null: there is no answer. */
+    /** Returns the ID that the topic had at the first lookup, or null if the lookup is pending or has failed. */
     String topicId(String topic) {
-        return answer(
-                "id of " + topic,
-                cluster -> cluster.describeTopics(List.of(topic))
-                        .allTopicNames()
-                        .toCompletionStage()
-                        .thenApply(found -> found.get(topic).topicId().toString()));
+        return lookUp("id of " + topic, admin -> fetchTopicId(admin, topic));
     }
 
-    /** Returns whether brokers make topics that clients ask for; false also if that is not known. */
-    boolean makesTopics() {
-        return "true"
-                .equals(answer(
-                        "auto.create.topics.enable",
-                        cluster -> cluster.describeCluster()
-                                .nodes()
-                                .toCompletionStage()
-                                .thenCompose(nodes -> brokerSetting(cluster, nodes, "auto.create.topics.enable"))));
+    /** Returns true if the brokers are known to create topics automatically. */
+    boolean autoCreatesTopics() {
+        return "true".equals(lookUp(AUTO_CREATE_TOPICS, admin -> fetchBrokerConfig(admin, AUTO_CREATE_TOPICS)));
     }
 
-    private static CompletionStage<String> brokerSetting(Admin cluster, Collection<Node> nodes, String name) {
-        ConfigResource any = new ConfigResource(
-                ConfigResource.Type.BROKER, nodes.iterator().next().idString());
-        return cluster.describeConfigs(List.of(any))
-                .all()
+    private static CompletionStage<String> fetchTopicId(Admin admin, String topic) {
+        return admin.describeTopics(List.of(topic))
+                .allTopicNames()
                 .toCompletionStage()
-                .thenApply(settings -> settings.get(any).get(name).value());
+                .thenApply(descriptions -> descriptions.get(topic).topicId().toString());
     }
 
-    private String answer(String question, Function<Admin, CompletionStage<String>> asking) {
-        CompletableFuture<String> answer = isEnded
-                ? answers.get(question)
-                : answers.computeIfAbsent(
-                        question, q -> connected().thenCompose(asking).exceptionally(notPermitted -> null));
-        return answer == null ? null : answer.getNow(null);
+    /** Reads the setting from an arbitrary broker. */
+    private static CompletionStage<String> fetchBrokerConfig(Admin admin, String name) {
+        return admin.describeCluster().nodes().toCompletionStage().thenCompose(nodes -> {
+            Node node = nodes.iterator().next();
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node.idString());
+            return admin.describeConfigs(List.of(broker))
+                    .all()
+                    .toCompletionStage()
+                    .thenApply(configs -> configs.get(broker).get(name).value());
+        });
     }
 
-    private synchronized CompletableFuture<Admin> connected() {
-        if (admin == null) {
-            admin = CompletableFuture.supplyAsync(() -> common.admin());
+    /** Returns null while the lookup is pending, and also if it has failed, for example for lack of permission. */
+    private String lookUp(String key, Function<Admin, CompletionStage<String>> query) {
+        CompletableFuture<String> result = isClosed
+                ? results.get(key)
+                : results.computeIfAbsent(
+                        key, unused -> connect().thenCompose(query).exceptionally(failure -> null));
+        return result == null ? null : result.getNow(null);
+    }
+
+    private synchronized CompletableFuture<Admin> connect() {
+        if (futureAdmin == null) {
+            futureAdmin = CompletableFuture.supplyAsync(() -> common.admin());
         }
-        return admin;
+        return futureAdmin;
     }
 
-    /** Waits for the last answers, and asks nothing more. */
-    synchronized void end() {
-        isEnded = true;
-        if (admin == null) {
+    /** Waits briefly for pending lookups and prevents new ones. Completed results remain available. */
+    synchronized void close() {
+        isClosed = true;
+        if (futureAdmin == null) {
             return;
         }
+
         try {
-            CompletableFuture.allOf(answers.values().toArray(CompletableFuture[]::new))
-                    .get(LAST_ANSWERS_SECONDS, TimeUnit.SECONDS);
+            CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
+                    .get(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // They stay unknown.
+            // The ledger is valid without the missing values.
         }
-        admin.thenAccept(cluster -> cluster.close(Duration.ZERO));
+
+        futureAdmin.thenAccept(admin -> admin.close(Duration.ZERO));
     }
 }

@@ -3,22 +3,26 @@ package scripts.lib.clients.witness;
 import java.util.*;
 import org.apache.kafka.common.Uuid;
 
-/** The partitions that a request names: its answer means the same ones, even if a topic was made again in between. */
+/**
+ * The partitions of one request. The response is matched against them, because a topic name may refer to a recreated
+ * topic by the time the response arrives.
+ */
 final class NamedPartitions {
     private final Map<String, TopicIncarnation.Partition> partitions = new HashMap<>();
 
-    /** Notes a partition of the request. */
-    TopicIncarnation.Partition add(Topics topics, String name, Uuid id, int number) {
-        return partitions.computeIfAbsent(key(name, id, number), k -> topics.partition(name, id, number));
+    /** Resolves a partition that the request lists, and remembers it. */
+    TopicIncarnation.Partition add(Topics topics, String topicName, Uuid topicId, int partition) {
+        return partitions.computeIfAbsent(
+                key(topicName, topicId, partition), key -> topics.partition(topicName, topicId, partition));
     }
 
-    /** Returns a partition of the answer; null: the request does not have it. */
-    TopicIncarnation.Partition of(String name, Uuid id, int number) {
-        return partitions.get(key(name, id, number));
+    /** Returns the partition that a response entry refers to, or null if the request didn't list it. */
+    TopicIncarnation.Partition find(String topicName, Uuid topicId, int partition) {
+        return partitions.get(key(topicName, topicId, partition));
     }
 
-    /** Older versions have names, newer ones ids. */
-    private static String key(String name, Uuid id, int number) {
-        return (name == null || name.isEmpty() ? id : name) + "-" + number;
+    /** Older protocol versions identify a topic by name, and newer versions by ID. */
+    private static String key(String topicName, Uuid topicId, int partition) {
+        return (topicName == null || topicName.isEmpty() ? topicId : topicName) + "-" + partition;
     }
 }

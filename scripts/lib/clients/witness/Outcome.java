@@ -1,31 +1,40 @@
 package scripts.lib.clients.witness;
 
+import java.util.Locale;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * What a client was told of a batch.
+ * The result of sending a batch, from the client's point of view. {@link #NO_RESPONSE} and {@link #UNOBSERVED} have
+ * equal components, so compare them with {@code ==}.
  *
- * @param offset of the first record; -1: not told
+ * @param baseOffset the offset of the first record, or -1 if the batch wasn't acknowledged
  */
-record Outcome(Kind kind, Errors error, long offset) {
-    /** What is known of the records then; docs/verifier.md defines the words. */
+record Outcome(Kind kind, Errors error, long baseOffset) {
+    /** These terms are defined in docs/verifier.md. */
     enum Kind {
         ACKNOWLEDGED,
         FAILED,
-        INDETERMINATE
+        INDETERMINATE;
+
+        /** Returns the name that is used in ledgers and events. */
+        String jsonName() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    /** No answer came, or none was asked for. */
-    static final Outcome NONE = new Outcome(Kind.INDETERMINATE, Errors.NONE, -1);
+    private static final long NO_OFFSET = -1;
 
-    /** The witness ended first: an answer may have come later. */
-    static final Outcome NOT_SEEN = new Outcome(Kind.INDETERMINATE, Errors.NONE, -1);
+    /** The client received no response, or didn't request one (acks=0). */
+    static final Outcome NO_RESPONSE = new Outcome(Kind.INDETERMINATE, Errors.NONE, NO_OFFSET);
 
-    static final Outcome ABORTED = new Outcome(Kind.FAILED, Errors.TRANSACTION_ABORTABLE, -1);
+    /** The proxy stopped before the outcome was known. The client may have received a response later. */
+    static final Outcome UNOBSERVED = new Outcome(Kind.INDETERMINATE, Errors.NONE, NO_OFFSET);
 
-    /** Errors with which a broker refuses a batch before it appends it. Others may come when it is in the log. */
-    private static final Set<Errors> BEFORE_APPENDING = Set.of(
+    static final Outcome ABORTED = new Outcome(Kind.FAILED, Errors.TRANSACTION_ABORTABLE, NO_OFFSET);
+
+    /** A broker returns these errors only before it appends a batch. After other errors, the batch may be stored. */
+    private static final Set<Errors> ERRORS_BEFORE_APPEND = Set.of(
             Errors.MESSAGE_TOO_LARGE,
             Errors.RECORD_LIST_TOO_LARGE,
             Errors.INVALID_RECORD,
@@ -41,11 +50,13 @@ record Outcome(Kind kind, Errors error, long offset) {
             Errors.TOPIC_AUTHORIZATION_FAILED,
             Errors.CLUSTER_AUTHORIZATION_FAILED);
 
-    static Outcome of(short errorCode, long offset) {
+    static Outcome of(short errorCode, long baseOffset) {
         Errors error = Errors.forCode(errorCode);
         if (error == Errors.NONE) {
-            return new Outcome(Kind.ACKNOWLEDGED, error, offset);
+            return new Outcome(Kind.ACKNOWLEDGED, error, baseOffset);
         }
-        return new Outcome(BEFORE_APPENDING.contains(error) ? Kind.FAILED : Kind.INDETERMINATE, error, -1);
+
+        Kind kind = ERRORS_BEFORE_APPEND.contains(error) ? Kind.FAILED : Kind.INDETERMINATE;
+        return new Outcome(kind, error, NO_OFFSET);
     }
 }

@@ -5,40 +5,44 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import scripts.lib.clients.witness.TopicIncarnation.Partition;
 
-/** The batches of one request of a producer. */
-record ProduceHandler(List<InFlightBatch> attempts, boolean isAnswered, NamedPartitions named, WitnessLedger ledger)
+/** Records the outcome of each batch in one Produce request. */
+record ProduceHandler(
+        List<InFlightBatch> batches, boolean expectsResponse, NamedPartitions requested, WitnessLedger ledger)
         implements ResponseHandler {
-    /** Notes that they are sent. */
-    static ProduceHandler of(Client client, ProduceRequestData data, Topics topics, WitnessLedger ledger) {
-        NamedPartitions named = new NamedPartitions();
-        List<InFlightBatch> attempts = new ArrayList<>();
-        for (var topic : data.topicData()) {
-            for (var partition : topic.partitionData()) {
-                TopicIncarnation to = named.add(topics, topic.name(), topic.topicId(), partition.index())
-                        .topic();
-                Batch batch = Batch.of(to, partition.index(), data.acks(), (MemoryRecords) partition.records());
-                attempts.add(ledger.send(client, batch, data.transactionalId()));
+    /** Registers the request's batches with the ledger, and returns the handler for the response. */
+    static ProduceHandler onProduce(Client client, ProduceRequestData request, Topics topics, WitnessLedger ledger) {
+        NamedPartitions requested = new NamedPartitions();
+        List<InFlightBatch> batches = new ArrayList<>();
+        for (var topic : request.topicData()) {
+            for (var data : topic.partitionData()) {
+                Partition partition = requested.add(topics, topic.name(), topic.topicId(), data.index());
+                MemoryRecords records = (MemoryRecords) data.records();
+                Batch batch = Batch.parse(partition.topic(), data.index(), request.acks(), records);
+                batches.add(ledger.recordSend(client, batch, request.transactionalId()));
             }
         }
-        return new ProduceHandler(attempts, data.acks() != 0, named, ledger);
+        return new ProduceHandler(batches, request.acks() != 0, requested, ledger);
     }
 
     @Override
-    public void answered(ApiMessage answer) {
-        Map<TopicIncarnation.Partition, Outcome> outcomes = new HashMap<>();
-        for (var topic : ((ProduceResponseData) answer).responses()) {
-            for (var p : topic.partitionResponses()) {
-                outcomes.put(
-                        named.of(topic.name(), topic.topicId(), p.index()), Outcome.of(p.errorCode(), p.baseOffset()));
+    public void onResponse(ApiMessage response) {
+        Map<Partition, Outcome> outcomes = new HashMap<>();
+        for (var topic : ((ProduceResponseData) response).responses()) {
+            for (var result : topic.partitionResponses()) {
+                Partition partition = requested.find(topic.name(), topic.topicId(), result.index());
+                outcomes.put(partition, Outcome.of(result.errorCode(), result.baseOffset()));
             }
         }
-        attempts.forEach(attempt ->
-                ledger.tell(attempt, outcomes.getOrDefault(attempt.batch().place(), Outcome.NONE)));
+
+        for (InFlightBatch sent : batches) {
+            ledger.recordOutcome(sent, outcomes.getOrDefault(sent.batch().topicPartition(), Outcome.NO_RESPONSE));
+        }
     }
 
     @Override
-    public void unanswered() {
-        attempts.forEach(attempt -> ledger.tell(attempt, Outcome.NONE));
+    public void onNoResponse() {
+        batches.forEach(sent -> ledger.recordOutcome(sent, Outcome.NO_RESPONSE));
     }
 }

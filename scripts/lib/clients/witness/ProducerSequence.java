@@ -1,4 +1,7 @@
 package scripts.lib.clients.witness;
 
-/** What an idempotent producer knows a batch by, when it sends it again; of others, the id of the producer is -1. */
-record ProducerSequence(long producerId, short epoch, int sequence) {}
+/** The batch header fields that let a broker recognize a retry from an idempotent producer. */
+record ProducerSequence(long producerId, short epoch, int sequence) {
+    /** The values that a non-idempotent producer sends. */
+    static final ProducerSequence NONE = new ProducerSequence(-1, (short) -1, -1);
+}

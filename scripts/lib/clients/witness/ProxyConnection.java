@@ -22,66 +22,93 @@ import scripts.lib.faults.wire.WireQueue;
 import scripts.lib.faults.wire.WireRequest;
 
 /**
- * One connection of a client, and ours to the broker: a thread for each direction, so that either side can hold up the
- * other as it would without a witness. What cannot be read is passed on as it is.
+ * Forwards traffic between one client connection and its broker connection. Each direction has a blocking thread, so
+ * backpressure works as it would without the proxy. Messages that can't be parsed are forwarded unchanged.
  */
 final class ProxyConnection {
-    /** How long a connection stays silent before it ends: some clients never leave one by themselves. */
-    private static final int SILENT_SECONDS = 60;
+    /** A connection that a fault has stalled is closed after this time, because some clients never time out. */
+    private static final int STALL_TIMEOUT_SECONDS = 60;
 
-    private static final int MOST_UNANSWERED = 100_000;
+    private static final int MAX_PENDING_REQUESTS = 100_000;
 
-    private final Socket near;
-    private final Socket far;
-    private final AddressRewriter addresses;
-    private final RequestDispatcher exchanges;
+    // These are byte positions in a frame, which starts with the size prefix.
+    private static final int REQUEST_API_KEY_POSITION = 4;
+    private static final int REQUEST_VERSION_POSITION = 6;
+    private static final int REQUEST_CORRELATION_ID_POSITION = 8;
+    private static final int RESPONSE_CORRELATION_ID_POSITION = 4;
+
+    private static final int MIN_REQUEST_FRAME_BYTES = REQUEST_CORRELATION_ID_POSITION + Integer.BYTES;
+    private static final int MIN_RESPONSE_FRAME_BYTES = RESPONSE_CORRELATION_ID_POSITION + Integer.BYTES;
+
+    private interface FrameHandler {
+        void handle(ByteBuffer frame) throws IOException;
+    }
+
+    private interface EndOfStreamHandler {
+        void run() throws IOException;
+    }
+
+    private final Socket clientSocket;
+    private final Socket brokerSocket;
+    private final String brokerAddress;
+    private final AddressRewriter addressRewriter;
+    private final RequestDispatcher dispatcher;
     private final WireFaults faults;
-    private final ErrorResponses refusals = new ErrorResponses();
-    private final WireQueue requests;
-    private final String broker;
-    private final Queue<PendingRequest> unanswered = new ConcurrentLinkedQueue<>();
-    /** Holds up a client that asks and asks, and does not read its answers. */
-    private final Semaphore places = new Semaphore(MOST_UNANSWERED);
+    private final ErrorResponses errorResponses = new ErrorResponses();
+    private final WireQueue toBroker;
+    private final Queue<PendingRequest> pendingRequests = new ConcurrentLinkedQueue<>();
+
+    /** Blocks a client that keeps sending requests without reading the responses. */
+    private final Semaphore pendingPermits = new Semaphore(MAX_PENDING_REQUESTS);
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Client client = new Client("", "");
-    /** Whether an answer belonged to no request, so that nothing can be read any more. */
-    private volatile boolean isOpaque;
-    /**
-     * Whether an old client logs in: the tokens of both sides have no headers then, and how many there are depends on
-     * the mechanism. It is over with the first answer to a request.
-     */
-    private volatile boolean hasTokens;
-    /** Whether the broker gets nothing more, and the client no answer to what it still asks. */
-    private boolean isCut;
+
+    /** Set when a response matches no request. From then on, frames are forwarded without being parsed. */
+    private volatile boolean isPassThrough;
 
     /**
-     * @param near the client's connection to us
-     * @param far ours to the broker
+     * Set after a version 0 SaslHandshake. Both sides then exchange raw SASL tokens without headers. The number of
+     * tokens depends on the mechanism, so the flag stays set until the next regular response.
      */
+    private volatile boolean expectsSaslTokens;
+
+    /** Once this is set, new requests aren't forwarded to the broker and get no response. */
+    private boolean discardsRequests;
+
     ProxyConnection(
-            Socket near, Socket far, AddressRewriter addresses, RequestDispatcher exchanges, WireFaults faults) {
-        this.near = near;
-        this.far = far;
-        this.addresses = addresses;
-        this.exchanges = exchanges;
+            Socket clientSocket,
+            Socket brokerSocket,
+            AddressRewriter addressRewriter,
+            RequestDispatcher dispatcher,
+            WireFaults faults) {
+        this.clientSocket = clientSocket;
+        this.brokerSocket = brokerSocket;
+        this.addressRewriter = addressRewriter;
+        this.dispatcher = dispatcher;
         this.faults = faults;
-        InetSocketAddress address = (InetSocketAddress) far.getRemoteSocketAddress();
-        this.broker = address.getHostString() + ":" + address.getPort();
-        this.requests = new WireQueue(far, this::close);
+
+        InetSocketAddress address = (InetSocketAddress) brokerSocket.getRemoteSocketAddress();
+        this.brokerAddress = address.getHostString() + ":" + address.getPort();
+        this.toBroker = new WireQueue(brokerSocket, this::close);
         closed.thenRun(this::closeSockets);
     }
 
-    /** Forwards what both sides say until they are done. */
+    /** Forwards traffic until both directions have finished. */
     void run() throws InterruptedException {
-        Thread answers = new Thread(() -> forward(far, this::answer, this::endAnswers), "witness-answers");
-        answers.setDaemon(true);
-        answers.start();
-        // The broker may still have to read: with acks=0, a producer closes right after its last record.
-        forward(near, this::request, requests::end);
-        // A client that has closed hears no answer, even if the broker gives one: it may send its records again.
-        cut();
-        answers.join();
+        Thread responseThread =
+                new Thread(() -> forward(brokerSocket, this::onResponse, this::onBrokerClosed), "witness-answers");
+        responseThread.setDaemon(true);
+        responseThread.start();
+
+        // When the client closes, the broker connection is only half-closed. An acks=0 producer disconnects right
+        // after its last request, and the broker must still be able to read that request.
+        forward(clientSocket, this::onRequest, toBroker::end);
+
+        // The client can no longer receive responses, even if the broker sends them, so it may retry its records.
+        abandonRequests();
+
+        responseThread.join();
         close();
     }
 
@@ -90,40 +117,36 @@ final class ProxyConnection {
     }
 
     private void closeSockets() {
-        requests.close();
-        for (Socket socket : List.of(near, far)) {
+        toBroker.close();
+        for (Socket socket : List.of(clientSocket, brokerSocket)) {
             try {
                 socket.close();
             } catch (IOException e) {
-                // It is closed as far as it can be.
+                // The other socket still has to be closed.
             }
         }
     }
 
-    private interface Handler {
-        void handle(ByteBuffer message) throws IOException;
-    }
-
-    private interface End {
-        void run() throws IOException;
-    }
-
-    private void forward(Socket from, Handler handler, End end) {
+    private void forward(Socket source, FrameHandler handler, EndOfStreamHandler onEndOfStream) {
         try {
-            Frames frames = new Frames(from.getInputStream());
+            Frames frames = new Frames(source.getInputStream());
             boolean isOpen = true;
             while (isOpen) {
                 isOpen = forwardNext(frames, handler);
             }
-            end.run();
+            onEndOfStream.run();
         } catch (IOException | RuntimeException e) {
-            cut();
-            close(); // either side may end at any time, or say what is no message of Kafka's
+            // Either side may disconnect at any time, or send data that doesn't follow the Kafka protocol.
+            abandonRequests();
+            close();
         }
     }
 
-    /** Forwards a message. While the next one is awaited, nothing holds its memory: it may be large. */
-    private static boolean forwardNext(Frames frames, Handler handler) throws IOException {
+    /**
+     * Forwards one frame, and returns false at the end of the stream. This is a separate method so that no local
+     * variable keeps a large frame alive while the thread waits for the next frame.
+     */
+    private static boolean forwardNext(Frames frames, FrameHandler handler) throws IOException {
         ByteBuffer frame = frames.next();
         if (frame != null) {
             handler.handle(frame);
@@ -131,195 +154,252 @@ final class ProxyConnection {
         return frame != null;
     }
 
-    /** Notes what the client will not hear. It comes before the client can know, and send its records again. */
-    private synchronized void cut() {
-        isCut = true;
-        for (PendingRequest question = next(); question != null; question = next()) {
-            question.end();
+    /**
+     * Records that pending and future requests get no response. Call this before disconnecting the client, so that the
+     * ledger knows about the failure before the client retries on another connection.
+     */
+    private synchronized void abandonRequests() {
+        discardsRequests = true;
+        for (PendingRequest request = pollPending(); request != null; request = pollPending()) {
+            request.abandon();
         }
     }
 
-    /** Returns the request that is answered next, or null. */
-    private PendingRequest next() {
-        PendingRequest question = unanswered.poll();
-        if (question != null) {
-            places.release();
+    /** Removes and returns the oldest pending request, or returns null if no request is pending. */
+    private PendingRequest pollPending() {
+        PendingRequest request = pendingRequests.poll();
+        if (request != null) {
+            pendingPermits.release();
         }
-        return question;
+        return request;
     }
 
-    private void endAnswers() throws IOException {
-        cut();
-        near.shutdownOutput();
+    private void onBrokerClosed() throws IOException {
+        abandonRequests();
+        clientSocket.shutdownOutput();
     }
 
-    // ---- What the client asks ----
-
-    private void request(ByteBuffer frame) throws IOException {
-        boolean isRead = !isOpaque && (!hasTokens || isRequest(frame));
-        if (isRead) {
-            places.acquireUninterruptibly();
-        }
-        RequestAction fate = isRead ? note(frame) : silence();
-        if (fate != null) {
-            requests.send(fate.request(frame), fate.time());
-        }
-    }
-
-    /** Returns whether this is no token: those of Kafka's mechanisms have text where a request has its version. */
-    private static boolean isRequest(ByteBuffer frame) {
-        return frame.remaining() >= 12
-                && ApiKeys.hasId(frame.getShort(4))
-                && ApiKeys.forId(frame.getShort(4)).isVersionSupported(frame.getShort(6));
-    }
-
-    /** Notes a request. Returns what becomes of it, or null if the broker does not get it. */
-    private synchronized RequestAction note(ByteBuffer frame) {
-        ByteBuffer message = frame.slice(4, frame.remaining() - 4);
-        PendingRequest question;
-        try {
-            question = question(message.duplicate());
-        } catch (RuntimeException unreadable) {
-            exchanges.visitors().asked(message.getShort(0), message.getShort(2));
-            question = new PendingRequest(null, (short) 0, message.getInt(4), null, RequestAction.NONE);
-        }
-        // Also for a dropped request that has no answer: what the broker gets instead has one, which breaks the
-        // connection.
-        boolean isAwaited = question.isAnswered() || question.fate().isLast();
-        if (isCut || !isAwaited) {
-            question.end();
-            places.release();
+    private void onRequest(ByteBuffer frame) throws IOException {
+        boolean shouldParse = !isPassThrough && (!expectsSaslTokens || looksLikeRequest(frame));
+        RequestAction action;
+        if (shouldParse) {
+            pendingPermits.acquireUninterruptibly();
+            action = registerRequest(frame);
         } else {
-            unanswered.add(question);
+            action = silenceAction();
         }
-        if (isCut) {
+
+        if (action != null) {
+            toBroker.send(action.request(frame), action.time());
+        }
+    }
+
+    /** Distinguishes a request from a raw SASL token, which contains text in place of a valid API key and version. */
+    private static boolean looksLikeRequest(ByteBuffer frame) {
+        if (frame.remaining() < MIN_REQUEST_FRAME_BYTES) {
+            return false;
+        }
+
+        short apiId = frame.getShort(REQUEST_API_KEY_POSITION);
+        short version = frame.getShort(REQUEST_VERSION_POSITION);
+        return ApiKeys.hasId(apiId) && ApiKeys.forId(apiId).isVersionSupported(version);
+    }
+
+    /** Records a request, and returns how to forward it. Returns null if the request must be discarded. */
+    private synchronized RequestAction registerRequest(ByteBuffer frame) {
+        PendingRequest request;
+        try {
+            request = parseRequest(sliceFrom(frame, Frames.SIZE_PREFIX_BYTES));
+        } catch (RuntimeException unparsable) {
+            short apiId = frame.getShort(REQUEST_API_KEY_POSITION);
+            short version = frame.getShort(REQUEST_VERSION_POSITION);
+            dispatcher.activity().onUnparsableRequest(apiId, version);
+            request = PendingRequest.unparsable(frame.getInt(REQUEST_CORRELATION_ID_POSITION));
+        }
+
+        // A dropped request is queued even with acks=0. The broker receives a substitute request, and the response to
+        // that substitute triggers the disconnect.
+        boolean brokerResponds = request.expectsResponse() || request.action().isLast();
+        if (discardsRequests || !brokerResponds) {
+            request.abandon();
+            pendingPermits.release();
+        } else {
+            pendingRequests.add(request);
+        }
+
+        if (discardsRequests) {
             return null;
         }
-        isCut = question.fate().isLast();
-        return question.fate();
+        discardsRequests = request.action().isLast();
+        return request.action();
     }
 
-    private PendingRequest question(ByteBuffer message) {
+    private PendingRequest parseRequest(ByteBuffer message) {
         RequestHeader header = RequestHeader.parse(message);
-        ByteBuffer bytes = message.slice();
-        Readable body = new ByteBufferAccessor(message);
+        ApiKeys api = header.apiKey();
         short version = header.apiVersion();
+        ByteBuffer bodyBytes = message.slice();
+        Supplier<Readable> body = () -> new ByteBufferAccessor(bodyBytes.duplicate());
+
+        identifyClient(header, body);
+        ResponseHandler handler = dispatcher.dispatch(client, api, version, body.get());
+        errorResponses.note(api, version, body.get());
+
+        boolean expectsResponse = handler == null || handler.expectsResponse();
+        RequestAction action = discardsRequests ? RequestAction.NONE : faultAction(api, version, body, expectsResponse);
+
+        // An injected Metadata error doesn't describe the real topics, so the ledger must not learn from it.
+        if (action.refusal() != null && api == ApiKeys.METADATA) {
+            handler = null;
+        }
+        return new PendingRequest(api, version, header.correlationId(), handler, action);
+    }
+
+    private void identifyClient(RequestHeader header, Supplier<Readable> body) {
         if (header.clientId() != null && !header.clientId().equals(client.id())) {
             client = new Client(header.clientId(), client.software());
         }
+
         if (header.apiKey() == ApiKeys.API_VERSIONS) {
-            var data = new ApiVersionsRequestData(body, version);
-            String software = data.clientSoftwareName() + " " + data.clientSoftwareVersion();
+            var request = new ApiVersionsRequestData(body.get(), header.apiVersion());
+            String software = request.clientSoftwareName() + " " + request.clientSoftwareVersion();
             client = new Client(client.id(), software.strip());
         }
-        ResponseHandler exchange = exchanges.begin(client, header.apiKey(), version, body);
-        refusals.note(header.apiKey(), version, new ByteBufferAccessor(bytes.duplicate()));
-        RequestAction fate =
-                isCut ? RequestAction.NONE : fate(header, bytes, exchange == null || exchange.isAnswered());
-        // What a fault says of topics is not so: nothing is learned from it.
-        if (fate.refusal() != null && header.apiKey() == ApiKeys.METADATA) {
-            exchange = null;
-        }
-        return new PendingRequest(header.apiKey(), version, header.correlationId(), exchange, fate);
     }
 
-    private RequestAction fate(RequestHeader header, ByteBuffer bytes, boolean isAnswered) {
-        ApiKeys api = header.apiKey();
-        short version = header.apiVersion();
-        Supplier<Readable> body = () -> new ByteBufferAccessor(bytes.duplicate());
-        Predicate<Errors> isRefusable = error -> ErrorResponses.isPossible(error, api, version, body.get());
-        return faults.hitting(new WireRequest(api, client.id(), broker, isAnswered, isRefusable))
-                .map(effect -> RequestAction.of(effect, error -> refusals.refuse(error, api, version, body.get())))
+    /** Returns the action of the first fault that matches the request. */
+    private RequestAction faultAction(ApiKeys api, short version, Supplier<Readable> body, boolean expectsResponse) {
+        Predicate<Errors> canReturnError = error -> ErrorResponses.isPossible(error, api, version, body.get());
+        return faults.hitting(new WireRequest(api, client.id(), brokerAddress, expectsResponse, canReturnError))
+                .map(fault -> RequestAction.of(fault, error -> errorResponses.refuse(error, api, version, body.get())))
                 .orElse(RequestAction.NONE);
     }
 
-    // ---- What the broker answers ----
+    /** Returns the action for a response or an unparsed frame. Only a {@code silence} fault can affect those. */
+    private RequestAction silenceAction() {
+        return faults.silencing(new WireRequest(null, client.id(), brokerAddress, true, error -> false))
+                .map(fault -> RequestAction.of(fault, error -> null))
+                .orElse(RequestAction.NONE);
+    }
 
-    private void answer(ByteBuffer frame) throws IOException {
-        awaitSilence();
-        if (hasTokens && !isAnswer(frame)) {
-            WireQueue.write(near.getOutputStream(), frame);
+    private void onResponse(ByteBuffer frame) throws IOException {
+        waitWhileSilenced();
+
+        boolean isSaslToken = expectsSaslTokens && !matchesOldestPending(frame);
+        if (isSaslToken) {
+            sendToClient(frame);
             return;
         }
-        PendingRequest question = isOpaque ? null : next();
-        if (question == null || question.correlation() != frame.getInt(4)) {
-            if (!isOpaque) {
-                places.release(MOST_UNANSWERED);
-            }
-            isOpaque = true;
-            WireQueue.write(near.getOutputStream(), frame);
-        } else if (question.fate().isLast()) {
-            question.end();
-            if (question.fate().kind() != Kind.SWALLOW) {
-                throw new EOFException("a fault breaks the connection");
-            }
-            closed.completeOnTimeout(null, SILENT_SECONDS, TimeUnit.SECONDS);
+
+        PendingRequest request = isPassThrough ? null : pollPending();
+        if (request == null || request.correlationId() != frame.getInt(RESPONSE_CORRELATION_ID_POSITION)) {
+            switchToPassThrough();
+            sendToClient(frame);
+        } else if (request.action().isLast()) {
+            withholdResponse(request);
         } else {
-            WireQueue.write(near.getOutputStream(), answer(question, frame));
+            sendToClient(processResponse(request, frame));
         }
     }
 
-    private boolean isAnswer(ByteBuffer frame) {
-        PendingRequest next = unanswered.peek();
-        return next != null && frame.remaining() >= 8 && frame.getInt(4) == next.correlation();
-    }
-
-    /** Returns what a fault that silences the client makes of a message that cannot be read, or is an answer. */
-    private RequestAction silence() {
-        return faults.silencing(new WireRequest(null, client.id(), broker, true, error -> false))
-                .map(effect -> RequestAction.of(effect, error -> null))
-                .orElse(RequestAction.NONE);
-    }
-
-    private void awaitSilence() throws IOException {
-        RequestAction silence = silence();
-        if (silence == RequestAction.NONE) {
+    private void waitWhileSilenced() throws IOException {
+        RequestAction action = silenceAction();
+        if (action == RequestAction.NONE) {
             return;
         }
+
         try {
-            CompletableFuture.anyOf(silence.time(), closed).get(SILENT_SECONDS, TimeUnit.SECONDS);
+            CompletableFuture.anyOf(action.time(), closed).get(STALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new IOException(e);
         }
     }
 
-    /** Returns what the client is told. */
-    private ByteBuffer answer(PendingRequest question, ByteBuffer frame) {
-        hasTokens = question.api() == ApiKeys.SASL_HANDSHAKE && question.version() == 0;
-        InjectedError refusal = question.fate().refusal();
-        boolean isRead = question.exchange() != null
-                || refusal != null
-                || question.api() == ApiKeys.API_VERSIONS
-                || question.api() != null && AddressRewriter.areIn(question.api(), question.version());
-        if (!isRead) {
+    private boolean matchesOldestPending(ByteBuffer frame) {
+        PendingRequest oldest = pendingRequests.peek();
+        return oldest != null
+                && frame.remaining() >= MIN_RESPONSE_FRAME_BYTES
+                && frame.getInt(RESPONSE_CORRELATION_ID_POSITION) == oldest.correlationId();
+    }
+
+    private void switchToPassThrough() {
+        if (!isPassThrough) {
+            // Responses no longer release permits, so unblock the request thread now.
+            pendingPermits.release(MAX_PENDING_REQUESTS);
+        }
+        isPassThrough = true;
+    }
+
+    /** A {@code drop} fault closes the connection immediately. A {@code swallow} fault leaves it open but stalled. */
+    private void withholdResponse(PendingRequest request) throws EOFException {
+        request.abandon();
+        if (request.action().kind() != Kind.SWALLOW) {
+            throw new EOFException("a fault breaks the connection");
+        }
+        closed.completeOnTimeout(null, STALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void sendToClient(ByteBuffer frame) throws IOException {
+        WireQueue.write(clientSocket.getOutputStream(), frame);
+    }
+
+    /** Records and rewrites a response as needed, and returns the frame to send to the client. */
+    private ByteBuffer processResponse(PendingRequest request, ByteBuffer frame) {
+        expectsSaslTokens = request.api() == ApiKeys.SASL_HANDSHAKE && request.version() == 0;
+        if (!needsParsedResponse(request)) {
             return frame;
         }
-        int begin = question.api().responseHeaderVersion(question.version()) >= 1 ? 9 : 8; // brokers send no tags there
-        boolean isOfBroker = refusal == null || refusal.needsBroker();
-        ApiMessage answer = question.api().messageType.newResponse();
+
+        InjectedError injectedError = request.action().refusal();
+        int bodyPosition = responseBodyPosition(request);
+        boolean usesBrokerResponse = injectedError == null || injectedError.needsBroker();
+        ApiMessage response = request.api().messageType.newResponse();
         try {
-            if (isOfBroker) {
-                answer.read(new ByteBufferAccessor(frame.slice(begin, frame.remaining() - begin)), question.version());
+            if (usesBrokerResponse) {
+                response.read(new ByteBufferAccessor(sliceFrom(frame, bodyPosition)), request.version());
             }
-        } catch (RuntimeException unreadable) {
-            question.end();
+        } catch (RuntimeException unparsable) {
+            request.abandon();
             return frame;
         }
-        if (answer instanceof MetadataResponseData metadata) {
+
+        if (response instanceof MetadataResponseData metadata) {
             faults.learn(metadata);
         }
-        if (refusal != null) {
-            answer = refusal.answer().apply(answer);
+        if (injectedError != null) {
+            response = injectedError.answer().apply(response);
         }
-        if (question.exchange() != null) {
-            question.exchange().answered(answer);
+        if (request.handler() != null) {
+            request.handler().onResponse(response);
         }
-        boolean isChanged =
-                answer instanceof ApiVersionsResponseData offer ? WireApis.limit(offer) : addresses.replace(answer);
-        if (refusal == null && !isChanged) {
+
+        boolean isRewritten = response instanceof ApiVersionsResponseData versions
+                ? WireApis.limit(versions)
+                : addressRewriter.rewrite(response);
+        if (injectedError == null && !isRewritten) {
             return frame;
         }
-        ByteBuffer header = ByteBuffer.allocate(begin).putInt(4, question.correlation());
-        return InjectedError.framed(header, answer, refusal == null ? question.version() : refusal.version());
+
+        ByteBuffer header = ByteBuffer.allocate(bodyPosition);
+        header.putInt(RESPONSE_CORRELATION_ID_POSITION, request.correlationId());
+        short version = injectedError == null ? request.version() : injectedError.version();
+        return InjectedError.framed(header, response, version);
+    }
+
+    private static boolean needsParsedResponse(PendingRequest request) {
+        return request.handler() != null
+                || request.action().refusal() != null
+                || request.api() == ApiKeys.API_VERSIONS
+                || (request.api() != null && AddressRewriter.mayContainAddresses(request.api(), request.version()));
+    }
+
+    /** A flexible header ends with tagged fields. Brokers never send any, so that section is a single zero byte. */
+    private static int responseBodyPosition(PendingRequest request) {
+        boolean isFlexible = request.api().responseHeaderVersion(request.version()) >= 1;
+        return isFlexible ? MIN_RESPONSE_FRAME_BYTES + 1 : MIN_RESPONSE_FRAME_BYTES;
+    }
+
+    private static ByteBuffer sliceFrom(ByteBuffer frame, int position) {
+        return frame.slice(position, frame.remaining() - position);
     }
 }

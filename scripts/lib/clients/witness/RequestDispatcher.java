@@ -4,9 +4,9 @@ import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.protocol.Readable;
 
-/** Knows which requests matter together with their answers, and where both are noted. */
+/** Records the requests that affect the ledger, and chooses the handler for each response. */
 record RequestDispatcher(
-        ClientActivity visitors, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits) {
+        ClientActivity activity, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits) {
     RequestDispatcher(WitnessLedger ledger) {
         this(
                 new ClientActivity(),
@@ -16,52 +16,61 @@ record RequestDispatcher(
                 new CommitTracker(ledger.topics, ledger.consumers, ledger.transactions));
     }
 
-    /** Returns the exchange that a request begins, or null. @param body is read to its end, or not at all */
-    ResponseHandler begin(Client client, ApiKeys api, short version, Readable body) {
-        visitors.asked(client, api);
+    /**
+     * Returns the handler for the request's response, or null if the response doesn't affect the ledger.
+     *
+     * @param body the request body, which is either consumed completely or left untouched
+     */
+    ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body) {
+        activity.onRequest(client, api);
+
         return switch (api) {
-            case METADATA -> beginOf(new MetadataRequestData(body, version));
-            case PRODUCE -> ProduceHandler.of(client, new ProduceRequestData(body, version), topics, ledger);
-            case FETCH -> fetches.begin(client, new FetchRequestData(body, version));
-            case OFFSET_FETCH -> commits.begin(client, new OffsetFetchRequestData(body, version));
-            case OFFSET_COMMIT -> commits.begin(client, new OffsetCommitRequestData(body, version));
-            case TXN_OFFSET_COMMIT -> commits.begin(client, new TxnOffsetCommitRequestData(body, version));
-            case INIT_PRODUCER_ID -> beginOf(new InitProducerIdRequestData(body, version));
-            case END_TXN -> endOf(new EndTxnRequestData(body, version));
+            case METADATA -> onMetadata(new MetadataRequestData(body, version));
+            case PRODUCE -> ProduceHandler.onProduce(client, new ProduceRequestData(body, version), topics, ledger);
+            case FETCH -> fetches.onFetch(client, new FetchRequestData(body, version));
+            case OFFSET_FETCH -> commits.onOffsetFetch(client, new OffsetFetchRequestData(body, version));
+            case OFFSET_COMMIT -> commits.onOffsetCommit(client, new OffsetCommitRequestData(body, version));
+            case TXN_OFFSET_COMMIT -> commits.onTxnOffsetCommit(client, new TxnOffsetCommitRequestData(body, version));
+            case INIT_PRODUCER_ID -> onInitProducerId(new InitProducerIdRequestData(body, version));
+            case END_TXN -> onEndTxn(new EndTxnRequestData(body, version));
             case DELETE_RECORDS ->
                 new DeleteRecordsHandler(new DeleteRecordsRequestData(body, version), topics, ledger);
             default -> null;
         };
     }
 
-    private ResponseHandler beginOf(MetadataRequestData question) {
-        return answer -> topics.learn((MetadataResponseData) answer, question.allowAutoTopicCreation());
+    private ResponseHandler onMetadata(MetadataRequestData request) {
+        return response -> topics.onMetadata((MetadataResponseData) response, request.allowAutoTopicCreation());
     }
 
-    /** A producer that begins with a transactional id aborts what another with it has left open. */
-    private ResponseHandler beginOf(InitProducerIdRequestData begin) {
-        if (begin.transactionalId() == null) {
+    /** Initializing a transactional ID aborts any transaction that an earlier producer left open under that ID. */
+    private ResponseHandler onInitProducerId(InitProducerIdRequestData request) {
+        if (request.transactionalId() == null) {
             return null;
         }
-        return answer -> {
-            var given = (InitProducerIdResponseData) answer;
-            if (given.errorCode() != Errors.NONE.code()) {
+
+        return response -> {
+            var assigned = (InitProducerIdResponseData) response;
+            if (assigned.errorCode() != Errors.NONE.code()) {
                 return;
             }
             ledger.transactions
-                    .abortedBy(begin.transactionalId(), given.producerId(), given.producerEpoch())
-                    .forEach(transaction -> ledger.end(transaction, false));
+                    .abortedBy(request.transactionalId(), assigned.producerId(), assigned.producerEpoch())
+                    .forEach(transaction -> ledger.endTransaction(transaction, Transaction.State.ABORTED));
         };
     }
 
-    private ResponseHandler endOf(EndTxnRequestData end) {
-        Transaction transaction = ledger.transactions.of(end.transactionalId(), end.producerId(), end.producerEpoch());
-        if (end.committed()) {
-            ledger.mayCommit(transaction);
+    private ResponseHandler onEndTxn(EndTxnRequestData request) {
+        Transaction transaction = ledger.transactions.getOrStart(
+                request.transactionalId(), request.producerId(), request.producerEpoch());
+        if (request.committed()) {
+            ledger.recordCommitRequest(transaction);
         }
-        return answer -> {
-            if (((EndTxnResponseData) answer).errorCode() == Errors.NONE.code()) {
-                ledger.end(transaction, end.committed());
+
+        Transaction.State finalState = request.committed() ? Transaction.State.COMMITTED : Transaction.State.ABORTED;
+        return response -> {
+            if (((EndTxnResponseData) response).errorCode() == Errors.NONE.code()) {
+                ledger.endTransaction(transaction, finalState);
             }
         };
     }

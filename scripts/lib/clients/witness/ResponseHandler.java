@@ -2,16 +2,16 @@ package scripts.lib.clients.witness;
 
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** A request that matters together with its answer. */
+/** Records the response to one request. */
 interface ResponseHandler {
-    /** Returns whether the client waits for an answer. */
-    default boolean isAnswered() {
+    /** Returns false if the broker won't respond, as with acks=0. */
+    default boolean expectsResponse() {
         return true;
     }
 
-    /** Notes what the client is told. */
-    void answered(ApiMessage answer);
+    /** Receives the response that the client will see, including any injected error. */
+    void onResponse(ApiMessage response);
 
-    /** Notes that the client will not hear an answer, or that it cannot be read. */
-    default void unanswered() {}
+    /** Called if the client won't receive a response, or if the proxy can't parse it. */
+    default void onNoResponse() {}
 }

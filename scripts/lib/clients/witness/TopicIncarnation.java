@@ -1,15 +1,20 @@
 package scripts.lib.clients.witness;
 
 /**
- * One of the topics that have, or had, a name: it may be deleted and made again. There is one object for each, so that
- * it can be compared by identity.
+ * One topic from its creation to its deletion. A topic that is recreated under the same name is a new incarnation.
+ * {@link Topics} creates one instance per incarnation, so instances can be compared by identity.
  */
 final class TopicIncarnation {
+    record Partition(TopicIncarnation topic, int number) {
+        @Override
+        public String toString() {
+            return topic.name + "-" + number;
+        }
+    }
+
     final String name;
-    /** Null: not known yet, or never. */
     private volatile String id;
-    /** How many partitions clients know of. */
-    private volatile int partitions;
+    private volatile int partitionCount;
 
     TopicIncarnation(String name, String id) {
         this.name = name;
@@ -20,28 +25,22 @@ final class TopicIncarnation {
         return name;
     }
 
+    /** Returns the topic ID, or null if it is unknown. */
     String id() {
         return id;
     }
 
-    int partitions() {
-        return partitions;
-    }
-
-    /** Notes its id, which clients of older versions do not learn. */
-    void is(String id) {
+    /** The ID may become known only later, because older protocol versions don't include it. */
+    void setId(String id) {
         this.id = id;
     }
 
-    void has(int partitions) {
-        this.partitions = Math.max(this.partitions, partitions);
+    /** Returns the highest partition count that clients have seen in metadata. */
+    int partitionCount() {
+        return partitionCount;
     }
 
-    /** A partition of a topic. */
-    record Partition(TopicIncarnation topic, int number) {
-        @Override
-        public String toString() {
-            return topic.name + "-" + number;
-        }
+    void updatePartitionCount(int count) {
+        partitionCount = Math.max(partitionCount, count);
     }
 }

@@ -8,89 +8,100 @@ import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.core.events.EventFields;
 
 /**
- * The topics that clients name, or have the ids of: newer clients send only the id with records. They learn it from
- * metadata, which passes here; older ones never do, so that the cluster is asked.
+ * Resolves the topic names and IDs in requests. Newer clients send only topic IDs, which the proxy maps to names by
+ * reading Metadata responses. Older clients never see topic IDs, so the proxy has to query the cluster for them.
  */
 final class Topics {
-    private final MetadataLookup cluster;
+    private final MetadataLookup lookup;
     private final Map<String, TopicIncarnation> byId = new ConcurrentHashMap<>();
-    /** By name, the latest. */
-    private final Map<String, TopicIncarnation> byName = new ConcurrentHashMap<>();
-    /** Topics that were not there when a client asked for them, in a way that makes them. */
-    private final Set<String> missed = ConcurrentHashMap.newKeySet();
+    private final Map<String, TopicIncarnation> latestByName = new ConcurrentHashMap<>();
 
-    private final Set<String> made = ConcurrentHashMap.newKeySet();
+    /** Topics that didn't exist when a client requested their metadata with auto-creation allowed. */
+    private final Set<String> awaitingCreation = ConcurrentHashMap.newKeySet();
 
-    Topics(MetadataLookup cluster) {
-        this.cluster = cluster;
+    /** Topics that appeared after such a request. */
+    private final Set<String> createdAfterRequest = ConcurrentHashMap.newKeySet();
+
+    Topics(MetadataLookup lookup) {
+        this.lookup = lookup;
     }
 
-    /** @param makesTopics whether a broker that makes topics makes one that was asked for and is not there */
-    void learn(MetadataResponseData metadata, boolean makesTopics) {
+    /** @param allowsAutoCreation whether the Metadata request allowed the broker to create missing topics */
+    void onMetadata(MetadataResponseData metadata, boolean allowsAutoCreation) {
         for (var topic : metadata.topics()) {
             if (topic.name() == null) {
                 continue;
             }
+
             if (topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code()) {
-                if (makesTopics && missed.add(topic.name())) {
-                    cluster.makesTopics();
+                if (allowsAutoCreation && awaitingCreation.add(topic.name())) {
+                    // Start the lookup now, so that its result is ready when the topic appears.
+                    lookup.autoCreatesTopics();
                 }
                 continue;
             }
-            if (missed.remove(topic.name())) {
-                made.add(topic.name());
+
+            if (awaitingCreation.remove(topic.name())) {
+                createdAfterRequest.add(topic.name());
             }
-            topic(topic.name(), topic.topicId()).has(topic.partitions().size());
+            TopicIncarnation incarnation = resolve(topic.name(), topic.topicId());
+            incarnation.updatePartitionCount(topic.partitions().size());
         }
     }
 
-    /** Returns whether a client's question has made a topic. */
-    boolean isMadeByAsking(TopicIncarnation topic) {
-        return made.contains(topic.name) && cluster.makesTopics();
+    /** Returns true if a client's Metadata request caused the broker to create the topic. */
+    boolean wasAutoCreated(TopicIncarnation topic) {
+        return createdAfterRequest.contains(topic.name) && lookup.autoCreatesTopics();
     }
 
-    /** Returns the topic that a client means: it names it, or has its id. */
-    TopicIncarnation topic(String name, Uuid id) {
+    /** Finds a topic by ID, or by name if the ID is zero. An unknown topic is registered. */
+    TopicIncarnation resolve(String name, Uuid id) {
         boolean hasId = !id.equals(Uuid.ZERO_UUID);
-        TopicIncarnation known = hasId ? byId.get(id.toString()) : byName.get(name);
-        return known == null ? newTopic(name, hasId ? id.toString() : null) : known;
+        TopicIncarnation known = hasId ? byId.get(id.toString()) : latestByName.get(name);
+        if (known != null) {
+            return known;
+        }
+        return register(name, hasId ? id.toString() : null);
     }
 
-    private synchronized TopicIncarnation newTopic(String name, String id) {
+    private synchronized TopicIncarnation register(String name, String id) {
         if (id == null) {
-            return byName.computeIfAbsent(name, n -> new TopicIncarnation(n, null));
+            return latestByName.computeIfAbsent(name, unused -> new TopicIncarnation(name, null));
         }
         if (byId.containsKey(id)) {
             return byId.get(id);
         }
-        String known = name == null || name.isEmpty() ? id : name;
-        TopicIncarnation latest = byName.get(known);
-        // One whose id was not known yet is this one, unless the cluster has said otherwise.
-        boolean isSame =
-                latest != null && Objects.requireNonNullElse(id(latest), id).equals(id);
-        TopicIncarnation topic = isSame ? latest : new TopicIncarnation(known, id);
-        topic.is(id);
+
+        // A topic that is known only by name adopts this ID, unless the cluster has reported a different ID for it.
+        String nameOrId = name == null || name.isEmpty() ? id : name;
+        TopicIncarnation latest = latestByName.get(nameOrId);
+        boolean isSameTopic = latest != null
+                && Objects.requireNonNullElse(lookUpId(latest), id).equals(id);
+        TopicIncarnation topic = isSameTopic ? latest : new TopicIncarnation(nameOrId, id);
+
+        topic.setId(id);
         byId.put(id, topic);
-        byName.put(known, topic);
+        latestByName.put(nameOrId, topic);
         return topic;
     }
 
     TopicIncarnation.Partition partition(String name, Uuid id, int partition) {
-        return new TopicIncarnation.Partition(topic(name, id), partition);
+        return new TopicIncarnation.Partition(resolve(name, id), partition);
     }
 
-    /** Returns a topic's id; null: not known yet, or never. */
-    String id(TopicIncarnation topic) {
+    /** Returns the topic's ID. If the ID is unknown, this starts a background lookup and returns null. */
+    String lookUpId(TopicIncarnation topic) {
         if (topic.id() == null) {
-            topic.is(cluster.topicId(topic.name));
+            topic.setId(lookup.topicId(topic.name));
         }
         return topic.id();
     }
 
-    /** Adds to a line of the ledger which partition it is about. */
-    EventFields describe(EventFields line, TopicIncarnation.Partition partition) {
+    /** Adds the fields that identify a partition to a ledger line, and returns the line. */
+    EventFields addPartitionFields(EventFields line, TopicIncarnation.Partition partition) {
         line.with("topic", partition.topic().name).with("partition", partition.number());
-        String id = id(partition.topic());
+
+        String id = lookUpId(partition.topic());
         return id == null ? line : line.with("topicId", id);
     }
 }

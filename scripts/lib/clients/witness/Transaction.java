@@ -3,22 +3,23 @@ package scripts.lib.clients.witness;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A transaction as it passes. What was acknowledged in it counts when its end is known. */
+/** A transaction as the proxy observes it. Its acknowledged records are written to the ledger when it ends. */
 final class Transaction {
-    private final long producerId;
-    private final short epoch;
-    /** What is to be noted when its end is known. */
-    final List<Runnable> atEnd = new ArrayList<>();
-    /** Whether its client has asked for it to be committed. It may be so from then on, whatever is answered. */
-    volatile boolean isBeingCommitted;
-
-    private volatile State state = State.OPEN;
-
     enum State {
         OPEN,
         COMMITTED,
         ABORTED
     }
+
+    private final long producerId;
+    private final short epoch;
+    private volatile State state = State.OPEN;
+
+    /** The ledger writes that have to wait for the result of the transaction. */
+    final List<Runnable> deferredWrites = new ArrayList<>();
+
+    /** Once the client has requested a commit, the transaction may be committed regardless of the response. */
+    volatile boolean isCommitRequested;
 
     Transaction(long producerId, short epoch) {
         this.producerId = producerId;
@@ -29,16 +30,19 @@ final class Transaction {
         return state;
     }
 
-    void end(boolean isCommitted) {
-        state = isCommitted ? State.COMMITTED : State.ABORTED;
+    void end(State finalState) {
+        state = finalState;
     }
 
-    /** Returns whether a producer that takes over the transactional id ends it. Answers may come in another order. */
-    boolean isBefore(long nextProducerId, short nextEpoch) {
-        return producerId != nextProducerId || epoch < nextEpoch;
+    /**
+     * Returns true if the given producer fences this transaction's producer. The epochs have to be compared, because a
+     * delayed InitProducerId response can arrive after a newer producer has started a transaction.
+     */
+    boolean isFencedBy(long newProducerId, short newEpoch) {
+        return producerId != newProducerId || epoch < newEpoch;
     }
 
-    boolean isOf(long producerId, short epoch) {
+    boolean belongsTo(long producerId, short epoch) {
         return this.producerId == producerId && this.epoch == epoch;
     }
 }

@@ -2,43 +2,47 @@ package scripts.lib.clients.witness;
 
 import java.util.*;
 
-/** The transactions that are open. A producer may have several in a row under the same id and epoch. */
+/** Tracks the open transactions. A producer may run several transactions in a row with the same ID and epoch. */
 final class Transactions {
-    private final Map<String, List<Transaction>> open = new HashMap<>();
+    private final Map<String, List<Transaction>> openByTransactionalId = new HashMap<>();
 
-    /** Returns the transaction that a request belongs to. @param id the transactional one */
-    synchronized Transaction of(String id, long producerId, short epoch) {
-        List<Transaction> ofId = open.computeIfAbsent(id, i -> new ArrayList<>(1));
-        for (Transaction transaction : ofId) {
-            if (transaction.isOf(producerId, epoch)) {
+    /** Returns the producer's open transaction, and starts one if necessary. */
+    synchronized Transaction getOrStart(String transactionalId, long producerId, short epoch) {
+        List<Transaction> open = openByTransactionalId.computeIfAbsent(transactionalId, id -> new ArrayList<>(1));
+        for (Transaction transaction : open) {
+            if (transaction.belongsTo(producerId, epoch)) {
                 return transaction;
             }
         }
-        Transaction begun = new Transaction(producerId, epoch);
-        ofId.add(begun);
-        return begun;
+
+        Transaction started = new Transaction(producerId, epoch);
+        open.add(started);
+        return started;
     }
 
-    /** Returns those that end when a producer takes over the id: not those that may be committed already. */
-    synchronized List<Transaction> abortedBy(String id, long producerId, short epoch) {
-        return open.getOrDefault(id, List.of()).stream()
-                .filter(transaction -> transaction.isBefore(producerId, epoch) && !transaction.isBeingCommitted)
+    /**
+     * Returns the transactions that are certainly aborted when the given producer takes over the transactional ID. This
+     * excludes transactions with a requested commit, because the commit may have succeeded.
+     */
+    synchronized List<Transaction> abortedBy(String transactionalId, long producerId, short epoch) {
+        return openByTransactionalId.getOrDefault(transactionalId, List.of()).stream()
+                .filter(transaction -> transaction.isFencedBy(producerId, epoch) && !transaction.isCommitRequested)
                 .toList();
     }
 
-    /** Ends a transaction. Returns whether it was open. */
-    synchronized boolean end(Transaction transaction, boolean isCommitted) {
+    /** Ends the transaction, and returns false if it had already ended. */
+    synchronized boolean end(Transaction transaction, Transaction.State finalState) {
         if (transaction.state() != Transaction.State.OPEN) {
             return false;
         }
-        transaction.end(isCommitted);
-        open.values().forEach(ofId -> ofId.remove(transaction));
-        open.values().removeIf(List::isEmpty);
+
+        transaction.end(finalState);
+        openByTransactionalId.values().forEach(open -> open.remove(transaction));
+        openByTransactionalId.values().removeIf(List::isEmpty);
         return true;
     }
 
-    /** Returns those whose end is not known. */
-    synchronized List<Transaction> open() {
-        return open.values().stream().flatMap(List::stream).toList();
+    synchronized List<Transaction> allOpen() {
+        return openByTransactionalId.values().stream().flatMap(List::stream).toList();
     }
 }

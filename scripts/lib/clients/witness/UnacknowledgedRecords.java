@@ -3,68 +3,72 @@ package scripts.lib.clients.witness;
 import java.util.*;
 
 /**
- * Records that a client has sent, and that were not acknowledged: each may come again, and then keeps its sequence. A
- * client may choose another partition for it then. Of equal records, one of the same partition is meant, if there is
- * one.
+ * Maps the checksums of unacknowledged records to their ledger sequence numbers, so that a retry gets the same number
+ * as the first attempt. A client may retry a record on a different partition. If several records have the same
+ * checksum, a record from the same partition is preferred.
  */
 final class UnacknowledgedRecords {
-    /** So many equal records are looked through for one of the same partition. */
-    private static final int MOST_COMPARED = 64;
+    /** Ledger sequence numbers start at 1. */
+    static final int NOT_FOUND = 0;
+
+    /** Limits the search for a matching partition among records with the same checksum. */
+    private static final int MAX_CANDIDATES = 64;
 
     private record Sent(int partition, int sequence) {}
 
-    private final Map<Long, Deque<Sent>> records;
+    private final Map<Long, Deque<Sent>> byChecksum;
 
-    /** @param most what is older was given up by the client, and takes no memory any more */
-    UnacknowledgedRecords(int most) {
-        records = new LinkedHashMap<>() {
+    /** @param maxChecksums limits memory use by evicting the oldest records, which the client has likely given up */
+    UnacknowledgedRecords(int maxChecksums) {
+        byChecksum = new LinkedHashMap<>() {
             @Override
             protected boolean removeEldestEntry(Map.Entry<Long, Deque<Sent>> eldest) {
-                return size() > most;
+                return size() > maxChecksums;
             }
         };
     }
 
     void clear() {
-        records.clear();
+        byChecksum.clear();
     }
 
     boolean isEmpty() {
-        return records.isEmpty();
+        return byChecksum.isEmpty();
     }
 
-    void add(long record, int partition, int sequence) {
-        records.computeIfAbsent(record, r -> new ArrayDeque<>(1)).add(new Sent(partition, sequence));
+    void add(long checksum, int partition, int sequence) {
+        byChecksum.computeIfAbsent(checksum, unused -> new ArrayDeque<>(1)).add(new Sent(partition, sequence));
     }
 
-    boolean has(long record, int partition, int sequence) {
-        return records.getOrDefault(record, new ArrayDeque<>(0)).contains(new Sent(partition, sequence));
+    boolean contains(long checksum, int partition, int sequence) {
+        return byChecksum.getOrDefault(checksum, new ArrayDeque<>(0)).contains(new Sent(partition, sequence));
     }
 
-    /** Returns the sequence of a record that comes again, and removes it; 0: there is none. */
-    int take(long record, int partition) {
-        Deque<Sent> equal = records.isEmpty() ? null : records.get(record);
-        if (equal == null) {
-            return 0;
+    /** Removes the best match for a retried record, and returns its sequence number or {@link #NOT_FOUND}. */
+    int take(long checksum, int partition) {
+        Deque<Sent> candidates = byChecksum.isEmpty() ? null : byChecksum.get(checksum);
+        if (candidates == null) {
+            return NOT_FOUND;
         }
-        Sent meant = equal.stream()
-                .limit(MOST_COMPARED)
+
+        Sent match = candidates.stream()
+                .limit(MAX_CANDIDATES)
                 .filter(sent -> sent.partition == partition)
                 .findFirst()
-                .orElse(equal.peek());
-        remove(record, meant);
-        return meant.sequence;
+                .orElse(candidates.peek());
+        remove(checksum, match);
+        return match.sequence;
     }
 
-    void remove(long record, int partition, int sequence) {
-        remove(record, new Sent(partition, sequence));
+    void remove(long checksum, int partition, int sequence) {
+        remove(checksum, new Sent(partition, sequence));
     }
 
-    /** Those that are removed are near the first: clients send in order. */
-    private void remove(long record, Sent sent) {
-        Deque<Sent> equal = records.get(record);
-        if (equal != null && equal.remove(sent) && equal.isEmpty()) {
-            records.remove(record);
+    /** The linear search is cheap, because clients send in order and the entry is near the front of the queue. */
+    private void remove(long checksum, Sent sent) {
+        Deque<Sent> candidates = byChecksum.get(checksum);
+        if (candidates != null && candidates.remove(sent) && candidates.isEmpty()) {
+            byChecksum.remove(checksum);
         }
     }
 }

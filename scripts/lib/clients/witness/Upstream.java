@@ -10,58 +10,63 @@ import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 
-/** How the witness connects to brokers: as a client with these properties would, in plain text or by TLS. */
+/** Opens the proxy's connections to the brokers, with TLS if the client configuration requires it. */
 public final class Upstream {
-    private static final int CONNECT_MS = 10_000;
+    private static final int CONNECT_TIMEOUT_MS = 10_000;
 
-    private final List<Node> bootstrap;
-    private final DefaultSslEngineFactory tls;
-    private final String identification;
+    private final List<Node> bootstrapServers;
+    private final String endpointIdentificationAlgorithm;
 
-    /** @param client the properties of a client of the cluster */
-    public Upstream(List<Node> bootstrap, Properties client) {
-        this.bootstrap = bootstrap;
-        AdminClientConfig config = new AdminClientConfig(client);
-        this.identification = config.getString("ssl.endpoint.identification.algorithm");
+    /** This is null if the cluster doesn't use TLS. */
+    private final DefaultSslEngineFactory sslFactory;
+
+    public Upstream(List<Node> bootstrapServers, Properties clientConfig) {
+        this.bootstrapServers = bootstrapServers;
+
+        AdminClientConfig config = new AdminClientConfig(clientConfig);
+        this.endpointIdentificationAlgorithm = config.getString("ssl.endpoint.identification.algorithm");
         if (config.getString("security.protocol").endsWith("SSL")) {
-            tls = new DefaultSslEngineFactory();
-            tls.configure(config.values());
+            sslFactory = new DefaultSslEngineFactory();
+            sslFactory.configure(config.values());
         } else {
-            tls = null;
+            sslFactory = null;
         }
     }
 
-    /** Returns a connection to the first of the bootstrap servers that takes one. */
-    Socket connectToAny() throws IOException {
-        IOException last = new ConnectException("no bootstrap server");
-        for (Node node : bootstrap) {
+    /** Connects to the first bootstrap server that accepts the connection. */
+    Socket connectToBootstrap() throws IOException {
+        IOException lastFailure = new ConnectException("no bootstrap server");
+        for (Node node : bootstrapServers) {
             try {
                 return connect(node.host(), node.port());
             } catch (IOException e) {
-                last = e;
+                lastFailure = e;
             }
         }
-        throw last;
+        throw lastFailure;
     }
 
     Socket connect(String host, int port) throws IOException {
         Socket socket = new Socket();
         try {
             socket.setTcpNoDelay(true);
-            socket.connect(new InetSocketAddress(host, port), CONNECT_MS);
-            return tls == null ? socket : encrypted(socket, host, port);
+            socket.connect(new InetSocketAddress(host, port), CONNECT_TIMEOUT_MS);
+            return sslFactory == null ? socket : startTls(socket, host, port);
         } catch (IOException e) {
             socket.close();
             throw e;
         }
     }
 
-    private Socket encrypted(Socket socket, String host, int port) throws IOException {
-        SSLSocket secure = (SSLSocket) tls.sslContext().getSocketFactory().createSocket(socket, host, port, true);
-        SSLParameters parameters = secure.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(identification);
-        secure.setSSLParameters(parameters);
-        secure.startHandshake();
-        return secure;
+    private Socket startTls(Socket socket, String host, int port) throws IOException {
+        SSLSocket tlsSocket =
+                (SSLSocket) sslFactory.sslContext().getSocketFactory().createSocket(socket, host, port, true);
+
+        SSLParameters parameters = tlsSocket.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm(endpointIdentificationAlgorithm);
+        tlsSocket.setSSLParameters(parameters);
+
+        tlsSocket.startHandshake();
+        return tlsSocket;
     }
 }

@@ -13,224 +13,265 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 
 /**
- * Writes what clients were told, so that check-delivery can judge it: of producers in the form of resilient-producer's
- * ledger. docs/ledgers.md describes it. The threads of all connections call it.
+ * Writes the ledger that check-delivery later compares with the log. Producer lines use the same format as the ledger
+ * of resilient-producer, which docs/ledgers.md describes. All connection threads share one instance.
  *
- * <p>What was acknowledged in a transaction counts when the client is told that the transaction is committed.
+ * <p>A transactional record counts as acknowledged only after the broker has confirmed the transaction's commit.
  */
 public final class WitnessLedger implements Closeable {
-    private final long began = System.currentTimeMillis();
-    private final String run = Long.toString(began, Character.MAX_RADIX);
-    private final LedgerLines lines;
-    private final MetadataLookup cluster;
-    /** Returns the time in microseconds since 1970. */
-    private final LongSupplier clock;
-
-    final Topics topics;
-    final Transactions transactions = new Transactions();
-    /** Notes what consumers are told. */
-    final WitnessedConsumers consumers;
-
-    private final List<WitnessedProducer> producers = new ArrayList<>();
-    /** Those that may send something again, the oldest first: a service may make a producer for each request. */
-    private final Deque<WitnessedProducer> active = new ArrayDeque<>();
-    /** By client, topic, producer id and acks: programs may share a name, and kafkajs chooses acks for each send. */
-    private final Map<List<Object>, WitnessedProducer> latest = new HashMap<>();
-    /** Before which offsets programs have deleted records themselves. */
-    private final Map<TopicIncarnation.Partition, Long> deleted = new LinkedHashMap<>();
-    /** Whether clients are left, and not by them: they may still get answers. */
-    private boolean isLeaving;
+    /**
+     * Identifies a producer. The client ID isn't enough, because programs may share an ID, and because kafkajs lets the
+     * application choose acks for each send.
+     */
+    private record ProducerKey(Client client, TopicIncarnation topic, long producerId, short acks) {}
 
     final Cli.Common common;
+    final Topics topics;
+    final Transactions transactions = new Transactions();
+    final WitnessedConsumers consumers;
 
-    /** @param common takes the events */
+    private final long startMs = System.currentTimeMillis();
+    private final String runId = Long.toString(startMs, Character.MAX_RADIX);
+    private final LedgerLines lines;
+    private final MetadataLookup lookup;
+    private final LongSupplier clockUs;
+
+    private final List<WitnessedProducer> producers = new ArrayList<>();
+    private final Map<ProducerKey, WitnessedProducer> producersByKey = new HashMap<>();
+
+    /**
+     * The producers that still hold retry state, oldest first. Idle producers release that state, because a service may
+     * create a new producer for every request.
+     */
+    private final Deque<WitnessedProducer> activeProducers = new ArrayDeque<>();
+
+    /** For each partition, the offset before which clients have deleted records with DeleteRecords. */
+    private final Map<TopicIncarnation.Partition, Long> deletedBefore = new LinkedHashMap<>();
+
+    private boolean isProxyClosing;
+
+    /** @param common receives the events, and provides the settings for metadata lookups */
     public WitnessLedger(Path file, Cli.Common common) throws IOException {
         this(file, common, new MetadataLookup(common), () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
     }
 
-    WitnessLedger(Path file, Cli.Common common, MetadataLookup cluster, LongSupplier clock) throws IOException {
+    /** @param clockUs returns the current time in microseconds since the epoch */
+    WitnessLedger(Path file, Cli.Common common, MetadataLookup lookup, LongSupplier clockUs) throws IOException {
         this.common = common;
-        this.cluster = cluster;
-        this.clock = clock;
+        this.lookup = lookup;
+        this.clockUs = clockUs;
+
         lines = new LedgerLines(file);
-        topics = new Topics(cluster);
-        consumers = new WitnessedConsumers(run, lines, topics);
+        topics = new Topics(lookup);
+        consumers = new WitnessedConsumers(runId, lines, topics);
     }
 
-    /** Returns whether nothing was sent, and nothing was committed that can be judged. */
+    /** Returns true if the ledger contains neither records nor commits to check. */
     public synchronized boolean isEmpty() {
         return producers.isEmpty() && !consumers.mayHaveCommitted();
     }
 
-    /** Notes that a client sends a batch. @param transactionalId or null */
-    synchronized InFlightBatch send(Client client, Batch batch, String transactionalId) {
-        ProducerSequence number = batch.number();
-        WitnessedProducer producer = latest.computeIfAbsent(
-                List.of(client, batch.topic(), number.producerId(), batch.acks()), who -> begin(client, batch));
-        Transaction transaction =
-                transactionalId == null ? null : transactions.of(transactionalId, number.producerId(), number.epoch());
-        return new InFlightBatch(producer, producer.send(batch, clock.getAsLong()), transaction);
+    /**
+     * Registers a batch that a client is sending. Pass the result to {@link #recordOutcome}.
+     *
+     * @param transactionalId null if the producer isn't transactional
+     */
+    synchronized InFlightBatch recordSend(Client client, Batch batch, String transactionalId) {
+        ProducerSequence sequence = batch.producerSequence();
+        ProducerKey key = new ProducerKey(client, batch.topic(), sequence.producerId(), batch.acks());
+        WitnessedProducer producer = producersByKey.computeIfAbsent(key, unused -> addProducer(client, batch));
+
+        Transaction transaction = transactionalId == null
+                ? null
+                : transactions.getOrStart(transactionalId, sequence.producerId(), sequence.epoch());
+        return new InFlightBatch(producer, producer.onSend(batch, clockUs.getAsLong()), transaction);
     }
 
-    private WitnessedProducer begin(Client client, Batch batch) {
+    private WitnessedProducer addProducer(Client client, Batch firstBatch) {
         int number = producers.size() + 1;
-        String acks = batch.acks() < 0 ? "all" : "" + batch.acks();
-        boolean isIdempotent = batch.isIdempotent();
-        TopicIncarnation topic = batch.topic();
-        String topicId = topics.id(topic);
-        EventFields head = new EventFields()
-                .with("ledger", 4)
-                .with("run", run)
-                .with("producer", client.id() + "#" + number)
-                .with("topic", topic.name())
-                .with("acks", acks)
-                .with("idempotent", isIdempotent)
-                .with("software", client.software())
-                .with("began", began);
-        if (topicId != null) {
-            head.with("topicId", topicId);
-        }
-        if (topics.isMadeByAsking(topic)) {
-            head.with("topicMadeByAsking", true);
-        }
-        lines.write(head.with("ts", Instant.now().toString()));
-        WitnessedProducer producer = new WitnessedProducer(number, client.id() + "#" + number, topic);
+        WitnessedProducer producer = new WitnessedProducer(number, client.id() + "#" + number, firstBatch.topic());
+        lines.write(headerLine(producer, client, firstBatch));
         producers.add(producer);
-        while (!active.isEmpty() && active.peek().rests(clock.getAsLong())) {
-            active.remove();
+
+        while (!activeProducers.isEmpty() && activeProducers.peek().releaseIfIdle(clockUs.getAsLong())) {
+            activeProducers.remove();
         }
-        active.add(producer);
-        EventFields start = new EventFields().with("state", "start").with("producer", producer.name);
-        start.with("topic", topic.name).with("software", client.software());
-        common.emit(
-                "producer",
-                start.with("acks", acks).with("idempotent", isIdempotent).toArray());
+        activeProducers.add(producer);
+
+        EventFields event = new EventFields()
+                .with("state", "start")
+                .with("producer", producer.name)
+                .with("topic", producer.topic.name)
+                .with("software", client.software())
+                .with("acks", acksSetting(firstBatch))
+                .with("idempotent", firstBatch.isIdempotent());
+        common.emit("producer", event.toArray());
         return producer;
     }
 
-    /** Notes what a client is told of a batch, or that it will hear nothing. */
-    synchronized void tell(InFlightBatch attempt, Outcome outcome) {
-        Transaction transaction = attempt.transaction();
-        if (outcome == Outcome.NONE && isLeaving) {
-            note(attempt, Outcome.NOT_SEEN);
+    private EventFields headerLine(WitnessedProducer producer, Client client, Batch firstBatch) {
+        EventFields header = new EventFields()
+                .with("ledger", LedgerLines.FORMAT_VERSION)
+                .with("run", runId)
+                .with("producer", producer.name)
+                .with("topic", producer.topic.name)
+                .with("acks", acksSetting(firstBatch))
+                .with("idempotent", firstBatch.isIdempotent())
+                .with("software", client.software())
+                .with("began", startMs);
+
+        String topicId = topics.lookUpId(producer.topic);
+        if (topicId != null) {
+            header.with("topicId", topicId);
+        }
+        if (topics.wasAutoCreated(producer.topic)) {
+            header.with("topicMadeByAsking", true);
+        }
+        return header.with("ts", Instant.now().toString());
+    }
+
+    private static String acksSetting(Batch batch) {
+        return batch.acks() < 0 ? "all" : String.valueOf(batch.acks());
+    }
+
+    /** Records the outcome of a batch. An acknowledgement within an open transaction is deferred until it ends. */
+    synchronized void recordOutcome(InFlightBatch sent, Outcome outcome) {
+        Transaction transaction = sent.transaction();
+        if (outcome == Outcome.NO_RESPONSE && isProxyClosing) {
+            writeOutcome(sent, Outcome.UNOBSERVED);
         } else if (transaction == null || outcome.kind() != Kind.ACKNOWLEDGED) {
-            note(attempt, outcome);
+            writeOutcome(sent, outcome);
         } else if (transaction.state() == Transaction.State.OPEN) {
-            transaction.atEnd.add(() -> note(attempt, inTransaction(transaction, outcome)));
+            transaction.deferredWrites.add(() -> writeOutcome(sent, transactionalOutcome(transaction, outcome)));
         } else {
-            note(attempt, inTransaction(transaction, outcome));
+            writeOutcome(sent, transactionalOutcome(transaction, outcome));
         }
     }
 
-    private static Outcome inTransaction(Transaction transaction, Outcome acknowledged) {
+    private static Outcome transactionalOutcome(Transaction transaction, Outcome acknowledged) {
         return switch (transaction.state()) {
             case COMMITTED -> acknowledged;
             case ABORTED -> Outcome.ABORTED;
-            case OPEN -> Outcome.NOT_SEEN;
+            case OPEN -> Outcome.UNOBSERVED;
         };
     }
 
-    /** Notes that clients are left, which have not closed their connections. */
-    synchronized void leave() {
-        isLeaving = true;
+    /** From now on, a missing response means that the proxy disconnected the client, not that the request failed. */
+    synchronized void onProxyClosing() {
+        isProxyClosing = true;
     }
 
-    /** Notes that a client asks for its transaction to be committed. */
-    synchronized void mayCommit(Transaction transaction) {
-        transaction.isBeingCommitted = true;
-        consumers.mayEndTransaction(transaction);
+    /** Records that the client has sent an EndTxn request to commit the transaction. */
+    synchronized void recordCommitRequest(Transaction transaction) {
+        transaction.isCommitRequested = true;
+        consumers.onTransactionCommitRequested(transaction);
     }
 
-    /** Notes that a client knows the end of a transaction. */
-    synchronized void end(Transaction transaction, boolean isCommitted) {
-        if (!transactions.end(transaction, isCommitted)) {
+    /** Records the confirmed result of a transaction. Repeated calls have no effect. */
+    synchronized void endTransaction(Transaction transaction, Transaction.State finalState) {
+        if (!transactions.end(transaction, finalState)) {
             return;
         }
-        transaction.atEnd.forEach(Runnable::run);
-        consumers.endTransaction(transaction);
+
+        transaction.deferredWrites.forEach(Runnable::run);
+        consumers.onTransactionEnd(transaction);
     }
 
-    /** Notes that a program has deleted records itself. @param before this offset */
-    synchronized void delete(TopicIncarnation.Partition partition, long before) {
-        deleted.merge(partition, before, Math::max);
+    /** Records that a client has deliberately deleted the records before an offset. */
+    synchronized void recordDeletion(TopicIncarnation.Partition partition, long beforeOffset) {
+        deletedBefore.merge(partition, beforeOffset, Math::max);
     }
 
-    private void note(InFlightBatch attempt, Outcome outcome) {
-        attempt.producer().count(attempt.sending(), outcome, clock.getAsLong());
-        emit(attempt, outcome);
-        int[] sequences = attempt.sequences();
-        int from = 0;
-        for (int i = 1; i <= sequences.length; i++) {
-            if (i == sequences.length || sequences[i] != sequences[i - 1] + 1) {
-                lines.write(line(attempt, outcome, from, i));
-                from = i;
+    private void writeOutcome(InFlightBatch sent, Outcome outcome) {
+        sent.producer().onOutcome(sent.attempt(), outcome, clockUs.getAsLong());
+        emitBatchEvent(sent, outcome);
+
+        // A line covers consecutive sequence numbers, so a batch that contains retries may need several lines.
+        int[] sequences = sent.sequences();
+        int start = 0;
+        for (int end = 1; end <= sequences.length; end++) {
+            if (end == sequences.length || sequences[end] != sequences[end - 1] + 1) {
+                lines.write(outcomeLine(sent, outcome, start, end));
+                start = end;
             }
         }
     }
 
-    /** Emits an event for a batch, as resilient-producer does for each record. */
-    private void emit(InFlightBatch attempt, Outcome outcome) {
-        int last = attempt.sequences().length - 1;
-        if (last < 0) {
+    /** Emits one event per batch, in the format that resilient-producer uses for a single record. */
+    private void emitBatchEvent(InFlightBatch sent, Outcome outcome) {
+        int lastIndex = sent.sequences().length - 1;
+        if (lastIndex < 0) {
             return;
         }
+
         EventFields fields =
-                new EventFields().with("seq", attempt.sequences()[last]).with("attempt", 1);
+                new EventFields().with("seq", sent.sequences()[lastIndex]).with("attempt", 1);
         boolean isAcknowledged = outcome.kind() == Kind.ACKNOWLEDGED;
         if (isAcknowledged) {
-            fields.with("offset", outcome.offset() + last).with("records", last + 1);
+            fields.with("offset", outcome.baseOffset() + lastIndex).with("records", lastIndex + 1);
         } else {
-            fields.with("outcome", word(outcome.kind()))
+            fields.with("outcome", outcome.kind().jsonName())
                     .with("error", outcome.error().name())
                     .with("message", "");
         }
-        fields.with("topic", attempt.batch().topic().name())
-                .with("partition", attempt.batch().partition());
-        fields.with("latencyUs", clock.getAsLong() - attempt.waitingSince()).with("producer", attempt.producer().name);
+        fields.with("topic", sent.batch().topic().name())
+                .with("partition", sent.batch().partition())
+                .with("latencyUs", clockUs.getAsLong() - sent.waitStartUs())
+                .with("producer", sent.producer().name);
+
         common.emit(isAcknowledged ? "ack" : "send-error", fields.toArray());
     }
 
-    private static String word(Kind kind) {
-        return kind.name().toLowerCase(Locale.ROOT);
-    }
+    /** Builds the line for the batch's records from index {@code start} (inclusive) to {@code end} (exclusive). */
+    private EventFields outcomeLine(InFlightBatch sent, Outcome outcome, int start, int end) {
+        EventFields line = new EventFields()
+                .with("seq", sent.sequences()[start])
+                .with("count", end - start)
+                .with("partition", sent.batch().partition());
 
-    /** Returns a line for records of a batch whose sequences follow each other. */
-    private EventFields line(InFlightBatch attempt, Outcome outcome, int from, int to) {
-        EventFields line =
-                new EventFields().with("seq", attempt.sequences()[from]).with("count", to - from);
-        line.with("partition", attempt.batch().partition());
         if (outcome.kind() == Kind.ACKNOWLEDGED) {
-            line.with("offset", outcome.offset() + from);
+            line.with("offset", outcome.baseOffset() + start);
         } else {
-            line.with("outcome", word(outcome.kind()));
+            line.with("outcome", outcome.kind().jsonName());
         }
         if (outcome.error() != Errors.NONE) {
             line.with("error", outcome.error().name());
         }
-        if (attempt.sending().hasReusedNumber()) {
+        if (sent.attempt().reusesProducerSequence()) {
             line.with("reusedNumber", true);
         }
-        long now = clock.getAsLong();
-        line.with("at", now).with("latencyUs", now - attempt.sending().at()).with("by", attempt.producer().number);
-        ByteBuffer records = ByteBuffer.allocate((to - from) * Long.BYTES);
-        records.asLongBuffer().put(attempt.batch().records(), from, to - from);
-        return line.with("records", Base64.getEncoder().withoutPadding().encodeToString(records.array()));
+
+        long nowUs = clockUs.getAsLong();
+        return line.with("at", nowUs)
+                .with("latencyUs", nowUs - sent.attempt().sentAtUs())
+                .with("by", sent.producer().number)
+                .with("records", encodeChecksums(sent.batch().checksums(), start, end));
     }
 
-    /** Writes the last lines, without which a ledger counts as cut off. */
+    private static String encodeChecksums(long[] checksums, int start, int end) {
+        ByteBuffer bytes = ByteBuffer.allocate((end - start) * Long.BYTES);
+        bytes.asLongBuffer().put(checksums, start, end - start);
+        return Base64.getEncoder().withoutPadding().encodeToString(bytes.array());
+    }
+
+    /** Writes the end lines and closes the file. Readers treat a ledger without end lines as truncated. */
     @Override
     public synchronized void close() throws IOException {
-        for (Transaction open : transactions.open()) {
-            open.atEnd.forEach(Runnable::run);
+        for (Transaction open : transactions.allOpen()) {
+            open.deferredWrites.forEach(Runnable::run);
         }
-        cluster.end();
-        deleted.forEach((partition, before) ->
-                lines.write(topics.describe(new EventFields().with("deleted", before), partition)));
+
+        // Wait for pending lookups first, so that the remaining lines can include topic IDs.
+        lookup.close();
+
+        deletedBefore.forEach((partition, offset) ->
+                lines.write(topics.addPartitionFields(new EventFields().with("deleted", offset), partition)));
         for (WitnessedProducer producer : producers) {
-            lines.write(producer.end(topics.id(producer.topic)));
+            lines.write(producer.endLine(topics.lookUpId(producer.topic)));
             common.emit("producer", "state", "end", "producer", producer.name, "topic", producer.topic.name);
         }
-        consumers.end();
+        consumers.finish();
+
         lines.close();
     }
 }

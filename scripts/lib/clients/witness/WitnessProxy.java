@@ -11,177 +11,187 @@ import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaults;
 
 /**
- * Takes the connections of clients and forwards them to the brokers that they are meant for. A client is given one
- * address. Where the cluster names its brokers, the witness names itself instead: it opens a port for each broker when
- * it hears of it first, so that no client gets past it.
+ * Accepts client connections and forwards them to the brokers. Clients need only the proxy's bootstrap address. When a
+ * response first mentions a broker, the proxy opens a port for that broker. It advertises that port in place of the
+ * broker's address, so that clients can't bypass the proxy.
  */
 public final class WitnessProxy implements AutoCloseable {
-    private final Upstream upstream;
-    private final RequestDispatcher exchanges;
-    private final WireFaults faults;
-    private final ServerSocket front;
-    /** By the address of a broker, our port for it. */
-    private final Map<String, ServerSocket> ports = new HashMap<>();
+    public static final int MAX_PORT = 65_535;
 
-    private final Set<ProxyConnection> conversations = new HashSet<>();
+    private interface BrokerConnector {
+        Socket connect() throws IOException;
+    }
+
+    private interface SocketTask {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final Upstream upstream;
+    private final RequestDispatcher dispatcher;
+    private final WireFaults faults;
+    private final ServerSocket bootstrapListener;
+    private final Map<String, ServerSocket> listenersByBrokerAddress = new HashMap<>();
+    private final Set<ProxyConnection> connections = new HashSet<>();
 
     /**
-     * Begins to listen. Port 0 stands for any free one; the brokers' ports follow the first.
+     * Starts listening. Each broker gets the next free port above the bootstrap port.
      *
-     * @param ledger notes what clients are told
+     * @param address the bootstrap address, where port 0 selects any free port
      */
     public WitnessProxy(InetSocketAddress address, Upstream upstream, WitnessLedger ledger) {
         this.upstream = upstream;
-        this.exchanges = new RequestDispatcher(ledger);
+        this.dispatcher = new RequestDispatcher(ledger);
         this.faults = new WireFaults(ledger.common);
+
         try {
-            this.front = listen(address, upstream::connectToAny);
-        } catch (IOException | IllegalArgumentException e) { // an unknown host is the latter
-            String place = address.getHostString() + ":" + address.getPort();
-            throw new Cli.Exit(2, "Cannot listen at " + place + ": " + Cli.reason(e) + "; choose another port.");
+            this.bootstrapListener = listen(address, upstream::connectToBootstrap);
+        } catch (IOException | IllegalArgumentException e) { // An unknown host causes an IllegalArgumentException.
+            String hostAndPort = address.getHostString() + ":" + address.getPort();
+            throw new Cli.Exit(
+                    Cli.USAGE, "Cannot listen at " + hostAndPort + ": " + Cli.reason(e) + "; choose another port.");
         }
     }
 
-    /** Returns the port that clients are to be given. */
+    /** Returns the bootstrap port for clients. */
     public int port() {
-        return front.getLocalPort();
+        return bootstrapListener.getLocalPort();
     }
 
-    /** Returns why nothing was sent and no group committed, if that is so. */
-    public String whyNothing() {
-        String address = front.getInetAddress().getHostName() + ":" + port();
-        return exchanges.visitors().reason(address)
-                + exchanges.ledger().consumers.whereTheyWait();
+    /** Explains why the proxy saw neither records nor commits. The text is meaningful only if the ledger is empty. */
+    public String explainEmptyLedger() {
+        String address = bootstrapListener.getInetAddress().getHostName() + ":" + port();
+        return dispatcher.activity().explainEmptyLedger(address)
+                + dispatcher.ledger().consumers.offsetResetHint();
     }
 
-    /** Hurts what passes, until the fault ends by itself, by {@link ActiveWireFault#end()}, or with the proxy. */
+    /** Injects a fault. It stays active until it expires, the caller stops it, or the proxy closes. */
     public ActiveWireFault apply(WireFault fault) {
         return faults.apply(fault);
     }
 
-    interface Connector {
-        Socket connect() throws IOException;
-    }
-
-    private ServerSocket listen(InetSocketAddress address, Connector broker) throws IOException {
-        ServerSocket server = new ServerSocket();
-        server.setReuseAddress(true);
+    private ServerSocket listen(InetSocketAddress address, BrokerConnector connector) throws IOException {
+        ServerSocket listener = new ServerSocket();
+        listener.setReuseAddress(true);
         try {
-            server.bind(address);
+            listener.bind(address);
         } catch (IOException e) {
-            server.close();
+            listener.close();
             throw e;
         }
-        daemon("witness-port-" + server.getLocalPort(), () -> {
+
+        startDaemon("witness-port-" + listener.getLocalPort(), () -> {
             while (true) {
-                Socket client = server.accept();
-                exchanges.visitors().connected();
-                daemon("witness-requests", () -> talk(client, broker));
+                Socket client = listener.accept();
+                dispatcher.activity().onConnect();
+                startDaemon("witness-requests", () -> serve(client, connector));
             }
         });
-        return server;
+        return listener;
     }
 
-    private interface Task {
-        void run() throws IOException, InterruptedException;
-    }
+    private static void startDaemon(String name, SocketTask task) {
+        Runnable runUntilClosed = () -> {
+            try {
+                task.run();
+            } catch (IOException | InterruptedException e) {
+                // The listener or the connection was closed.
+            }
+        };
 
-    private static void daemon(String name, Task task) {
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        task.run();
-                    } catch (IOException | InterruptedException e) {
-                        // The port or the connection was closed.
-                    }
-                },
-                name);
+        Thread thread = new Thread(runUntilClosed, name);
         thread.setDaemon(true);
         thread.start();
     }
 
-    private void talk(Socket client, Connector connector) throws IOException, InterruptedException {
+    private void serve(Socket client, BrokerConnector connector) throws IOException, InterruptedException {
         Socket broker;
         try {
             client.setTcpNoDelay(true);
             broker = connector.connect();
         } catch (IOException e) {
-            client.close(); // what a client sees of a broker that is down
+            // The disconnect shows the client that the broker is down.
+            client.close();
             return;
         }
-        String host = client.getLocalAddress().getHostAddress();
-        AddressRewriter addresses =
-                new AddressRewriter((theirs, port) -> new AddressRewriter.Address(host, portFor(theirs, port)));
-        ProxyConnection conversation = new ProxyConnection(client, broker, addresses, exchanges, faults);
-        synchronized (conversations) {
-            if (front.isClosed()) {
-                conversation.close();
+
+        String proxyHost = client.getLocalAddress().getHostAddress();
+        AddressRewriter rewriter =
+                new AddressRewriter((host, port) -> new AddressRewriter.Address(proxyHost, proxyPortFor(host, port)));
+        ProxyConnection connection = new ProxyConnection(client, broker, rewriter, dispatcher, faults);
+        synchronized (connections) {
+            if (bootstrapListener.isClosed()) {
+                connection.close();
             }
-            conversations.add(conversation);
+            connections.add(connection);
         }
+
         try {
-            conversation.run();
+            connection.run();
         } finally {
-            synchronized (conversations) {
-                conversations.remove(conversation);
-                conversations.notifyAll();
+            synchronized (connections) {
+                connections.remove(connection);
+                connections.notifyAll();
             }
         }
     }
 
-    /** Returns our port for a broker. */
-    private synchronized int portFor(String host, int port) {
-        return ports.computeIfAbsent(host + ":" + port, broker -> listenFor(host, port))
+    private synchronized int proxyPortFor(String brokerHost, int brokerPort) {
+        return listenersByBrokerAddress
+                .computeIfAbsent(brokerHost + ":" + brokerPort, address -> listenForBroker(brokerHost, brokerPort))
                 .getLocalPort();
     }
 
-    private ServerSocket listenFor(String host, int port) {
-        InetAddress at = front.getInetAddress();
-        for (int next = front.getLocalPort() + 1; next < 65_536; next++) {
+    private ServerSocket listenForBroker(String brokerHost, int brokerPort) {
+        InetAddress bindAddress = bootstrapListener.getInetAddress();
+        for (int port = port() + 1; port <= MAX_PORT; port++) {
             try {
-                return listen(new InetSocketAddress(at, next), () -> upstream.connect(host, port));
-            } catch (BindException taken) {
-                // Another program has this port.
+                return listen(new InetSocketAddress(bindAddress, port), () -> upstream.connect(brokerHost, brokerPort));
+            } catch (BindException inUse) {
+                // Try the next port.
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        throw new UncheckedIOException(new BindException("no free port above " + front.getLocalPort()));
+        throw new UncheckedIOException(new BindException("no free port above " + port()));
     }
 
     /**
-     * Waits until the clients have closed their connections, and the brokers have what they sent: with acks=0, a
-     * program ends right after its last record.
+     * Waits until all clients have disconnected and the brokers have read their requests. This matters with acks=0,
+     * because a program can then exit while its last records are still in transit.
      */
-    public void awaitClients(Duration limit) throws InterruptedException {
-        long deadline = System.nanoTime() + limit.toNanos();
-        synchronized (conversations) {
-            while (!conversations.isEmpty()) {
-                long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-                if (left <= 0) {
+    public void awaitClients(Duration timeout) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        synchronized (connections) {
+            while (!connections.isEmpty()) {
+                long remainingMs = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+                if (remainingMs <= 0) {
                     return;
                 }
-                conversations.wait(left);
+                connections.wait(remainingMs);
             }
         }
     }
 
-    /** Ends all connections. What has no answer by then is noted as such. */
+    /** Closes all listeners and connections. Batches that still await a response are recorded as indeterminate. */
     @Override
     public void close() throws IOException, InterruptedException {
-        exchanges.ledger().leave();
-        front.close();
+        dispatcher.ledger().onProxyClosing();
+
+        bootstrapListener.close();
         synchronized (this) {
-            for (ServerSocket port : ports.values()) {
-                port.close();
+            for (ServerSocket listener : listenersByBrokerAddress.values()) {
+                listener.close();
             }
         }
-        synchronized (conversations) {
-            conversations.forEach(ProxyConnection::close);
-            while (!conversations.isEmpty()) {
-                conversations.wait(); // each notes what its client will not hear
+
+        // Wait for each connection to record its pending requests in the ledger.
+        synchronized (connections) {
+            connections.forEach(ProxyConnection::close);
+            while (!connections.isEmpty()) {
+                connections.wait();
             }
         }
+
         faults.end();
     }
 }

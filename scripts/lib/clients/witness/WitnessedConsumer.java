@@ -4,19 +4,19 @@ import java.util.*;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 
-/** Consumers of one name, as seen from outside: the groups they take part in, and what they were delivered. */
+/** The consumers that share one client ID, with their groups and the offsets that were delivered to them. */
 final class WitnessedConsumer {
-    /** The number of its head in the ledger. */
-    final int number;
+    /** Stands in for the group name if the client fetches before it has used any group. */
+    private static final String NO_GROUP = "";
 
-    /** The empty one stands for none. */
-    private final Set<String> groups = new HashSet<>();
+    /** Ledger lines use this number to refer to the consumer's header line. */
+    final int number;
 
     private final LedgerLines lines;
     private final Topics topics;
+    private final Set<String> groups = new HashSet<>();
     private final Map<Partition, GrowingRanges> delivered = new HashMap<>();
-    /** From where on it has asked for records, and got none yet. */
-    private final Map<Partition, Long> waiting = new HashMap<>();
+    private final Map<Partition, Long> offsetsAwaitingRecords = new HashMap<>();
 
     WitnessedConsumer(int number, LedgerLines lines, Topics topics) {
         this.number = number;
@@ -24,50 +24,54 @@ final class WitnessedConsumer {
         this.topics = topics;
     }
 
-    void join(String group) {
+    void addGroup(String group) {
         if (groups.add(group)) {
             lines.write(new EventFields().with("consumer", number).with("group", group));
         }
     }
 
-    /** Returns whether it wants to go on elsewhere than it was. */
-    boolean asksAnew(Partition partition, long offset) {
+    /** Records a fetch. Returns true if it starts at a new position instead of continuing an earlier fetch. */
+    boolean onFetch(Partition partition, long offset) {
         if (groups.isEmpty()) {
-            join("");
+            addGroup(NO_GROUP);
         }
         if (!delivered.containsKey(partition)) {
-            waiting.put(partition, offset);
+            offsetsAwaitingRecords.put(partition, offset);
         }
-        return !delivered.computeIfAbsent(partition, this::ranges).isContinuedAt(offset);
+
+        return delivered.computeIfAbsent(partition, this::newRanges).openIfAbsent(offset);
     }
 
-    void delivered(Partition partition, long first, long next) {
-        waiting.remove(partition);
-        delivered.computeIfAbsent(partition, this::ranges).add(first, next);
+    void onDelivery(Partition partition, long startOffset, long endOffset) {
+        offsetsAwaitingRecords.remove(partition);
+        delivered.computeIfAbsent(partition, this::newRanges).add(startOffset, endOffset);
     }
 
-    Map<Partition, Long> waiting() {
-        return waiting;
+    /** Returns the first fetch offset of each partition that hasn't delivered any records yet. */
+    Map<Partition, Long> offsetsAwaitingRecords() {
+        return offsetsAwaitingRecords;
     }
 
-    boolean hasAskedFor(TopicIncarnation topic) {
+    boolean hasFetched(TopicIncarnation topic) {
         return delivered.keySet().stream().anyMatch(partition -> partition.topic() == topic);
     }
 
-    /** Returns the group that all its fetches are for, if it is known. */
+    /** Returns the client's group if all of its fetches can be attributed to a single group. */
     Optional<String> onlyGroup() {
-        return groups.size() == 1
-                ? groups.stream().filter(group -> !group.isEmpty()).findFirst()
-                : Optional.empty();
+        if (groups.size() != 1) {
+            return Optional.empty();
+        }
+        return groups.stream().filter(group -> !group.isEmpty()).findFirst();
     }
 
-    private GrowingRanges ranges(Partition partition) {
-        return new GrowingRanges((first, next) ->
-                lines.write(topics.describe(new EventFields().with("consumer", number), partition)
-                        .with("delivered", List.of(first, next))));
+    void flush() {
+        delivered.values().forEach(GrowingRanges::flush);
     }
 
-    void write() {
-        delivered.values().forEach(GrowingRanges::write);
+    private GrowingRanges newRanges(Partition partition) {
+        return new GrowingRanges((startOffset, endOffset) -> {
+            EventFields line = topics.addPartitionFields(new EventFields().with("consumer", number), partition);
+            lines.write(line.with("delivered", List.of(startOffset, endOffset)));
+        });
     }
 }

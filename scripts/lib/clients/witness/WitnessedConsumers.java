@@ -2,52 +2,56 @@ package scripts.lib.clients.witness;
 
 import java.time.Instant;
 import java.util.*;
+import java.util.concurrent.TimeUnit;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 
 /**
- * Notes what consumers were delivered and what their groups committed, as ranges of offsets. The threads of all
- * connections call it.
+ * Writes the consumer part of the ledger, which lists the delivered and the committed offset ranges. All connection
+ * threads share one instance.
  *
- * <p>A fetch names no group. It belongs to those groups that a client of its name takes part in.
+ * <p>A Fetch request doesn't name a group, so it is attributed to the groups that use the same client ID.
  */
 final class WitnessedConsumers {
-    private static final long WRITE_NANOS = 60_000_000_000L;
+    private static final long FLUSH_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final String run;
-    private final LedgerLines lines;
-    private final Topics topics;
-    private final Map<String, WitnessedConsumer> consumers = new LinkedHashMap<>();
-    private final Map<String, WitnessedGroup> groups = new LinkedHashMap<>();
-    /** Commits that wait for the end of their transaction. */
-    private final Map<Transaction, List<Commit>> transactions = new HashMap<>();
-
-    private long written = System.nanoTime();
-
-    /** Offsets that a client commits. @param generation of the member; -1: of no member */
+    /**
+     * The offsets in one commit request.
+     *
+     * @param generation the member's generation or epoch, or -1 if the client isn't a group member
+     */
     record Commit(String group, int generation, Map<Partition, Long> offsets) {
-        /** Returns the part that is of these partitions. */
-        Commit of(Set<Partition> partitions) {
-            Map<Partition, Long> part = new HashMap<>(offsets);
-            part.keySet().retainAll(partitions);
-            return new Commit(group, generation, part);
+        Commit restrictTo(Set<Partition> partitions) {
+            Map<Partition, Long> retained = new HashMap<>(offsets);
+            retained.keySet().retainAll(partitions);
+            return new Commit(group, generation, retained);
         }
     }
 
-    WitnessedConsumers(String run, LedgerLines lines, Topics topics) {
-        this.run = run;
+    private final String runId;
+    private final LedgerLines lines;
+    private final Topics topics;
+    private final Map<String, WitnessedConsumer> consumersByClientId = new LinkedHashMap<>();
+    private final Map<String, WitnessedGroup> groups = new LinkedHashMap<>();
+    private final Map<Transaction, List<Commit>> commitsByOpenTransaction = new HashMap<>();
+
+    private long lastFlushNanos = System.nanoTime();
+
+    WitnessedConsumers(String runId, LedgerLines lines, Topics topics) {
+        this.runId = runId;
         this.lines = lines;
         this.topics = topics;
     }
 
+    /** Returns the client's consumer, and writes its header line on first use. */
     private WitnessedConsumer consumer(Client client) {
-        return consumers.computeIfAbsent(client.id(), id -> {
-            int number = consumers.size() + 1;
+        return consumersByClientId.computeIfAbsent(client.id(), clientId -> {
+            int number = consumersByClientId.size() + 1;
             lines.write(new EventFields()
-                    .with("ledger", 4)
-                    .with("run", run)
+                    .with("ledger", LedgerLines.FORMAT_VERSION)
+                    .with("run", runId)
                     .with("consumer", number)
-                    .with("client", id)
+                    .with("client", clientId)
                     .with("software", client.software())
                     .with("ts", Instant.now().toString()));
             return new WitnessedConsumer(number, lines, topics);
@@ -55,140 +59,142 @@ final class WitnessedConsumers {
     }
 
     private WitnessedGroup group(String name) {
-        return groups.computeIfAbsent(name, n -> new WitnessedGroup(n, lines, topics));
+        return groups.computeIfAbsent(name, unused -> new WitnessedGroup(name, lines, topics));
     }
 
-    // ---- Fetches ----
-
-    /** Notes from where on a client wants records. */
-    synchronized void ask(Client client, Map<Partition, Long> offsets) {
+    synchronized void onFetch(Client client, Map<Partition, Long> fetchOffsets) {
         WitnessedConsumer consumer = consumer(client);
-        offsets.forEach((partition, offset) -> {
-            if (consumer.asksAnew(partition, offset)) {
-                consumer.onlyGroup().ifPresent(group -> group(group).beginsAt(partition, offset));
+        fetchOffsets.forEach((partition, offset) -> {
+            boolean isNewPosition = consumer.onFetch(partition, offset);
+            if (isNewPosition) {
+                consumer.onlyGroup().ifPresent(name -> group(name).onFetchStart(partition, offset));
             }
         });
-        if (System.nanoTime() - written > WRITE_NANOS) {
-            write();
+
+        if (System.nanoTime() - lastFlushNanos > FLUSH_INTERVAL_NANOS) {
+            flush();
         }
     }
 
-    /** Notes that a client was delivered what is before an offset. */
-    synchronized void deliver(Client client, Partition partition, long first, long next) {
-        consumer(client).delivered(partition, first, next);
+    /** Records the delivery of the offsets from {@code startOffset} (inclusive) to {@code endOffset} (exclusive). */
+    synchronized void onDelivery(Client client, Partition partition, long startOffset, long endOffset) {
+        consumer(client).onDelivery(partition, startOffset, endOffset);
     }
 
-    // ---- Groups ----
-
-    /** Notes what a client was told of its group's offsets. */
-    synchronized void tellOffsets(Client client, String group, Map<Partition, Long> offsets) {
-        consumer(client).join(group);
-        offsets.forEach(group(group)::isTold);
+    /** Records the committed offsets from an OffsetFetch response. */
+    synchronized void onOffsetsFetched(Client client, String group, Map<Partition, Long> offsets) {
+        consumer(client).addGroup(group);
+        offsets.forEach(group(group)::onOffsetFetched);
     }
 
-    /** Notes a commit that may be stored from now on. */
-    synchronized void mayCommit(Client client, Commit commit) {
-        consumer(client).join(commit.group);
+    /** Records a commit request. The coordinator may store the commit at any time from now on. */
+    synchronized void onCommitSent(Client client, Commit commit) {
+        consumer(client).addGroup(commit.group);
+
         WitnessedGroup group = group(commit.group);
         commit.offsets.forEach((partition, offset) -> {
-            if (isOfConsumer(client, commit, partition)) {
-                group.mayCommit(partition, offset);
+            if (isConsumerCommit(client, commit, partition)) {
+                group.onCommitSent(partition, offset);
             } else {
-                group.mayBeSet(partition, offset);
+                group.onResetSent(partition, offset);
             }
         });
     }
 
-    /** Notes a commit that is stored. */
-    synchronized void commit(Client client, Commit commit) {
+    synchronized void onCommitStored(Client client, Commit commit) {
         WitnessedGroup group = group(commit.group);
         commit.offsets.forEach((partition, offset) -> {
-            if (isOfConsumer(client, commit, partition)) {
-                group.commits(partition, offset);
+            if (isConsumerCommit(client, commit, partition)) {
+                group.onCommitStored(partition, offset);
             } else {
-                group.isSet(partition, offset, true);
+                group.onResetStored(partition, offset);
             }
         });
     }
 
-    private boolean isOfConsumer(Client client, Commit commit, Partition partition) {
-        return group(commit.group)
-                .isOfConsumer(commit.generation, consumer(client).hasAskedFor(partition.topic()));
-    }
-
-    /** Notes a commit that is not stored. */
-    synchronized void refuse(Client client, Commit commit) {
+    synchronized void onCommitRejected(Client client, Commit commit) {
         WitnessedGroup group = group(commit.group);
         commit.offsets.forEach((partition, offset) -> {
-            if (isOfConsumer(client, commit, partition)) {
-                group.doesNotCommit(partition, offset);
+            if (isConsumerCommit(client, commit, partition)) {
+                group.onCommitRejected(partition, offset);
             } else {
-                group.isSet(partition, offset, false);
+                group.onResetRejected(partition, offset);
             }
         });
     }
 
-    /** Notes a commit that counts if its transaction is committed. */
-    synchronized void commitInTransaction(Client producer, Transaction transaction, Commit commit) {
-        consumer(producer).join(commit.group);
+    private boolean isConsumerCommit(Client client, Commit commit, Partition partition) {
+        WitnessedGroup group = group(commit.group);
+        return group.isConsumerCommit(commit.generation, consumer(client).hasFetched(partition.topic()));
+    }
+
+    /** Records offsets that the coordinator added to a transaction. They count only if the transaction commits. */
+    synchronized void onTransactionalCommit(Client producer, Transaction transaction, Commit commit) {
+        consumer(producer).addGroup(commit.group);
         if (transaction.state() == Transaction.State.COMMITTED) {
-            commit.offsets.forEach(group(commit.group)::commits);
+            commit.offsets.forEach(group(commit.group)::onCommitStored);
         }
         if (transaction.state() != Transaction.State.OPEN) {
             return;
         }
-        transactions.computeIfAbsent(transaction, t -> new ArrayList<>()).add(commit);
-        if (transaction.isBeingCommitted) {
-            mayEndTransaction(transaction);
+
+        commitsByOpenTransaction
+                .computeIfAbsent(transaction, unused -> new ArrayList<>())
+                .add(commit);
+        if (transaction.isCommitRequested) {
+            onTransactionCommitRequested(transaction);
         }
     }
 
-    /** Notes that a transaction may be committed from now on. */
-    synchronized void mayEndTransaction(Transaction transaction) {
-        for (Commit commit : transactions.getOrDefault(transaction, List.of())) {
-            commit.offsets.forEach(group(commit.group)::mayCommit);
+    /** Marks the transaction's offsets as pending, because they may take effect at any time from now on. */
+    synchronized void onTransactionCommitRequested(Transaction transaction) {
+        for (Commit commit : commitsByOpenTransaction.getOrDefault(transaction, List.of())) {
+            commit.offsets.forEach(group(commit.group)::onCommitSent);
         }
     }
 
-    synchronized void endTransaction(Transaction transaction) {
-        List<Commit> commits = Objects.requireNonNullElse(transactions.remove(transaction), List.of());
+    synchronized void onTransactionEnd(Transaction transaction) {
+        List<Commit> commits = Objects.requireNonNullElse(commitsByOpenTransaction.remove(transaction), List.of());
+        boolean isCommitted = transaction.state() == Transaction.State.COMMITTED;
+
         for (Commit commit : commits) {
             WitnessedGroup group = group(commit.group);
-            boolean isCommitted = transaction.state() == Transaction.State.COMMITTED;
-            commit.offsets.forEach(isCommitted ? group::commits : group::doesNotCommit);
+            commit.offsets.forEach(isCommitted ? group::onCommitStored : group::onCommitRejected);
         }
     }
 
-    /** Returns from where on consumers ask for records that never came; empty: there are none. */
-    synchronized String whereTheyWait() {
-        return consumers.values().stream()
-                .flatMap(consumer -> consumer.waiting().entrySet().stream())
-                .filter(wait -> wait.getValue() > 0)
+    /**
+     * Returns a hint about auto.offset.reset if a consumer started above offset 0 and never received a record.
+     * Otherwise, returns an empty string.
+     */
+    synchronized String offsetResetHint() {
+        return consumersByClientId.values().stream()
+                .flatMap(consumer -> consumer.offsetsAwaitingRecords().entrySet().stream())
+                .filter(fetch -> fetch.getValue() > 0)
                 .findFirst()
-                .map(wait -> " Nothing came of " + wait.getKey() + " from offset " + wait.getValue()
+                .map(fetch -> " Nothing came of " + fetch.getKey() + " from offset " + fetch.getValue()
                         + " on: auto.offset.reset=earliest begins with what is before.")
                 .orElse("");
     }
-
-    // ---- The ledger ----
 
     synchronized boolean mayHaveCommitted() {
         return groups.values().stream().anyMatch(WitnessedGroup::mayHaveCommitted);
     }
 
-    /** Writes deliveries before commits: what was committed had been delivered. */
-    private void write() {
-        consumers.values().forEach(WitnessedConsumer::write);
-        groups.values().forEach(WitnessedGroup::write);
-        written = System.nanoTime();
+    /** Writes deliveries first, so that a truncated ledger never contains a commit without its deliveries. */
+    private void flush() {
+        consumersByClientId.values().forEach(WitnessedConsumer::flush);
+        groups.values().forEach(WitnessedGroup::flush);
+        lastFlushNanos = System.nanoTime();
     }
 
-    /** Writes the rest, and a last line. */
-    synchronized void end() {
-        write();
-        groups.values().forEach(WitnessedGroup::end);
-        if (!consumers.isEmpty()) {
-            lines.write(new EventFields().with("end", true).with("consumers", consumers.size()));
+    /** Writes the remaining ranges and the end line. */
+    synchronized void finish() {
+        flush();
+        groups.values().forEach(WitnessedGroup::finish);
+
+        if (!consumersByClientId.isEmpty()) {
+            lines.write(new EventFields().with("end", true).with("consumers", consumersByClientId.size()));
         }
     }
 }

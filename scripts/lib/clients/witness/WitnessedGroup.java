@@ -5,33 +5,40 @@ import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 
 /**
- * A consumer group as seen from outside: where it is, and what it has committed past. Others may commit for it, too:
- * members that do not pass here, or an operator. What it left out by their commits is not its consumers' doing.
+ * A consumer group as the proxy observes it. This class tracks the group's position in each partition, and the offset
+ * ranges that the observed consumers commit.
+ *
+ * <p>The position also moves when an operator resets the offsets, or when a member that bypasses the proxy commits.
+ * Such jumps aren't recorded as committed ranges, because the observed consumers didn't skip those records.
  */
 final class WitnessedGroup {
-    /** Of a coordinator that answers nothing clear for long; the highest matter. */
-    private static final int MOST_UNCERTAIN = 1000;
+    /** Limits memory use during a long coordinator outage. Only the highest offsets matter, so those are kept. */
+    private static final int MAX_PENDING_OFFSETS = 1000;
+
+    private record PartitionOffset(Partition partition, long offset) {}
 
     private final String name;
     private final LedgerLines lines;
     private final Topics topics;
-    /** By topic, how many partitions it had when the group began to read it; 0: not known. */
-    private final Map<TopicIncarnation, Integer> partitionsAtFirst = new HashMap<>();
-    /** Where the group is in a partition, as far as that is known. */
+
+    /** The partition count of each topic when the group started to read it, or 0 if the count was unknown. */
+    private final Map<TopicIncarnation, Integer> initialPartitionCounts = new HashMap<>();
+
+    /** The last known committed offset of each partition, or the starting offset before the first commit. */
     private final Map<Partition, Long> positions = new HashMap<>();
-    /** By offset, how many commits of it have no answer, or one that decides nothing: they may be stored. */
-    private final Map<Partition, NavigableMap<Long, Integer>> uncertain = new HashMap<>();
 
-    /** What others may have committed, too, or have overtaken: if the group is there, it is not known by whom. */
-    private final Set<Commit> undecided = new HashSet<>();
+    /** For each offset, the number of consumer commits that may be stored because they lack a definite response. */
+    private final Map<Partition, NavigableMap<Long, Integer>> pendingCommits = new HashMap<>();
 
-    private boolean hasUnanswered;
+    /**
+     * The offsets of unconfirmed resets, and of pending commits that a reset may have overtaken. If the group arrives
+     * at such an offset, the proxy can't tell whether a consumer or an operator moved it there.
+     */
+    private final Set<PartitionOffset> ambiguousOffsets = new HashSet<>();
 
     private final Map<Partition, GrowingRanges> committed = new HashMap<>();
-    /** Whether consumers join it, so that only an operator can commit without being a member. */
+    private boolean wroteIndeterminateRange;
     private boolean hasMembers;
-
-    private record Commit(Partition partition, long offset) {}
 
     WitnessedGroup(String name, LedgerLines lines, Topics topics) {
         this.name = name;
@@ -39,127 +46,136 @@ final class WitnessedGroup {
         this.topics = topics;
     }
 
-    /** Notes where the group is, whoever brought it there. */
-    void isAt(Partition partition, long offset) {
-        positions.put(partition, offset);
-    }
-
-    /** Notes where the group is told to go on. It may be where a commit without an answer has brought it. */
-    void isTold(Partition partition, long offset) {
-        if (uncertain(partition).containsKey(offset)) {
-            commits(partition, offset);
+    /** Records an offset from an OffsetFetch response. If it matches a pending commit, it confirms that commit. */
+    void onOffsetFetched(Partition partition, long offset) {
+        if (pendingCommits(partition).containsKey(offset)) {
+            onCommitStored(partition, offset);
         } else {
-            isAt(partition, offset);
+            positions.put(partition, offset);
         }
     }
 
     /**
-     * Notes where one of its consumers begins, if nothing is known of the partition. If it was added while the group
-     * read the topic, all that is in it was written since.
+     * Records a consumer's starting offset, unless the group already has a position in the partition. A partition that
+     * was added after the group started reading is marked, because the group should receive all of its records.
      */
-    void beginsAt(Partition partition, long offset) {
-        int before = partitionsAtFirst.computeIfAbsent(partition.topic(), TopicIncarnation::partitions);
+    void onFetchStart(Partition partition, long offset) {
+        int initialCount = initialPartitionCounts.computeIfAbsent(partition.topic(), TopicIncarnation::partitionCount);
         if (positions.putIfAbsent(partition, offset) != null) {
             return;
         }
-        EventFields line = line(partition).with("began", offset);
-        lines.write(before > 0 && partition.number() >= before ? line.with("added", true) : line);
-    }
 
-    /** Returns whether a commit is that of a consumer. @param generation -1: of no member */
-    boolean isOfConsumer(int generation, boolean hasFetched) {
-        hasMembers |= generation >= 0;
-        return generation >= 0 || hasFetched && !hasMembers;
-    }
-
-    // ---- Commits ----
-
-    /** Notes what others ask to commit. */
-    void mayBeSet(Partition partition, long offset) {
-        undecided.add(new Commit(partition, offset));
-    }
-
-    /** Notes that it is decided whether a commit of others is stored. What is uncertain may have been before it. */
-    void isSet(Partition partition, long offset, boolean isStored) {
-        undecided.remove(new Commit(partition, offset));
-        if (!isStored) {
-            return;
+        EventFields line = newLine(partition).with("began", offset);
+        boolean wasAddedLater = initialCount > 0 && partition.number() >= initialCount;
+        if (wasAddedLater) {
+            line.with("added", true);
         }
-        writeUncertain(partition);
-        for (long open : uncertain(partition).keySet()) {
-            undecided.add(new Commit(partition, open));
+        lines.write(line);
+    }
+
+    /**
+     * Distinguishes a consumer's commit from an operator's reset. Neither an operator nor a consumer with manually
+     * assigned partitions has a generation. Such a client counts as a consumer only if it has fetched from the topic
+     * and no group member has committed so far.
+     *
+     * @param generation the member's generation or epoch, or -1 if the client isn't a group member
+     */
+    boolean isConsumerCommit(int generation, boolean hasFetched) {
+        boolean isMember = generation >= 0;
+        hasMembers |= isMember;
+        return isMember || (hasFetched && !hasMembers);
+    }
+
+    void onResetSent(Partition partition, long offset) {
+        ambiguousOffsets.add(new PartitionOffset(partition, offset));
+    }
+
+    void onResetRejected(Partition partition, long offset) {
+        ambiguousOffsets.remove(new PartitionOffset(partition, offset));
+    }
+
+    void onResetStored(Partition partition, long offset) {
+        ambiguousOffsets.remove(new PartitionOffset(partition, offset));
+
+        // Pending commits may have been stored before the reset, so write them before the position changes.
+        writePendingCommits(partition);
+        for (long pendingOffset : pendingCommits(partition).keySet()) {
+            ambiguousOffsets.add(new PartitionOffset(partition, pendingOffset));
         }
-        isAt(partition, offset);
+
+        positions.put(partition, offset);
     }
 
-    /** Notes what one of its consumers asks to commit: it may be stored from then on. */
-    void mayCommit(Partition partition, long offset) {
-        NavigableMap<Long, Integer> offsets = uncertain(partition);
-        offsets.merge(offset, 1, Integer::sum);
-        if (offsets.size() > MOST_UNCERTAIN) {
-            offsets.pollFirstEntry();
+    void onCommitSent(Partition partition, long offset) {
+        NavigableMap<Long, Integer> pending = pendingCommits(partition);
+        pending.merge(offset, 1, Integer::sum);
+        if (pending.size() > MAX_PENDING_OFFSETS) {
+            pending.pollFirstEntry();
         }
     }
 
-    /** Notes that a commit was refused. */
-    void doesNotCommit(Partition partition, long offset) {
-        uncertain(partition).computeIfPresent(offset, (o, commits) -> commits == 1 ? null : commits - 1);
+    void onCommitRejected(Partition partition, long offset) {
+        pendingCommits(partition).computeIfPresent(offset, (unused, count) -> count == 1 ? null : count - 1);
     }
 
-    /** Notes what one of its consumers has committed. What is uncertain before that changes nothing any more. */
-    void commits(Partition partition, long offset) {
-        uncertain(partition).headMap(offset, true).clear();
-        if (undecided.remove(new Commit(partition, offset))) {
-            writeUnanswered(partition, offset);
+    void onCommitStored(Partition partition, long offset) {
+        // This commit supersedes all pending commits up to the same offset.
+        pendingCommits(partition).headMap(offset, true).clear();
+
+        if (ambiguousOffsets.remove(new PartitionOffset(partition, offset))) {
+            writeIndeterminateRange(partition, offset);
         } else if (positions.getOrDefault(partition, offset) < offset) {
-            committed.computeIfAbsent(partition, this::ranges).add(positions.get(partition), offset);
+            committed.computeIfAbsent(partition, this::newRanges).add(positions.get(partition), offset);
         }
         positions.put(partition, offset);
     }
 
-    private NavigableMap<Long, Integer> uncertain(Partition partition) {
-        return uncertain.computeIfAbsent(partition, p -> new TreeMap<>());
-    }
-
     boolean mayHaveCommitted() {
-        return hasUnanswered
+        return wroteIndeterminateRange
                 || !committed.isEmpty()
-                || uncertain.values().stream().anyMatch(offsets -> !offsets.isEmpty());
+                || pendingCommits.values().stream().anyMatch(pending -> !pending.isEmpty());
     }
 
-    // ---- The ledger ----
-
-    private GrowingRanges ranges(Partition partition) {
-        topics.id(partition.topic()); // so that it is known when this is written
-        return new GrowingRanges((first, next) -> lines.write(line(partition).with("committed", List.of(first, next))));
+    void flush() {
+        committed.values().forEach(GrowingRanges::flush);
     }
 
-    private EventFields line(Partition partition) {
-        return topics.describe(new EventFields().with("group", name), partition);
+    /** Writes the commits that never got a definite response. */
+    void finish() {
+        pendingCommits.keySet().forEach(this::writePendingCommits);
     }
 
-    void write() {
-        committed.values().forEach(GrowingRanges::write);
+    private NavigableMap<Long, Integer> pendingCommits(Partition partition) {
+        return pendingCommits.computeIfAbsent(partition, unused -> new TreeMap<>());
     }
 
-    /** Writes what stays uncertain. */
-    void end() {
-        uncertain.keySet().forEach(this::writeUncertain);
+    private GrowingRanges newRanges(Partition partition) {
+        // Start the lookup now, so that the topic ID is known when the range is written.
+        topics.lookUpId(partition.topic());
+
+        return new GrowingRanges((startOffset, endOffset) ->
+                lines.write(newLine(partition).with("committed", List.of(startOffset, endOffset))));
     }
 
-    private void writeUncertain(Partition partition) {
-        NavigableMap<Long, Integer> offsets = uncertain(partition);
-        if (!offsets.isEmpty()) {
-            writeUnanswered(partition, offsets.lastKey());
+    private EventFields newLine(Partition partition) {
+        return topics.addPartitionFields(new EventFields().with("group", name), partition);
+    }
+
+    private void writePendingCommits(Partition partition) {
+        NavigableMap<Long, Integer> pending = pendingCommits(partition);
+        if (!pending.isEmpty()) {
+            writeIndeterminateRange(partition, pending.lastKey());
         }
     }
 
-    private void writeUnanswered(Partition partition, long offset) {
-        Long before = positions.get(partition);
-        if (before == null || before >= offset) {
+    /** Records that a consumer may have committed the offsets from the current position to {@code endOffset}. */
+    private void writeIndeterminateRange(Partition partition, long endOffset) {
+        Long position = positions.get(partition);
+        if (position == null || position >= endOffset) {
             return;
         }
-        lines.write(line(partition).with("unanswered", List.of(before, offset)));
-        hasUnanswered = true;
+
+        lines.write(newLine(partition).with("unanswered", List.of(position, endOffset)));
+        wroteIndeterminateRange = true;
     }
 }

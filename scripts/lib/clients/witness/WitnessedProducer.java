@@ -1,64 +1,91 @@
 package scripts.lib.clients.witness;
 
+import static scripts.lib.clients.witness.UnacknowledgedRecords.NOT_FOUND;
+
 import java.util.*;
-import java.util.function.IntUnaryOperator;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.events.EventFields;
 
 /**
- * A producer as it is seen from outside. It gets a sequence for each record that it sends, as if it had numbered them
- * itself: a record that was not acknowledged and comes again keeps its own.
+ * A producer as the proxy observes it. This class assigns a ledger sequence number to each record, and recognizes
+ * retries so that they keep the number of the first attempt. Ledger sequence numbers are unrelated to the {@link
+ * ProducerSequence} that an idempotent producer sends to the broker.
  */
 final class WitnessedProducer {
-    /** A broker, too, knows the last five batches of a producer in a partition. */
-    private static final int MOST_NUMBERED = 5;
-    /** What waits for so long may come again on another connection: it is heard late that the client left this one. */
-    private static final long IMPATIENT_US = 1_000_000;
+    /** Brokers also remember the last five batches per producer and partition. */
+    private static final int MAX_RECENT_BATCHES = 5;
 
-    /** No client sends a record again after so long by default. */
-    private static final long REST_US = 600_000_000;
+    /**
+     * A request that has been pending for this long is overdue. The client may retry it on a new connection before the
+     * proxy notices that the old connection is closed.
+     */
+    private static final long OVERDUE_AFTER_US = 1_000_000;
 
-    /** The number of its head in the ledger. */
+    /** With default settings, no client retries a record after this long. */
+    private static final long IDLE_AFTER_US = 600_000_000;
+
+    private static final int MAX_RETRYABLE_RECORDS = 500_000;
+    private static final int MAX_OVERDUE_RECORDS = 100_000;
+
+    /**
+     * One attempt to send a batch.
+     *
+     * @param sequences the ledger sequence number of each record
+     * @param reusesProducerSequence whether the broker may have stored other records under the same producer sequence
+     */
+    record Attempt(Batch batch, int[] sequences, long sentAtUs, boolean reusesProducerSequence) {
+        private boolean isOverdue(long nowUs) {
+            return sentAtUs + OVERDUE_AFTER_US <= nowUs;
+        }
+    }
+
+    /** The state of a batch from an idempotent producer, across all attempts to send it. */
+    private static final class IdempotentBatch {
+        private final long[] checksums;
+        private final int[] sequences;
+
+        /** Whether the broker may have stored an earlier batch under the same producer sequence. */
+        private final boolean reusesProducerSequence;
+
+        private boolean isAcknowledged;
+
+        /** Whether the broker rejected the latest attempt, so that another batch may use the producer sequence. */
+        private boolean isRejected;
+
+        /** Whether the records are currently in {@code retryable}. */
+        private boolean isRetryable;
+
+        IdempotentBatch(long[] checksums, int[] sequences, boolean reusesProducerSequence) {
+            this.checksums = checksums;
+            this.sequences = sequences;
+            this.reusesProducerSequence = reusesProducerSequence;
+        }
+    }
+
+    /** Ledger lines use this number to refer to the producer's header line. */
     final int number;
 
     final String name;
     final TopicIncarnation topic;
-    private int last;
-    private final UnacknowledgedRecords open = new UnacknowledgedRecords(500_000);
-    /** Batches without an answer yet, the oldest first; those of idempotent clients have numbers. */
-    private final Deque<Sending> waiting = new ArrayDeque<>();
-    /** What has waited for long, by record and time. If an answer comes, the client may have left by then. */
-    private final UnacknowledgedRecords late = new UnacknowledgedRecords(100_000);
-    /** By partition, the last batches of an idempotent producer. */
-    private final Map<Integer, Map<ProducerSequence, Numbered>> numbered = new HashMap<>();
 
-    private final Map<Kind, Long> outcomes = new EnumMap<>(Kind.class);
-    /** Records that went unanswered after the last one that it sent. */
-    private long unansweredSince;
+    /** The records whose last attempt ended without an acknowledgement, keyed by checksum. */
+    private final UnacknowledgedRecords retryable = new UnacknowledgedRecords(MAX_RETRYABLE_RECORDS);
 
-    private long lastSent;
+    /** The attempts of a non-idempotent producer that await a response, oldest first. */
+    private final Deque<Attempt> pending = new ArrayDeque<>();
 
-    /** A batch on its way. */
-    record Sending(Batch batch, int[] sequences, long at, boolean hasReusedNumber) {}
+    /**
+     * The records of overdue attempts, keyed by checksum and timestamp. They stay here even after a response, because
+     * the client may have disconnected before the response arrived.
+     */
+    private final UnacknowledgedRecords overdue = new UnacknowledgedRecords(MAX_OVERDUE_RECORDS);
 
-    private static final class Numbered {
-        private final long[] records;
-        private final int[] sequences;
-        /** Whether an earlier batch may have been written under the same number. */
-        private final boolean wasTaken;
+    private final Map<Integer, Map<ProducerSequence, IdempotentBatch>> recentBatchesByPartition = new HashMap<>();
+    private final Map<Kind, Long> recordCounts = new EnumMap<>(Kind.class);
 
-        private boolean isAcknowledged;
-        /** Whether a broker has refused to write it, which leaves its number to another batch. */
-        private boolean isRefused;
-        /** Whether its records are among those that may come again. */
-        private boolean isOpen;
-
-        Numbered(long[] records, int[] sequences, boolean wasTaken) {
-            this.wasTaken = wasTaken;
-            this.records = records;
-            this.sequences = sequences;
-        }
-    }
+    private int lastSequence;
+    private long lastSendUs;
+    private long recordsWithoutResponseSinceLastSend;
 
     WitnessedProducer(int number, String name, TopicIncarnation topic) {
         this.number = number;
@@ -66,160 +93,193 @@ final class WitnessedProducer {
         this.topic = topic;
     }
 
-    // ---- What it sends ----
-
-    /** Notes a batch that is sent. @param now in microseconds */
-    Sending send(Batch batch, long now) {
-        unansweredSince = 0;
-        lastSent = now;
-        Numbered before = numbered.getOrDefault(batch.partition(), Map.of()).get(batch.number());
-        boolean isSame = before != null && Arrays.equals(before.records, batch.records());
-        boolean isNumberTaken = before != null && !isSame && (!before.isRefused || before.wasTaken);
-        int[] sequences;
-        if (isSame) {
-            closeAgain(batch, before);
-            sequences = before.sequences;
-        } else if (batch.isIdempotent()) {
-            sequences = number(batch, i -> 0);
-            numbered.computeIfAbsent(batch.partition(), p -> lastBatches())
-                    .put(batch.number(), new Numbered(batch.records(), sequences, isNumberTaken));
-        } else {
-            while (!waiting.isEmpty() && waiting.peek().at + IMPATIENT_US <= now) {
-                isLate(waiting.remove());
-            }
-            sequences = number(batch, i -> late.take(batch.recordInTime(i), batch.partition()));
-        }
-        Sending sending = new Sending(batch, sequences, now, isNumberTaken);
-        if (!batch.isIdempotent()) {
-            waiting.add(sending);
-        }
-        return sending;
+    /** Assigns ledger sequence numbers to the records of a batch. */
+    Attempt onSend(Batch batch, long nowUs) {
+        recordsWithoutResponseSinceLastSend = 0;
+        lastSendUs = nowUs;
+        return batch.isIdempotent() ? onIdempotentSend(batch, nowUs) : onNonIdempotentSend(batch, nowUs);
     }
 
-    private static Map<ProducerSequence, Numbered> lastBatches() {
+    private Attempt onIdempotentSend(Batch batch, long nowUs) {
+        IdempotentBatch previous = findRecent(batch);
+        boolean isRetry = previous != null && Arrays.equals(previous.checksums, batch.checksums());
+        if (isRetry) {
+            clearRetryable(batch, previous);
+            return new Attempt(batch, previous.sequences, nowUs, false);
+        }
+
+        boolean reusesProducerSequence = previous != null && (!previous.isRejected || previous.reusesProducerSequence);
+        int[] sequences = assignSequences(batch);
+        recentBatchesByPartition
+                .computeIfAbsent(batch.partition(), partition -> newRecentBatches())
+                .put(
+                        batch.producerSequence(),
+                        new IdempotentBatch(batch.checksums(), sequences, reusesProducerSequence));
+        return new Attempt(batch, sequences, nowUs, reusesProducerSequence);
+    }
+
+    private Attempt onNonIdempotentSend(Batch batch, long nowUs) {
+        while (!pending.isEmpty() && pending.peek().isOverdue(nowUs)) {
+            markOverdue(pending.remove());
+        }
+
+        Attempt attempt = new Attempt(batch, assignSequences(batch), nowUs, false);
+        pending.add(attempt);
+        return attempt;
+    }
+
+    /** Returns the recent batch with the same partition and producer sequence, or null. */
+    private IdempotentBatch findRecent(Batch batch) {
+        return recentBatchesByPartition
+                .getOrDefault(batch.partition(), Map.of())
+                .get(batch.producerSequence());
+    }
+
+    private static Map<ProducerSequence, IdempotentBatch> newRecentBatches() {
         return new LinkedHashMap<>() {
             @Override
-            protected boolean removeEldestEntry(Map.Entry<ProducerSequence, Numbered> eldest) {
-                return size() > MOST_NUMBERED;
+            protected boolean removeEldestEntry(Map.Entry<ProducerSequence, IdempotentBatch> eldest) {
+                return size() > MAX_RECENT_BATCHES;
             }
         };
     }
 
-    /** Returns the sequences of records. @param lateOne finds one that is still on its way, or 0 */
-    private int[] number(Batch batch, IntUnaryOperator lateOne) {
-        int[] sequences = new int[batch.records().length];
+    /** Gives each retried record its previous sequence number, and every other record a new one. */
+    private int[] assignSequences(Batch batch) {
+        int[] sequences = new int[batch.recordCount()];
         for (int i = 0; i < sequences.length; i++) {
-            int before = open.take(batch.records()[i], batch.partition());
-            if (before == 0) {
-                before = lateOne.applyAsInt(i);
+            int previous = retryable.take(batch.checksums()[i], batch.partition());
+            if (previous == NOT_FOUND && !batch.isIdempotent()) {
+                previous = overdue.take(batch.checksumWithTimestamp(i), batch.partition());
             }
-            sequences[i] = before == 0 ? ++last : before;
+            sequences[i] = previous == NOT_FOUND ? ++lastSequence : previous;
         }
         return sequences;
     }
 
-    private void isLate(Sending sending) {
-        Batch batch = sending.batch;
-        for (int i = 0; i < sending.sequences.length; i++) {
-            late.add(batch.recordInTime(i), batch.partition(), sending.sequences[i]);
-        }
-    }
-
-    /** Forgets what may come again, if it has sent nothing for long. Returns whether it has. */
-    boolean rests(long now) {
-        boolean isIdle = waiting.isEmpty() && lastSent + REST_US < now;
+    /** Discards the retry state if the producer has been idle for a long time. Returns true if it did. */
+    boolean releaseIfIdle(long nowUs) {
+        boolean isIdle = pending.isEmpty() && lastSendUs + IDLE_AFTER_US < nowUs;
         if (isIdle) {
-            open.clear();
-            late.clear();
-            numbered.clear();
+            retryable.clear();
+            overdue.clear();
+            recentBatchesByPartition.clear();
         }
         return isIdle;
     }
 
-    // ---- What it is told ----
+    /** Counts the outcome, and remembers unacknowledged records because the client may retry them. */
+    void onOutcome(Attempt attempt, Outcome outcome, long nowUs) {
+        Batch batch = attempt.batch;
+        recordCounts.merge(outcome.kind(), (long) batch.recordCount(), Long::sum);
+        if (outcome == Outcome.NO_RESPONSE && batch.acks() != 0) {
+            recordsWithoutResponseSinceLastSend += batch.recordCount();
+        }
 
-    /** Counts an outcome. What was not acknowledged may come again. @param now in microseconds */
-    void count(Sending sending, Outcome outcome, long now) {
-        Batch batch = sending.batch;
-        boolean isAcknowledged = outcome.kind() == Kind.ACKNOWLEDGED;
-        outcomes.merge(outcome.kind(), (long) batch.records().length, Long::sum);
-        if (outcome == Outcome.NONE && batch.acks() != 0) {
-            unansweredSince += batch.records().length;
+        if (batch.isIdempotent()) {
+            onIdempotentOutcome(attempt, outcome.kind());
+        } else {
+            onNonIdempotentOutcome(attempt, outcome.kind(), nowUs);
         }
-        if (!batch.isIdempotent()) {
-            boolean isWaiting = waiting.remove(sending); // else it is among the late ones, or has come again
-            if ((isWaiting || isAcknowledged) && sending.at + IMPATIENT_US <= now) {
-                isLate(sending);
-            }
-            if (isAcknowledged) {
-                close(batch, sending.sequences);
-            } else if (isWaiting) {
-                open(batch, sending.sequences);
-            } else {
-                openLate(sending);
-            }
-            return;
-        }
-        Numbered same = numbered.getOrDefault(batch.partition(), Map.of()).get(batch.number());
-        if (same == null || same.sequences != sending.sequences) {
+    }
+
+    private void onIdempotentOutcome(Attempt attempt, Kind kind) {
+        Batch batch = attempt.batch;
+        boolean isAcknowledged = kind == Kind.ACKNOWLEDGED;
+
+        // All attempts of a batch share one array. A different array means that other records have replaced the batch.
+        IdempotentBatch recent = findRecent(batch);
+        if (recent == null || recent.sequences != attempt.sequences) {
             if (!isAcknowledged) {
-                open(batch, sending.sequences);
+                addRetryable(batch, attempt.sequences);
             }
             return;
         }
-        same.isAcknowledged |= isAcknowledged;
-        same.isRefused = outcome.kind() == Kind.FAILED;
-        if (same.isAcknowledged) {
-            closeAgain(batch, same);
-        } else if (!same.isOpen) {
-            open(batch, same.sequences);
-            same.isOpen = true;
+
+        recent.isAcknowledged |= isAcknowledged;
+        recent.isRejected = kind == Kind.FAILED;
+        if (recent.isAcknowledged) {
+            clearRetryable(batch, recent);
+        } else if (!recent.isRetryable) {
+            addRetryable(batch, recent.sequences);
+            recent.isRetryable = true;
         }
     }
 
-    private void open(Batch batch, int[] sequences) {
+    private void onNonIdempotentOutcome(Attempt attempt, Kind kind, long nowUs) {
+        boolean isAcknowledged = kind == Kind.ACKNOWLEDGED;
+
+        // If the attempt is no longer pending, it was marked overdue, and the client may already have retried it.
+        boolean wasPending = pending.remove(attempt);
+        if ((wasPending || isAcknowledged) && attempt.isOverdue(nowUs)) {
+            markOverdue(attempt);
+        }
+
+        if (isAcknowledged) {
+            removeRetryable(attempt.batch, attempt.sequences);
+        } else if (wasPending) {
+            addRetryable(attempt.batch, attempt.sequences);
+        } else {
+            addRetryableIfStillOverdue(attempt);
+        }
+    }
+
+    private void markOverdue(Attempt attempt) {
+        Batch batch = attempt.batch;
+        for (int i = 0; i < attempt.sequences.length; i++) {
+            overdue.add(batch.checksumWithTimestamp(i), batch.partition(), attempt.sequences[i]);
+        }
+    }
+
+    private void addRetryable(Batch batch, int[] sequences) {
         for (int i = 0; i < sequences.length; i++) {
-            open.add(batch.records()[i], batch.partition(), sequences[i]);
+            retryable.add(batch.checksums()[i], batch.partition(), sequences[i]);
         }
     }
 
-    /** What has come again since is not open by this: the answer to the later request counts. */
-    private void openLate(Sending sending) {
-        Batch batch = sending.batch;
-        for (int i = 0; i < sending.sequences.length; i++) {
-            int sequence = sending.sequences[i];
-            if (late.has(batch.recordInTime(i), batch.partition(), sequence)) {
-                open.add(batch.records()[i], batch.partition(), sequence);
+    /** Skips the records that the client has already retried, because the outcome of the retry decides their state. */
+    private void addRetryableIfStillOverdue(Attempt attempt) {
+        Batch batch = attempt.batch;
+        for (int i = 0; i < attempt.sequences.length; i++) {
+            int sequence = attempt.sequences[i];
+            if (overdue.contains(batch.checksumWithTimestamp(i), batch.partition(), sequence)) {
+                retryable.add(batch.checksums()[i], batch.partition(), sequence);
             }
         }
     }
 
-    private void close(Batch batch, int[] sequences) {
-        if (open.isEmpty()) {
+    private void removeRetryable(Batch batch, int[] sequences) {
+        if (retryable.isEmpty()) {
             return;
         }
+
         for (int i = 0; i < sequences.length; i++) {
-            open.remove(batch.records()[i], batch.partition(), sequences[i]);
+            retryable.remove(batch.checksums()[i], batch.partition(), sequences[i]);
         }
     }
 
-    private void closeAgain(Batch batch, Numbered before) {
-        if (before.isOpen) {
-            close(batch, before.sequences);
+    private void clearRetryable(Batch batch, IdempotentBatch recent) {
+        if (recent.isRetryable) {
+            removeRetryable(batch, recent.sequences);
         }
-        before.isOpen = false;
+        recent.isRetryable = false;
     }
 
-    /** Returns the last line of its ledger. @param topicId by now: it may not have been known before */
-    EventFields end(String topicId) {
-        EventFields end = new EventFields().with("end", true).with("by", number);
+    /**
+     * Returns the producer's last ledger line.
+     *
+     * @param topicId null if unknown; repeated here because it may have been unknown when the header was written
+     */
+    EventFields endLine(String topicId) {
+        EventFields line = new EventFields().with("end", true).with("by", number);
         if (topicId != null) {
-            end.with("topicId", topicId);
+            line.with("topicId", topicId);
         }
-        if (unansweredSince > 0) {
-            end.with("unansweredAtEnd", unansweredSince);
+        if (recordsWithoutResponseSinceLastSend > 0) {
+            line.with("unansweredAtEnd", recordsWithoutResponseSinceLastSend);
         }
-        long sent = outcomes.values().stream().mapToLong(n -> n).sum();
-        return end.with("sent", sent).withCounts(outcomes, kind -> kind.name().toLowerCase(Locale.ROOT));
+
+        long sent = recordCounts.values().stream().mapToLong(Long::longValue).sum();
+        return line.with("sent", sent).withCounts(recordCounts, Kind::jsonName);
     }
 }

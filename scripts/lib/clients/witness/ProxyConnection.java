@@ -73,7 +73,7 @@ final class ProxyConnection {
      */
     private volatile boolean expectsSaslTokens;
 
-    /** Once this is set, new requests aren't forwarded to the broker and get no response. */
+    /** Once this is set, new requests are discarded instead of being forwarded to the broker. */
     private boolean discardsRequests;
 
     ProxyConnection(
@@ -275,7 +275,7 @@ final class ProxyConnection {
                 .orElse(RequestAction.NONE);
     }
 
-    /** Returns the action for a response or an unparsed frame. Only a {@code silence} fault can affect those. */
+    /** Returns the action for a response or an unparsed frame. Only a {@code silence} fault applies to them. */
     private RequestAction silenceAction() {
         return faults.silencing(new WireRequest(null, client.id(), brokerAddress, true, error -> false))
                 .map(fault -> RequestAction.of(fault, error -> null))

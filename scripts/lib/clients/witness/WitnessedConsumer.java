@@ -6,7 +6,7 @@ import scripts.lib.core.events.EventFields;
 
 /** The consumers that share one client ID, with their groups and the offsets that were delivered to them. */
 final class WitnessedConsumer {
-    /** Stands in for the group name if the client fetches before it has used any group. */
+    /** The placeholder group name that is used if the client fetches before it has used any group. */
     private static final String NO_GROUP = "";
 
     /** Ledger lines use this number to refer to the consumer's header line. */

@@ -9,40 +9,42 @@ import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.protocol.*;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a client is never told the address of a broker. */
+/** Tests that clients never receive a broker's real address. */
 class AddressRewriterTest {
-    private final AddressRewriter addresses =
+    private final AddressRewriter rewriter =
             new AddressRewriter((host, port) -> new AddressRewriter.Address("witness", port + 1));
 
-    /** A new version of Kafka may name brokers in other answers, and clients would go past the witness. */
+    /** A new Kafka version may add broker addresses to more responses, which would let clients bypass the proxy. */
     @Test
-    void everyAnswerWithAnAddressIsKnown() {
-        Set<String> found = ApiKeys.clientApis().stream()
+    void coversEveryResponseWithBrokerAddresses() {
+        Set<String> notRewritten = ApiKeys.clientApis().stream()
                 .filter(api -> hasAddress(api.messageType.newResponse().getClass()))
-                .filter(api -> !AddressRewriter.areIn(api, api.latestVersion()))
+                .filter(api -> !AddressRewriter.mayContainAddresses(api, api.latestVersion()))
                 .map(Enum::name)
                 .collect(Collectors.toCollection(TreeSet::new));
-        // Addresses of controllers, and of applications with Kafka Streams, which they gave themselves.
-        assertEquals(Set.of("DESCRIBE_QUORUM", "STREAMS_GROUP_DESCRIBE", "STREAMS_GROUP_HEARTBEAT"), found);
+
+        // These responses contain only controller addresses, or endpoints that Kafka Streams applications advertise.
+        assertEquals(Set.of("DESCRIBE_QUORUM", "STREAMS_GROUP_DESCRIBE", "STREAMS_GROUP_HEARTBEAT"), notRewritten);
     }
 
-    /** In a newer version, a broker would name others in a way that cannot be read here. */
+    /** The proxy couldn't parse or rewrite the addresses in a response version that is newer than its Kafka library. */
     @Test
-    void aNewerBrokerIsAskedInVersionsThatAreKnown() throws Exception {
+    void limitsApiVersionsOfNewerBroker() throws Exception {
         short version = ApiKeys.API_VERSIONS.latestVersion();
         try (var wire = new WireFixture();
                 var client = wire.client("new")) {
             client.ask(ApiKeys.API_VERSIONS);
-            var offer = new ApiVersionsResponseData(
+            var versions = new ApiVersionsResponseData(
                     new ByteBufferAccessor(client.answer().position(4)), version);
+
             assertEquals(
                     ApiKeys.METADATA.latestVersion(),
-                    offer.apiKeys().find(ApiKeys.METADATA.id).maxVersion());
+                    versions.apiKeys().find(ApiKeys.METADATA.id).maxVersion());
         }
     }
 
-    private static boolean hasAddress(Class<?> answer) {
-        return Stream.concat(Stream.of(answer), Stream.of(answer.getDeclaredClasses()))
+    private static boolean hasAddress(Class<?> responseType) {
+        return Stream.concat(Stream.of(responseType), Stream.of(responseType.getDeclaredClasses()))
                 .map(type -> Stream.of(type.getDeclaredMethods())
                         .map(Method::getName)
                         .toList())
@@ -50,29 +52,32 @@ class AddressRewriterTest {
     }
 
     @Test
-    void brokersAreReplaced() {
+    void rewritesBrokerAddresses() {
         var metadata = new MetadataResponseData();
         metadata.brokers()
                 .add(new MetadataResponseData.MetadataResponseBroker()
                         .setHost("kafka1")
                         .setPort(9092));
-        assertTrue(addresses.replace(metadata));
+
+        assertTrue(rewriter.rewrite(metadata));
         assertEquals(
                 "witness:9093",
                 metadata.brokers().stream()
-                        .map(b -> b.host() + ":" + b.port())
+                        .map(broker -> broker.host() + ":" + broker.port())
                         .findFirst()
                         .get());
-        assertFalse(addresses.replace(new ProduceResponseData()), "there is nothing to replace");
+        assertFalse(rewriter.rewrite(new ProduceResponseData()), "the response contains no address");
     }
 
-    /** Without a coordinator the answer has no address, which is not one to be replaced. */
+    /** If no coordinator is available, the response contains a placeholder instead of an address. */
     @Test
-    void anErrorHasNoAddress() {
-        var answer = new FindCoordinatorResponseData();
-        answer.coordinators()
+    void keepsPlaceholderAddressInErrorResponse() {
+        var response = new FindCoordinatorResponseData();
+        response.coordinators()
                 .add(new FindCoordinatorResponseData.Coordinator().setHost("").setPort(-1));
-        addresses.replace(answer);
-        assertEquals(-1, answer.coordinators().get(0).port());
+
+        rewriter.rewrite(response);
+
+        assertEquals(-1, response.coordinators().get(0).port());
     }
 }

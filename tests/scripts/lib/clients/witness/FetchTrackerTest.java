@@ -11,18 +11,21 @@ import java.util.stream.*;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.*;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is noted of fetches and commits that pass: ranges of offsets, and only what a consumer's commit went past. */
+/** Tests the delivered and committed offset ranges that fetches and commits produce in the ledger. */
 class FetchTrackerTest {
     private static final Client APP = new Client("app", "");
     private static final Client ADMIN = new Client("admin", "");
     private static final int SESSION = 7;
+    private static final int NO_GENERATION = -1;
+    private static final long NO_OFFSET = -1;
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private LedgerLines lines;
     private FetchTracker fetches;
@@ -31,46 +34,50 @@ class FetchTrackerTest {
     private WitnessedConsumers consumers;
 
     @BeforeEach
-    void begin() throws IOException {
-        lines = new LedgerLines(folder.resolve("ledger"));
-        Topics topics = new Topics(new KnownCluster(name -> "id of " + name, false));
+    void createTrackers() throws IOException {
+        lines = new LedgerLines(directory.resolve("ledger"));
+        Topics topics = new Topics(new StubMetadataLookup(name -> "id of " + name, false));
         consumers = new WitnessedConsumers("run", lines, topics);
         fetches = new FetchTracker(topics, consumers);
         commits = new CommitTracker(topics, consumers, transactions);
     }
 
-    /** Returns the lines that have a field, by what it says. */
-    private List<Object> noted(String field) throws IOException {
-        consumers.end();
+    /** Closes the ledger, and returns the value of the field from every line that contains it. */
+    private List<Object> ledgerValues(String field) throws IOException {
+        consumers.finish();
         lines.close();
-        List<Object> noted = new ArrayList<>();
-        for (String line : Files.readAllLines(folder.resolve("ledger"))) {
+
+        List<Object> values = new ArrayList<>();
+        for (String line : Files.readAllLines(directory.resolve("ledger"))) {
             Map<String, Object> fields = JSON.std.mapFrom(line);
             if (fields.containsKey(field)) {
-                noted.add(fields.get(field));
+                values.add(fields.get(field));
             }
         }
-        return noted;
+        return values;
     }
 
-    private static FetchRequestData request(int session, int epoch, Long... offset) {
-        var partitions = Stream.of(offset)
-                .map(o -> new FetchRequestData.FetchPartition().setPartition(0).setFetchOffset(o))
+    private static FetchRequestData fetchRequest(int session, int epoch, Long... offsets) {
+        var partitions = Stream.of(offsets)
+                .map(offset ->
+                        new FetchRequestData.FetchPartition().setPartition(0).setFetchOffset(offset))
                 .toList();
         var topic = new FetchRequestData.FetchTopic().setTopic("t").setPartitions(partitions);
+
         return new FetchRequestData()
                 .setSessionId(session)
                 .setSessionEpoch(epoch)
                 .setTopics(partitions.isEmpty() ? List.of() : List.of(topic));
     }
 
-    private static FetchResponseData answer(int session, long first, int records) {
-        SimpleRecord[] written = IntStream.range(0, records)
-                .mapToObj(n -> new SimpleRecord(("" + n).getBytes(StandardCharsets.UTF_8)))
+    private static FetchResponseData fetchResponse(int session, long baseOffset, int recordCount) {
+        SimpleRecord[] records = IntStream.range(0, recordCount)
+                .mapToObj(i -> new SimpleRecord(("" + i).getBytes(StandardCharsets.UTF_8)))
                 .toArray(SimpleRecord[]::new);
         var data = new FetchResponseData.PartitionData()
                 .setPartitionIndex(0)
-                .setRecords(MemoryRecords.withRecords(first, Compression.NONE, written));
+                .setRecords(MemoryRecords.withRecords(baseOffset, Compression.NONE, records));
+
         return new FetchResponseData()
                 .setSessionId(session)
                 .setResponses(List.of(new FetchResponseData.FetchableTopicResponse()
@@ -79,22 +86,22 @@ class FetchTrackerTest {
                         .setPartitions(List.of(data))));
     }
 
-    private void fetch(Client client, long offset, long first, int records) {
-        fetches.begin(client, request(0, -1, offset)).answered(answer(0, first, records));
+    private void fetch(Client client, long offset, long baseOffset, int recordCount) {
+        fetches.onFetch(client, fetchRequest(0, -1, offset)).onResponse(fetchResponse(0, baseOffset, recordCount));
     }
 
-    private void tellOffset(Client client, long offset) {
+    private void fetchCommittedOffset(Client client, long offset) {
         var partition = new OffsetFetchResponseData.OffsetFetchResponsePartition().setCommittedOffset(offset);
         var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic()
                 .setName("t")
                 .setPartitions(List.of(partition));
-        commits.begin(client, new OffsetFetchRequestData().setGroupId("g"))
-                .answered(new OffsetFetchResponseData().setTopics(List.of(topic)));
+        commits.onOffsetFetch(client, new OffsetFetchRequestData().setGroupId("g"))
+                .onResponse(new OffsetFetchResponseData().setTopics(List.of(topic)));
     }
 
-    private ResponseHandler commit(Client client, int generation, long offset) {
+    private ResponseHandler sendCommit(Client client, int generation, long offset) {
         var partition = new OffsetCommitRequestData.OffsetCommitRequestPartition().setCommittedOffset(offset);
-        return commits.begin(
+        return commits.onOffsetCommit(
                 client,
                 new OffsetCommitRequestData()
                         .setGroupId("g")
@@ -104,144 +111,162 @@ class FetchTrackerTest {
                                 .setPartitions(List.of(partition)))));
     }
 
-    private void commit(Client client, int generation, long offset, int error) {
-        var told = new OffsetCommitResponseData.OffsetCommitResponsePartition().setErrorCode((short) error);
-        commit(client, generation, offset)
-                .answered(new OffsetCommitResponseData()
+    private void commit(Client client, int generation, long offset, Errors error) {
+        var result = new OffsetCommitResponseData.OffsetCommitResponsePartition().setErrorCode(error.code());
+        sendCommit(client, generation, offset)
+                .onResponse(new OffsetCommitResponseData()
                         .setTopics(List.of(new OffsetCommitResponseData.OffsetCommitResponseTopic()
                                 .setName("t")
-                                .setPartitions(List.of(told)))));
+                                .setPartitions(List.of(result)))));
+    }
+
+    private void commitInTransaction(long offset) {
+        var partition = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition().setCommittedOffset(offset);
+        var topic = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
+                .setName("t")
+                .setPartitions(List.of(partition));
+        var request = new TxnOffsetCommitRequestData()
+                .setGroupId("g")
+                .setTransactionalId("x")
+                .setTopics(List.of(topic));
+
+        var topicResult = new TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic()
+                .setName("t")
+                .setPartitions(List.of(new TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition()));
+        var response = new TxnOffsetCommitResponseData().setTopics(List.of(topicResult));
+
+        commits.onTxnOffsetCommit(APP, request).onResponse(response);
     }
 
     @Test
-    void whatIsFetchedInOneGoIsOneRange() throws IOException {
+    void mergesConsecutiveFetchesIntoOneRange() throws IOException {
         fetch(APP, 0, 0, 10);
         fetch(APP, 10, 10, 5);
-        assertEquals(List.of(List.of(0, 15)), noted("delivered"));
+
+        assertEquals(List.of(List.of(0, 15)), ledgerValues("delivered"));
     }
 
-    /** A broker sends whole batches, and compaction leaves gaps: neither makes the range begin elsewhere. */
+    /**
+     * A response can start before the fetch offset because it contains whole batches, or after it because of
+     * compaction.
+     */
     @Test
-    void aRangeBeginsWhereItWasAskedFor() throws IOException {
+    void startsRangeAtFetchOffset() throws IOException {
         fetch(APP, 3, 0, 10);
         fetch(APP, 10, 20, 5);
-        assertEquals(List.of(List.of(3, 25)), noted("delivered"));
+
+        assertEquals(List.of(List.of(3, 25)), ledgerValues("delivered"));
     }
 
     @Test
-    void aSessionRemembersWhatARequestDoesNotName() throws IOException {
-        fetches.begin(APP, request(0, 0, 5L)).answered(answer(SESSION, 0, 0));
-        fetches.begin(APP, request(SESSION, 1)).answered(answer(SESSION, 10, 5));
-        fetches.begin(APP, request(SESSION, 2, 15L)).answered(answer(SESSION, 15, 5));
-        assertEquals(List.of(List.of(5, 20)), noted("delivered"));
+    void usesSessionOffsetForIncrementalFetch() throws IOException {
+        fetches.onFetch(APP, fetchRequest(0, 0, 5L)).onResponse(fetchResponse(SESSION, 0, 0));
+        fetches.onFetch(APP, fetchRequest(SESSION, 1)).onResponse(fetchResponse(SESSION, 10, 5));
+        fetches.onFetch(APP, fetchRequest(SESSION, 2, 15L)).onResponse(fetchResponse(SESSION, 15, 5));
+
+        assertEquals(List.of(List.of(5, 20)), ledgerValues("delivered"));
     }
 
     @Test
-    void severalConsumersOfOneNameHaveARangeEach() throws IOException {
-        for (int n = 0; n < 10; n++) {
-            fetch(APP, 10L * n, 10L * n, 10);
-            fetch(APP, 500 + 10 * n, 500 + 10 * n, 10);
+    void keepsSeparateRangesForConsumersWithSameClientId() throws IOException {
+        for (int i = 0; i < 10; i++) {
+            fetch(APP, 10L * i, 10L * i, 10);
+            fetch(APP, 500 + 10 * i, 500 + 10 * i, 10);
         }
-        assertEquals(List.of(List.of(0, 100), List.of(500, 600)), noted("delivered"));
+
+        assertEquals(List.of(List.of(0, 100), List.of(500, 600)), ledgerValues("delivered"));
     }
 
     @Test
-    void aGroupIsJudgedFromWhereItBegins() throws IOException {
-        tellOffset(APP, 100);
+    void recordsStoredCommitsFromFetchedOffset() throws IOException {
+        fetchCommittedOffset(APP, 100);
         fetch(APP, 100, 100, 10);
-        commit(APP, 1, 110, 0);
-        commit(APP, 1, 120, 0);
-        commit(APP, 1, 130, 22);
-        assertEquals(List.of(List.of(100, 120)), noted("committed"));
+        commit(APP, 1, 110, Errors.NONE);
+        commit(APP, 1, 120, Errors.NONE);
+        commit(APP, 1, 130, Errors.ILLEGAL_GENERATION);
+
+        assertEquals(List.of(List.of(100, 120)), ledgerValues("committed"));
     }
 
     @Test
-    void aGroupWithoutAnOffsetBeginsWhereItFirstAsks() throws IOException {
-        tellOffset(APP, -1);
+    void startsAtFirstFetchIfGroupHasNoOffset() throws IOException {
+        fetchCommittedOffset(APP, NO_OFFSET);
         fetch(APP, 50, 50, 10);
-        tellOffset(APP, -1);
+        fetchCommittedOffset(APP, NO_OFFSET);
         fetch(APP, 80, 80, 10);
-        commit(APP, 2, 90, 0);
-        assertEquals(List.of(List.of(50, 90)), noted("committed"));
+        commit(APP, 2, 90, Errors.NONE);
+
+        assertEquals(List.of(List.of(50, 90)), ledgerValues("committed"));
     }
 
-    /** Where it is then may be where another consumer of that name has begun. */
+    /** The fetch at offset 50 may come from another consumer that uses the same client ID without a group. */
     @Test
-    void aNameThatAlsoReadsWithoutAGroupSaysNothingOfItsBeginning() throws IOException {
+    void ignoresFirstFetchIfClientAlsoReadsWithoutGroup() throws IOException {
         fetch(APP, 0, 0, 10);
-        tellOffset(APP, -1);
+        fetchCommittedOffset(APP, NO_OFFSET);
         fetch(APP, 50, 50, 10);
-        commit(APP, 1, 60, 0);
-        commit(APP, 1, 70, 0);
-        assertEquals(List.of(List.of(60, 70)), noted("committed"));
+        commit(APP, 1, 60, Errors.NONE);
+        commit(APP, 1, 70, Errors.NONE);
+
+        assertEquals(List.of(List.of(60, 70)), ledgerValues("committed"));
     }
 
     @Test
-    void whatOthersCommitIsNoFaultOfTheConsumers() throws IOException {
-        tellOffset(APP, 0);
+    void excludesRangesThatOtherClientsCommitted() throws IOException {
+        fetchCommittedOffset(APP, 0);
         fetch(APP, 0, 0, 10);
-        commit(APP, 1, 10, 0);
-        commit(ADMIN, -1, 500, 0); // by hand
-        commit(APP, 3, 510, 0);
-        tellOffset(APP, 900); // by a member that does not pass here
-        commit(APP, 5, 910, 0);
-        assertEquals(List.of(List.of(0, 10), List.of(500, 510), List.of(900, 910)), noted("committed"));
+        commit(APP, 1, 10, Errors.NONE);
+        commit(ADMIN, NO_GENERATION, 500, Errors.NONE); // An operator resets the offset.
+        commit(APP, 3, 510, Errors.NONE);
+        fetchCommittedOffset(APP, 900); // A member that bypasses the proxy has committed.
+        commit(APP, 5, 910, Errors.NONE);
+
+        assertEquals(List.of(List.of(0, 10), List.of(500, 510), List.of(900, 910)), ledgerValues("committed"));
     }
 
-    /** It was stored, as the group is told when it goes on there. */
     @Test
-    void aCommitWhoseAnswerIsLostCountsIfTheGroupGoesOnThere() throws IOException {
-        tellOffset(APP, 0);
+    void countsCommitWithoutResponseIfGroupResumesFromIt() throws IOException {
+        fetchCommittedOffset(APP, 0);
         fetch(APP, 0, 0, 10);
-        commit(APP, 1, 50).unanswered();
-        tellOffset(APP, 50);
-        commit(APP, 1, 60).unanswered();
-        tellOffset(APP, 50);
-        commit(APP, 1, 70).unanswered();
-        assertEquals(List.of(List.of(0, 50)), noted("committed"));
+        sendCommit(APP, 1, 50).onNoResponse();
+        fetchCommittedOffset(APP, 50);
+        sendCommit(APP, 1, 60).onNoResponse();
+        fetchCommittedOffset(APP, 50);
+        sendCommit(APP, 1, 70).onNoResponse();
+
+        assertEquals(List.of(List.of(0, 50)), ledgerValues("committed"));
     }
 
     @Test
-    void aCommitWhoseAnswerIsLostStaysUncertain() throws IOException {
-        tellOffset(APP, 0);
+    void recordsCommitWithoutResponseAsIndeterminate() throws IOException {
+        fetchCommittedOffset(APP, 0);
         fetch(APP, 0, 0, 10);
-        commit(APP, 1, 10, 0);
-        commit(APP, 1, 50).unanswered();
-        assertEquals(List.of(List.of(10, 50)), noted("unanswered"));
+        commit(APP, 1, 10, Errors.NONE);
+        sendCommit(APP, 1, 50).onNoResponse();
+
+        assertEquals(List.of(List.of(10, 50)), ledgerValues("unanswered"));
     }
 
-    /** It has no generation either, and differs from an operator in that it reads. */
+    /** Such a consumer has no generation. Its fetches distinguish it from an operator. */
     @Test
-    void aConsumerThatChoosesItsPartitionsIsJudged() throws IOException {
+    void recordsCommitsWithManualAssignment() throws IOException {
         fetch(APP, 0, 0, 10);
-        commit(APP, -1, 10, 0);
-        commit(APP, -1, 20, 0);
-        assertEquals(List.of(List.of(10, 20)), noted("committed"));
+        commit(APP, NO_GENERATION, 10, Errors.NONE);
+        commit(APP, NO_GENERATION, 20, Errors.NONE);
+
+        assertEquals(List.of(List.of(10, 20)), ledgerValues("committed"));
     }
 
     @Test
-    void aCommitInATransactionCountsWhenThatIsCommitted() throws IOException {
-        tellOffset(APP, 0);
+    void countsTransactionalOffsetsOnlyIfTransactionCommits() throws IOException {
+        fetchCommittedOffset(APP, 0);
         for (boolean isCommitted : new boolean[] {true, false}) {
-            var partition = new TxnOffsetCommitRequestData.TxnOffsetCommitRequestPartition()
-                    .setCommittedOffset(isCommitted ? 10 : 20);
-            commits.begin(
-                            APP,
-                            new TxnOffsetCommitRequestData()
-                                    .setGroupId("g")
-                                    .setTransactionalId("x")
-                                    .setTopics(List.of(new TxnOffsetCommitRequestData.TxnOffsetCommitRequestTopic()
-                                            .setName("t")
-                                            .setPartitions(List.of(partition)))))
-                    .answered(new TxnOffsetCommitResponseData()
-                            .setTopics(List.of(new TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic()
-                                    .setName("t")
-                                    .setPartitions(List.of(
-                                            new TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition())))));
-            Transaction transaction = transactions.of("x", 0, (short) 0);
-            transactions.end(transaction, isCommitted);
-            consumers.endTransaction(transaction);
+            commitInTransaction(isCommitted ? 10 : 20);
+            Transaction transaction = transactions.getOrStart("x", 0, (short) 0);
+            transactions.end(transaction, isCommitted ? Transaction.State.COMMITTED : Transaction.State.ABORTED);
+            consumers.onTransactionEnd(transaction);
         }
-        assertEquals(List.of(List.of(0, 10)), noted("committed"));
+
+        assertEquals(List.of(List.of(0, 10)), ledgerValues("committed"));
     }
 }

@@ -7,39 +7,41 @@ import java.nio.ByteBuffer;
 import java.util.*;
 import org.junit.jupiter.api.Test;
 
-/** Tests that messages are found again in bytes that arrive in pieces of any size. */
+/** Tests that a stream is split into the right frames, regardless of how many bytes each read returns. */
 class FramesTest {
     private final Random random = new Random(1);
 
-    /** Returns at most so many bytes at a time. */
-    private static InputStream inPieces(byte[] bytes, int largest) {
+    /** Returns a stream that yields at most {@code maxChunkBytes} per read. */
+    private static InputStream inChunks(byte[] bytes, int maxChunkBytes) {
         return new ByteArrayInputStream(bytes) {
             @Override
             public synchronized int read(byte[] target, int from, int length) {
-                return super.read(target, from, Math.min(length, largest));
+                return super.read(target, from, Math.min(length, maxChunkBytes));
             }
         };
     }
 
-    private byte[] message(int size) {
-        byte[] message = new byte[size + 4];
+    private byte[] randomFrame(int size) {
+        byte[] message = new byte[Frames.SIZE_PREFIX_BYTES + size];
         random.nextBytes(message);
         ByteBuffer.wrap(message).putInt(size);
         return message;
     }
 
     @Test
-    void messagesOfAllSizesComeOutAsTheyWentIn() throws IOException {
+    void returnsFramesOfAnySizeUnchanged() throws IOException {
         List<byte[]> messages = new ArrayList<>();
         for (int size : new int[] {0, 1, 65_531, 65_532, 65_533, 10, 9 << 20, 3, 200_000, 70_000, 5, 65_000, 65_000}) {
-            messages.add(message(size));
+            messages.add(randomFrame(size));
         }
-        ByteArrayOutputStream all = new ByteArrayOutputStream();
+
+        ByteArrayOutputStream stream = new ByteArrayOutputStream();
         for (byte[] message : messages) {
-            all.write(message);
+            stream.write(message);
         }
-        for (int piece : new int[] {999, 65_536, Integer.MAX_VALUE}) {
-            Frames frames = new Frames(inPieces(all.toByteArray(), piece));
+
+        for (int chunkBytes : new int[] {999, 65_536, Integer.MAX_VALUE}) {
+            Frames frames = new Frames(inChunks(stream.toByteArray(), chunkBytes));
             for (byte[] message : messages) {
                 assertEquals(ByteBuffer.wrap(message), frames.next());
             }
@@ -48,15 +50,16 @@ class FramesTest {
     }
 
     @Test
-    void aMessageThatIsCutOffIsNone() throws IOException {
-        assertNull(new Frames(new ByteArrayInputStream(message(100), 0, 50)).next());
+    void returnsNullForTruncatedFrame() throws IOException {
+        assertNull(new Frames(new ByteArrayInputStream(randomFrame(100), 0, 50)).next());
         assertNull(new Frames(new ByteArrayInputStream(new byte[2])).next());
     }
 
     @Test
-    void whatIsNoSizeIsRefused() {
-        for (int size : new int[] {-1, (100 << 20) + 1, 0x47455420}) { // the last is "GET "
-            byte[] bytes = ByteBuffer.allocate(4).putInt(size).array();
+    void rejectsInvalidSizePrefix() {
+        for (int size : new int[] {-1, (100 << 20) + 1, 0x47455420}) { // The last value is "GET " in ASCII.
+            byte[] bytes =
+                    ByteBuffer.allocate(Frames.SIZE_PREFIX_BYTES).putInt(size).array();
             assertThrows(IOException.class, () -> new Frames(new ByteArrayInputStream(bytes)).next());
         }
     }

@@ -9,7 +9,10 @@ import org.apache.kafka.common.message.*;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
 
-/** A broker of a later Kafka that answers every request at once, without an error, and remembers which it got. */
+/**
+ * A fake broker that responds to every request immediately and without an error. It records the type of each request,
+ * and advertises a Metadata version that is newer than the proxy supports.
+ */
 public final class WireBroker implements AutoCloseable {
     public static final int NODE = 7;
 
@@ -17,10 +20,10 @@ public final class WireBroker implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
 
     WireBroker() throws IOException {
-        start(() -> {
+        startDaemon(() -> {
             while (true) {
                 Socket client = server.accept();
-                start(() -> serve(client));
+                startDaemon(() -> serve(client));
             }
         });
     }
@@ -29,14 +32,15 @@ public final class WireBroker implements AutoCloseable {
         return server.getLocalPort();
     }
 
-    /** Loads what it needs to answer: scripts give up on a broker that takes longer than 1.5 s. */
-    void prepare() throws IOException {
+    /** Loads the classes that the broker needs to respond, because scripts give up on a broker after 1.5 seconds. */
+    void warmUp() throws IOException {
         try (WireClient client = new WireClient("first", port())) {
             for (ApiKeys api : List.of(ApiKeys.API_VERSIONS, ApiKeys.METADATA)) {
                 client.ask(api);
                 client.answer();
             }
         }
+
         received.clear();
     }
 
@@ -44,12 +48,12 @@ public final class WireBroker implements AutoCloseable {
         void run() throws IOException;
     }
 
-    private static void start(Task task) {
+    private static void startDaemon(Task task) {
         Thread thread = new Thread(() -> {
             try {
                 task.run();
             } catch (IOException closed) {
-                // The test is over, or the witness has closed the connection.
+                // The test has finished, or the proxy has closed the connection.
             }
         });
         thread.setDaemon(true);
@@ -63,48 +67,54 @@ public final class WireBroker implements AutoCloseable {
                 ByteBuffer request = ByteBuffer.wrap(in.readNBytes(in.readInt()));
                 RequestHeader header = RequestHeader.parse(request);
                 received.add(header.apiKey());
-                if (isAnswered(header, request)) {
-                    answer(client, header);
+
+                if (expectsResponse(header, request)) {
+                    respond(client, header);
                 }
                 if (header.apiKey() == ApiKeys.SASL_HANDSHAKE && header.apiVersion() == 0) {
-                    login(client, in, request);
+                    exchangeSaslTokens(client, in, request);
                 }
             }
         }
     }
 
-    /** Takes the tokens of an old client, which have no headers, and answers as a SaslServerAuthenticator does. */
-    private static void login(Socket client, DataInputStream in, ByteBuffer handshake) throws IOException {
+    /** Reads raw SASL tokens, which have no headers, and responds like Kafka's SaslServerAuthenticator. */
+    private static void exchangeSaslTokens(Socket client, DataInputStream in, ByteBuffer handshake) throws IOException {
         String mechanism = new SaslHandshakeRequestData(new ByteBufferAccessor(handshake), (short) 0).mechanism();
-        int tokens = mechanism.equals("PLAIN") ? 1 : 2;
-        for (int n = 1; n <= tokens; n++) {
+        int tokenCount = mechanism.equals("PLAIN") ? 1 : 2;
+
+        for (int i = 0; i < tokenCount; i++) {
             in.readNBytes(in.readInt());
-            WireClient.send(client, ByteBuffer.wrap(new byte[mechanism.equals("PLAIN") ? 0 : 40]));
+            WireClient.sendFrame(client, ByteBuffer.wrap(new byte[mechanism.equals("PLAIN") ? 0 : 40]));
         }
     }
 
-    private static boolean isAnswered(RequestHeader header, ByteBuffer request) {
+    private static boolean expectsResponse(RequestHeader header, ByteBuffer request) {
         return header.apiKey() != ApiKeys.PRODUCE
                 || new ProduceRequestData(new ByteBufferAccessor(request), header.apiVersion()).acks() != 0;
     }
 
-    private void answer(Socket client, RequestHeader header) throws IOException {
-        ApiMessage answer = header.apiKey().messageType.newResponse();
-        if (answer instanceof ApiVersionsResponseData versions) {
+    private void respond(Socket client, RequestHeader header) throws IOException {
+        ApiMessage response = header.apiKey().messageType.newResponse();
+        if (response instanceof ApiVersionsResponseData versions) {
             versions.apiKeys()
                     .add(new ApiVersionsResponseData.ApiVersion()
                             .setApiKey(ApiKeys.METADATA.id)
                             .setMaxVersion((short) (ApiKeys.METADATA.latestVersion() + 1)));
         }
-        if (answer instanceof MetadataResponseData metadata) {
+        if (response instanceof MetadataResponseData metadata) {
             metadata.brokers()
                     .add(new MetadataResponseData.MetadataResponseBroker()
                             .setNodeId(NODE)
                             .setHost("localhost")
                             .setPort(port()));
         }
-        ResponseHeader id = header.toResponseHeader();
-        WireClient.send(client, RequestUtils.serialize(id.data(), id.headerVersion(), answer, header.apiVersion()));
+
+        ResponseHeader responseHeader = header.toResponseHeader();
+        WireClient.sendFrame(
+                client,
+                RequestUtils.serialize(
+                        responseHeader.data(), responseHeader.headerVersion(), response, header.apiVersion()));
     }
 
     @Override

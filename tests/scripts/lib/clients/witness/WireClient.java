@@ -12,28 +12,31 @@ import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.record.internal.*;
 import org.apache.kafka.common.requests.*;
 
-/** A client that sends requests without waiting for answers, and reads these one by one. */
+/** A minimal client that can pipeline requests, and reads the responses one at a time. */
 public final class WireClient implements AutoCloseable {
-    final Socket socket;
-    private final String id;
-    private int last;
+    private static final int NO_RESPONSE_TIMEOUT_MS = 300;
 
-    WireClient(String id, int port) throws IOException {
-        this.id = id;
+    final Socket socket;
+    private final String clientId;
+    private int lastCorrelationId;
+
+    WireClient(String clientId, int port) throws IOException {
+        this.clientId = clientId;
         this.socket = new Socket("localhost", port);
     }
 
-    static void send(Socket to, ByteBuffer message) throws IOException {
-        ByteBuffer frame = ByteBuffer.allocate(4 + message.remaining());
-        to.getOutputStream()
+    static void sendFrame(Socket target, ByteBuffer message) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(Frames.SIZE_PREFIX_BYTES + message.remaining());
+        target.getOutputStream()
                 .write(frame.putInt(message.remaining()).put(message).array());
     }
 
-    static ProduceRequestData produce(int acks, SimpleRecord... records) {
+    static ProduceRequestData produceRequest(int acks, SimpleRecord... records) {
         PartitionProduceData partition =
                 new PartitionProduceData().setRecords(MemoryRecords.withRecords(Compression.NONE, records));
         TopicProduceData topic =
                 new TopicProduceData().setTopicId(Uuid.ONE_UUID).setPartitionData(List.of(partition));
+
         ProduceRequestData data = new ProduceRequestData().setAcks((short) acks);
         data.topicData().add(topic);
         return data;
@@ -52,8 +55,8 @@ public final class WireClient implements AutoCloseable {
     }
 
     public void ask(ApiKeys api, short version, ApiMessage request) throws IOException {
-        RequestHeader header = new RequestHeader(api, version, id, ++last);
-        send(socket, RequestUtils.serialize(header.data(), header.headerVersion(), request, version));
+        RequestHeader header = new RequestHeader(api, version, clientId, ++lastCorrelationId);
+        sendFrame(socket, RequestUtils.serialize(header.data(), header.headerVersion(), request, version));
     }
 
     public ByteBuffer answer() throws IOException {
@@ -61,43 +64,47 @@ public final class WireClient implements AutoCloseable {
         return ByteBuffer.wrap(in.readNBytes(in.readInt()));
     }
 
-    /** Returns what the last request is answered, if no other waits for an answer. */
-    public <T extends ApiMessage> T answer(ApiKeys api, short version, T answer) throws IOException {
+    /** Reads the response to the latest request into {@code response}. No other request may be outstanding. */
+    public <T extends ApiMessage> T answer(ApiKeys api, short version, T response) throws IOException {
         ByteBuffer message = answer();
-        if (message.getInt() != last) {
-            throw new IOException("an answer to another request");
+        if (message.getInt() != lastCorrelationId) {
+            throw new IOException("the response belongs to another request");
         }
         if (api.responseHeaderVersion(version) >= 1) {
-            message.get(); // no tags
+            message.get(); // Skip the empty tagged fields.
         }
-        answer.read(new ByteBufferAccessor(message), version);
+
+        response.read(new ByteBufferAccessor(message), version);
         if (message.hasRemaining()) {
-            throw new IOException("an answer of another version");
+            throw new IOException("the response has a different version");
         }
-        return answer;
+        return response;
     }
 
-    /** Returns the number of the request that is answered next, with the error; null: the connection has ended. */
-    String heartbeat() throws IOException {
+    /**
+     * Reads a Heartbeat response, and returns its correlation ID and error, as in "1 NONE". Returns null if the
+     * connection is closed.
+     */
+    String readHeartbeat() throws IOException {
         try {
-            ByteBuffer answer = answer();
-            int number = answer.getInt();
-            answer.get(); // no tags
+            ByteBuffer response = answer();
+            int correlationId = response.getInt();
+            response.get(); // Skip the empty tagged fields.
             short version = ApiKeys.HEARTBEAT.latestVersion();
-            return number + " "
-                    + Errors.forCode(new HeartbeatResponseData(new ByteBufferAccessor(answer), version).errorCode());
-        } catch (EOFException | SocketException end) {
+            return correlationId + " "
+                    + Errors.forCode(new HeartbeatResponseData(new ByteBufferAccessor(response), version).errorCode());
+        } catch (EOFException | SocketException closed) {
             return null;
         }
     }
 
-    /** Returns whether no answer comes for a moment. */
-    boolean hearsNothing() throws IOException {
-        socket.setSoTimeout(300);
+    /** Returns true if no data arrives within a short timeout. */
+    boolean receivesNothing() throws IOException {
+        socket.setSoTimeout(NO_RESPONSE_TIMEOUT_MS);
         try {
             socket.getInputStream().read();
             return false;
-        } catch (SocketTimeoutException silence) {
+        } catch (SocketTimeoutException timeout) {
             return true;
         } finally {
             socket.setSoTimeout(0);

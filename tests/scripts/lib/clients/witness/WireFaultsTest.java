@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
-/** Tests what client and broker notice of each fault. */
+/** Tests how each wire fault affects the client and the broker. */
 @Timeout(60)
 class WireFaultsTest {
     private final WireFixture wire;
@@ -30,12 +30,12 @@ class WireFaultsTest {
         wire.close();
     }
 
-    private ActiveWireFault apply(String fault) {
+    private ActiveWireFault inject(String fault) {
         return wire.proxy.apply(WireFaultParser.parse(fault));
     }
 
-    private static void ask(WireClient client, int times) throws IOException {
-        for (int i = 0; i < times; i++) {
+    private static void sendHeartbeats(WireClient client, int count) throws IOException {
+        for (int i = 0; i < count; i++) {
             client.ask(HEARTBEAT);
         }
     }
@@ -45,185 +45,212 @@ class WireFaultsTest {
         for (int i = 0; i < requests.length; i++) {
             received.add(wire.broker.received.poll(30, TimeUnit.SECONDS));
         }
+
         assertEquals(List.of(requests), received);
-        assertNull(wire.broker.received.poll(), "the broker got more");
+        assertNull(wire.broker.received.poll(), "the broker received extra requests");
     }
 
     @Test
-    void aRefusalComesInItsTurnAndTheBrokerNeverHasTheRequest() throws Exception {
-        ActiveWireFault effect = apply("refuse heartbeat with REBALANCE_IN_PROGRESS each 2nd");
+    void refuseReturnsErrorInOrderWithoutForwardingRequest() throws Exception {
+        ActiveWireFault fault = inject("refuse heartbeat with REBALANCE_IN_PROGRESS each 2nd");
+
         try (var client = wire.client("app")) {
-            ask(client, 5);
-            assertEquals("1 NONE", client.heartbeat());
-            assertEquals("2 REBALANCE_IN_PROGRESS", client.heartbeat());
-            assertEquals("3 NONE", client.heartbeat());
-            assertEquals("4 REBALANCE_IN_PROGRESS", client.heartbeat());
-            assertEquals("5 NONE", client.heartbeat());
+            sendHeartbeats(client, 5);
+            assertEquals("1 NONE", client.readHeartbeat());
+            assertEquals("2 REBALANCE_IN_PROGRESS", client.readHeartbeat());
+            assertEquals("3 NONE", client.readHeartbeat());
+            assertEquals("4 REBALANCE_IN_PROGRESS", client.readHeartbeat());
+            assertEquals("5 NONE", client.readHeartbeat());
         }
+
         assertReceived(HEARTBEAT, API_VERSIONS, HEARTBEAT, API_VERSIONS, HEARTBEAT);
-        assertEquals(2, effect.hits());
+        assertEquals(2, fault.hits());
     }
 
-    /** What the client is told decides: it cannot know that the broker never had the records. */
+    /** The outcome depends only on the error, because the client can't know that the broker never saw the records. */
     @ParameterizedTest
     @CsvSource({"MESSAGE_TOO_LARGE, failed", "NOT_LEADER_OR_FOLLOWER, indeterminate"})
-    void refusedRecordsHaveTheOutcomeThatTheErrorMeans(String error, String outcome) throws Exception {
-        apply("refuse produce with " + error);
+    void injectedErrorDeterminesOutcome(String error, String outcome) throws Exception {
+        inject("refuse produce with " + error);
+
         try (var client = wire.client("app")) {
-            client.ask(PRODUCE, WireClient.produce(-1, new SimpleRecord("refused".getBytes(StandardCharsets.UTF_8))));
+            client.ask(
+                    PRODUCE,
+                    WireClient.produceRequest(-1, new SimpleRecord("refused".getBytes(StandardCharsets.UTF_8))));
             client.answer();
         }
+
         assertReceived(API_VERSIONS);
-        Map<String, Object> told = wire.events.stream()
+        Map<String, Object> sendError = wire.events.stream()
                 .filter(event -> event.get("type").equals("send-error"))
                 .findFirst()
                 .orElseThrow();
-        assertEquals(List.of(outcome, error), List.of(told.get("outcome"), told.get("error")));
+        assertEquals(List.of(outcome, error), List.of(sendError.get("outcome"), sendError.get("error")));
     }
 
     @Test
-    void aDroppedRequestNeverReachesTheBrokerButThoseBeforeItAreAnswered() throws Exception {
-        apply("drop heartbeat each 3rd");
+    void dropDiscardsRequestButDeliversEarlierResponses() throws Exception {
+        inject("drop heartbeat each 3rd");
+
         try (var client = wire.client("app")) {
-            ask(client, 4);
-            assertEquals("1 NONE", client.heartbeat());
-            assertEquals("2 NONE", client.heartbeat());
-            assertNull(client.heartbeat());
+            sendHeartbeats(client, 4);
+            assertEquals("1 NONE", client.readHeartbeat());
+            assertEquals("2 NONE", client.readHeartbeat());
+            assertNull(client.readHeartbeat());
         }
+
         assertReceived(HEARTBEAT, HEARTBEAT, API_VERSIONS);
     }
 
-    /** A producer with acks=0 waits for no answer, which could break the connection. */
+    /** With acks=0, the request has no response that could trigger the disconnect. */
     @Test
-    void aDroppedRequestWithoutAnAnswerBreaksTheConnection() throws Exception {
-        apply("drop produce");
+    void dropClosesConnectionWithAcksZero() throws Exception {
+        inject("drop produce");
+
         try (var client = wire.client("app")) {
-            client.ask(PRODUCE, WireClient.produce(0, new SimpleRecord(new byte[1])));
-            assertNull(client.heartbeat());
+            client.ask(PRODUCE, WireClient.produceRequest(0, new SimpleRecord(new byte[1])));
+            assertNull(client.readHeartbeat());
         }
+
         assertReceived(API_VERSIONS);
     }
 
     @Test
-    void theBrokerHasWhatIsDroppedAfterIt() throws Exception {
-        apply("drop heartbeat after it is answered");
+    void dropAfterResponseForwardsRequest() throws Exception {
+        inject("drop heartbeat after it is answered");
+
         try (var client = wire.client("app")) {
-            ask(client, 1);
-            assertNull(client.heartbeat());
+            sendHeartbeats(client, 1);
+            assertNull(client.readHeartbeat());
         }
+
         assertReceived(HEARTBEAT);
     }
 
     @Test
-    void aSwallowedAnswerSilencesItsConnectionAlone() throws Exception {
-        apply("swallow heartbeat once");
+    void swallowStallsOnlyAffectedConnection() throws Exception {
+        inject("swallow heartbeat once");
+
         try (var client = wire.client("app");
                 var other = wire.client("app")) {
-            ask(client, 2);
-            assertTrue(client.hearsNothing());
+            sendHeartbeats(client, 2);
+            assertTrue(client.receivesNothing());
             assertReceived(HEARTBEAT);
-            ask(other, 1);
-            assertEquals("1 NONE", other.heartbeat());
+
+            sendHeartbeats(other, 1);
+            assertEquals("1 NONE", other.readHeartbeat());
         }
     }
 
-    /** A delay is not a limit on how many requests pass: they are on their way together. */
+    /** The delays of pipelined requests overlap, so a delay adds latency without limiting throughput. */
     @Test
-    void delayedRequestsWaitTogether() throws Exception {
-        apply("delay heartbeat by 500ms");
+    void delaysPipelinedRequestsConcurrently() throws Exception {
+        inject("delay heartbeat by 500ms");
+
         try (var client = wire.client("app")) {
-            long begin = System.nanoTime();
-            ask(client, 40);
-            for (int n = 1; n <= 40; n++) {
-                assertEquals(n + " NONE", client.heartbeat());
-                assertTrue(System.nanoTime() - begin >= TimeUnit.MILLISECONDS.toNanos(500));
+            long startNanos = System.nanoTime();
+            sendHeartbeats(client, 40);
+            for (int correlationId = 1; correlationId <= 40; correlationId++) {
+                assertEquals(correlationId + " NONE", client.readHeartbeat());
+                assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(500));
             }
-            assertTrue(System.nanoTime() - begin < TimeUnit.SECONDS.toNanos(20));
+            assertTrue(System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(20));
         }
     }
 
     @Test
-    void aSilencedClientGetsItsAnswersWhenTheFaultEnds() throws Exception {
-        ActiveWireFault effect = apply("silence client app");
+    void silencedClientReceivesResponsesAfterFaultStops() throws Exception {
+        ActiveWireFault fault = inject("silence client app");
+
         try (var client = wire.client("app");
                 var other = wire.client("other")) {
-            ask(client, 1);
-            assertTrue(client.hearsNothing());
-            ask(other, 1);
-            assertEquals("1 NONE", other.heartbeat());
-            effect.end();
-            assertEquals("1 NONE", client.heartbeat());
+            sendHeartbeats(client, 1);
+            assertTrue(client.receivesNothing());
+
+            sendHeartbeats(other, 1);
+            assertEquals("1 NONE", other.readHeartbeat());
+            fault.end();
+            assertEquals("1 NONE", client.readHeartbeat());
         }
+
         assertReceived(HEARTBEAT, HEARTBEAT);
     }
 
     @Test
-    void aFaultEndsByItsOwnSchedule() throws Exception {
-        apply("silence for 400ms");
+    void faultStopsAfterItsDuration() throws Exception {
+        inject("silence for 400ms");
+
         try (var client = wire.client("app")) {
-            ask(client, 1);
-            assertEquals("1 NONE", client.heartbeat());
+            sendHeartbeats(client, 1);
+            assertEquals("1 NONE", client.readHeartbeat());
         }
     }
 
     @Test
-    void aNodeIsKnownFromMetadata() throws Exception {
-        apply("refuse heartbeat node 8 with NOT_COORDINATOR");
-        apply("refuse heartbeat node " + WireBroker.NODE + " with REBALANCE_IN_PROGRESS");
+    void matchesNodeIdAfterMetadataResponse() throws Exception {
+        inject("refuse heartbeat node 8 with NOT_COORDINATOR");
+        inject("refuse heartbeat node " + WireBroker.NODE + " with REBALANCE_IN_PROGRESS");
+
         try (var client = wire.client("app")) {
-            ask(client, 1);
-            assertEquals("1 NONE", client.heartbeat(), "nothing has named the broker yet");
+            sendHeartbeats(client, 1);
+            assertEquals("1 NONE", client.readHeartbeat(), "the proxy doesn't know the broker's node ID yet");
             client.ask(METADATA);
             client.answer();
         }
+
         try (var client = wire.client("app")) {
-            ask(client, 1);
-            assertEquals("1 REBALANCE_IN_PROGRESS", client.heartbeat());
+            sendHeartbeats(client, 1);
+            assertEquals("1 REBALANCE_IN_PROGRESS", client.readHeartbeat());
         }
     }
 
     @Test
-    void theFirstFaultThatFitsARequestHitsItAndTheSameHappensAgain() throws Exception {
+    void appliesFirstMatchingFaultDeterministically() throws Exception {
         Set<List<String>> runs = new HashSet<>();
         for (int run = 0; run < 2; run++) {
-            List<ActiveWireFault> effects = Stream.of(
+            List<ActiveWireFault> faults = Stream.of(
                             "refuse heartbeat with NOT_COORDINATOR each 3rd 2 times",
                             "refuse heartbeat with REBALANCE_IN_PROGRESS each 2nd")
-                    .map(this::apply)
+                    .map(this::inject)
                     .toList();
-            List<String> answers = new ArrayList<>();
+            List<String> responses = new ArrayList<>();
+
             try (var client = wire.client("app")) {
-                ask(client, 9);
-                for (int n = 0; n < 9; n++) {
-                    answers.add(client.heartbeat());
+                sendHeartbeats(client, 9);
+                for (int i = 0; i < 9; i++) {
+                    responses.add(client.readHeartbeat());
                 }
             }
-            effects.forEach(ActiveWireFault::end);
-            runs.add(answers);
+
+            faults.forEach(ActiveWireFault::end);
+            runs.add(responses);
         }
+
         String errors = "NONE REBALANCE_IN_PROGRESS NOT_COORDINATOR NONE REBALANCE_IN_PROGRESS NOT_COORDINATOR"
                 + " NONE REBALANCE_IN_PROGRESS NONE";
         String[] expected = errors.split(" ");
         assertEquals(
                 Set.of(IntStream.range(0, 9)
-                        .mapToObj(n -> n + 1 + " " + expected[n])
+                        .mapToObj(i -> i + 1 + " " + expected[i])
                         .toList()),
                 runs);
     }
 
     @Test
-    void whatWasHitIsAnEvent() throws Exception {
-        ActiveWireFault effect = apply("refuse heartbeat with NOT_COORDINATOR");
+    void emitsEventsWhenFaultHitsAndStops() throws Exception {
+        ActiveWireFault fault = inject("refuse heartbeat with NOT_COORDINATOR");
+
         try (var client = wire.client("app")) {
-            ask(client, 1);
-            client.heartbeat();
+            sendHeartbeats(client, 1);
+            client.readHeartbeat();
         }
-        effect.end();
-        Map<String, Object> first = wire.events.get(0);
+        fault.end();
+
+        Map<String, Object> firstEvent = wire.events.get(0);
         assertEquals(
-                List.of("wire-fault", effect.fault().text(), 1L, "app", "Heartbeat"),
+                List.of("wire-fault", fault.fault().text(), 1L, "app", "Heartbeat"),
                 Stream.of("type", "fault", "hits", "client", "request")
-                        .map(first::get)
+                        .map(firstEvent::get)
                         .toList());
         assertEquals(true, wire.events.get(1).get("ended"));
     }

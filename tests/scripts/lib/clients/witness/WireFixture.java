@@ -9,21 +9,22 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
-/** A witness before such a broker. */
+/** Runs a witness proxy in front of a {@link WireBroker}. */
 public final class WireFixture implements AutoCloseable {
     public final WireBroker broker = new WireBroker();
     final List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
     public final WitnessProxy proxy;
     private final WitnessLedger ledger;
-    /** What the ledger has when this is closed. */
-    String written;
+    /** The contents of the ledger, which are available after {@link #close}. */
+    String ledgerText;
 
-    private final Path file = Files.createTempFile("wire-", ".jsonl");
+    private final Path ledgerFile = Files.createTempFile("wire-", ".jsonl");
 
     public WireFixture() throws Exception {
-        List<String> address = List.of("-b", "localhost:" + broker.port());
-        Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, address);
-        ledger = new WitnessLedger(file, common);
+        List<String> arguments = List.of("-b", "localhost:" + broker.port());
+        Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, arguments);
+        ledger = new WitnessLedger(ledgerFile, common);
+
         Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), common.client());
         proxy = new WitnessProxy(new InetSocketAddress("localhost", 0), upstream, ledger);
     }
@@ -37,7 +38,8 @@ public final class WireFixture implements AutoCloseable {
         proxy.close();
         broker.close();
         ledger.close();
-        written = Files.readString(file);
-        Files.delete(file);
+
+        ledgerText = Files.readString(ledgerFile);
+        Files.delete(ledgerFile);
     }
 }

@@ -11,38 +11,44 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import support.TestCluster;
 
-/** Kills a witness while a client works. */
+/** Tests what happens when the witness process is killed while a client is connected. */
 @Timeout(60)
 class WitnessKillTest {
-    /** The next one takes the same command: its port is free, and what clients were promised before is kept. */
+    /** The same command works again, because the port is free and the unfinished ledger is renamed. */
     @Test
-    void itsClientIsDisconnectedAndTheNextOneWorks(@TempDir Path folder) throws Exception {
+    void disconnectsClientAndKeepsLedgerAfterRestart(@TempDir Path directory) throws Exception {
         int port = WitnessProcess.freePort();
-        Path ledger = folder.resolve("ledger");
+        Path ledger = directory.resolve("ledger");
+
         try (WireBroker broker = new WireBroker()) {
-            try (WitnessProcess witness = new WitnessProcess(broker, port, folder);
+            try (WitnessProcess witness = new WitnessProcess(broker, port, directory);
                     WireClient client = new WireClient("app", port)) {
                 produce(client);
                 TestCluster.await("the record", () -> Files.readString(ledger).contains("\"records\":"));
+
                 witness.close();
-                assertNull(client.heartbeat(), "the client has to know, to connect again");
+                assertNull(client.readHeartbeat(), "the client must see a disconnect, so that it reconnects");
             }
-            try (WitnessProcess next = new WitnessProcess(broker, port, folder);
+
+            try (WitnessProcess restarted = new WitnessProcess(broker, port, directory);
                     WireClient client = new WireClient("app", port)) {
                 produce(client);
-                assertTrue(next.text().contains("its witness was killed or still runs: kept as "), next.text());
+                assertTrue(
+                        restarted.output().contains("its witness was killed or still runs: kept as "),
+                        restarted.output());
             }
         }
-        try (Stream<Path> files = Files.list(folder)) {
-            List<Path> kept = files.filter(file -> file.toString().contains("ledger.before-"))
+
+        try (Stream<Path> files = Files.list(directory)) {
+            List<Path> backups = files.filter(file -> file.toString().contains("ledger.before-"))
                     .toList();
-            assertEquals(1, kept.size());
-            assertTrue(Files.readString(kept.get(0)).contains("\"records\":"));
+            assertEquals(1, backups.size());
+            assertTrue(Files.readString(backups.get(0)).contains("\"records\":"));
         }
     }
 
     private static void produce(WireClient client) throws Exception {
-        client.ask(ApiKeys.PRODUCE, WireClient.produce(-1, new SimpleRecord(new byte[1])));
+        client.ask(ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[1])));
         client.answer();
     }
 }

@@ -21,33 +21,36 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import support.TestCluster;
 
-/** Tests what is noted of transactions and topics, and what is said where there is nothing to note. */
+/** Tests how the ledger handles transactions and auto-created topics, and how an empty ledger is explained. */
 class WitnessLedgerTest {
     private static final Client APP = new Client("app", "");
     private static final TopicIncarnation TOPIC = new TopicIncarnation("t", "id");
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private static Batch batch() {
         return new Batch(TOPIC, 0, (short) -1, new ProducerSequence(1, (short) 0, 0), new long[] {7}, new long[] {0});
     }
 
-    /** A producer that begins anew has aborted what was open, unless the answer to its commit got lost. */
+    /** A new producer epoch aborts the open transaction, unless a commit was requested and its response was lost. */
     @ParameterizedTest
     @CsvSource({"true, indeterminate", "false, failed"})
-    void whatWasBeingCommittedMayBeThere(boolean isCommitting, String outcome) throws Exception {
+    void fencedTransactionIsIndeterminateOnlyIfCommitWasRequested(boolean isCommitRequested, String outcome)
+            throws Exception {
         List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
         Cli.Common common = Connection.of("witness", TestCluster.quiet(), events::add, List.of());
-        try (WitnessLedger ledger = new WitnessLedger(folder.resolve("ledger"), common)) {
-            ledger.tell(ledger.send(APP, batch(), "x"), Outcome.of((short) 0, 0));
-            if (isCommitting) {
-                ledger.mayCommit(ledger.transactions.of("x", 1, (short) 0));
+
+        try (WitnessLedger ledger = new WitnessLedger(directory.resolve("ledger"), common)) {
+            ledger.recordOutcome(ledger.recordSend(APP, batch(), "x"), Outcome.of(Errors.NONE.code(), 0));
+            if (isCommitRequested) {
+                ledger.recordCommitRequest(ledger.transactions.getOrStart("x", 1, (short) 0));
             }
             for (Transaction open : ledger.transactions.abortedBy("x", 1, (short) 1)) {
-                ledger.end(open, false);
+                ledger.endTransaction(open, Transaction.State.ABORTED);
             }
         }
+
         assertEquals(
                 List.of(outcome),
                 TestCluster.ofType(events, "send-error").stream()
@@ -65,70 +68,80 @@ class WitnessLedgerTest {
         return metadata;
     }
 
-    /** Who asks may want it made, and the brokers may not make any: then somebody else did. */
+    /** If the request or the brokers disallow auto-creation, another client must have created the topic. */
     @ParameterizedTest
     @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
-    void aTopicThatAQuestionHasMadeIsKnown(boolean makesTopics, boolean brokersDo, boolean isMade) {
-        Topics topics = new Topics(new KnownCluster(name -> null, brokersDo));
-        topics.learn(metadata(Errors.UNKNOWN_TOPIC_OR_PARTITION, Uuid.ZERO_UUID), makesTopics);
-        assertFalse(topics.isMadeByAsking(topics.topic("t", Uuid.ZERO_UUID)));
-        topics.learn(metadata(Errors.NONE, Uuid.ONE_UUID), makesTopics);
-        assertEquals(isMade, topics.isMadeByAsking(topics.topic("t", Uuid.ONE_UUID)));
+    void detectsAutoCreatedTopic(boolean requestAllows, boolean brokersAllow, boolean expected) {
+        Topics topics = new Topics(new StubMetadataLookup(name -> null, brokersAllow));
+
+        topics.onMetadata(metadata(Errors.UNKNOWN_TOPIC_OR_PARTITION, Uuid.ZERO_UUID), requestAllows);
+        assertFalse(topics.wasAutoCreated(topics.resolve("t", Uuid.ZERO_UUID)));
+
+        topics.onMetadata(metadata(Errors.NONE, Uuid.ONE_UUID), requestAllows);
+        assertEquals(expected, topics.wasAutoCreated(topics.resolve("t", Uuid.ONE_UUID)));
     }
 
     @Test
-    void aClientThatSendsNothingIsToldWhatItDidInstead() throws Exception {
+    void explainsEmptyLedgerForMissingOrIdleClient() throws Exception {
         try (var wire = new WireFixture()) {
-            String nobody = wire.proxy.whyNothing();
-            assertTrue(nobody.contains("$KAFKA_BOOTSTRAP, here localhost:" + wire.proxy.port()), nobody);
+            String noClientReason = wire.proxy.explainEmptyLedger();
+            assertTrue(
+                    noClientReason.contains("$KAFKA_BOOTSTRAP, here localhost:" + wire.proxy.port()), noClientReason);
+
             try (var client = wire.client("app")) {
                 client.ask(ApiKeys.METADATA);
                 client.answer();
             }
-            String idle = wire.proxy.whyNothing();
-            assertTrue(idle.startsWith("Clients connected (app), but sent no record"), idle);
+            String idleClientReason = wire.proxy.explainEmptyLedger();
+            assertTrue(idleClientReason.startsWith("Clients connected (app), but sent no record"), idleClientReason);
         }
     }
 
-    /** Its broker says nothing and closes the connection, and the client tells its user no more. */
+    /** The broker closes the connection without an error, so the client can't tell its user the reason. */
     @Test
-    void aClientThatIsTooOldIsToldSo() throws Exception {
+    void explainsEmptyLedgerForOutdatedClient() throws Exception {
         try (var wire = new WireFixture();
                 var client = wire.client("old")) {
             ByteBuffer produce = ByteBuffer.allocate(10).putShort(ApiKeys.PRODUCE.id);
             produce.putShort((short) 2).putInt(1).putShort((short) -1);
-            WireClient.send(client.socket, produce.flip());
+            WireClient.sendFrame(client.socket, produce.flip());
+
             assertThrows(IOException.class, client::answer);
-            String old = wire.proxy.whyNothing();
-            assertTrue(old.startsWith("A client is too old: it asks for Produce in version 2 (3 or newer)"), old);
+            String reason = wire.proxy.explainEmptyLedger();
+            assertTrue(reason.startsWith("A client is too old: it asks for Produce in version 2 (3 or newer)"), reason);
         }
     }
 
     @Test
-    void aLedgerThatCannotBeWrittenIsNamed() throws Exception {
-        Path file = folder.resolve("missing/ledger");
+    void reportsUnwritableLedger() throws Exception {
+        Path file = directory.resolve("missing/ledger");
+
         try (WireBroker broker = new WireBroker()) {
-            broker.prepare();
+            broker.warmUp();
             String[] args = {"-b", "localhost:" + broker.port(), "--ledger", "" + file, "--", "true"};
+
             TestCluster.Run run = TestCluster.run(Witness::run, args);
-            assertEquals(2, run.code(), run.toString());
+            assertEquals(Cli.USAGE, run.code(), run.toString());
             assertEquals("Cannot write --ledger " + file + ": no such file; name another file.\n", run.err());
         }
     }
 
-    /** What was there before and is no file, such as a device or a link, stays. */
+    /** The script deletes its empty ledger, but not a symbolic link or a device that --ledger names. */
     @Test
-    void aWitnessThatCannotBeginLeavesNoFile() throws Exception {
-        Path file = folder.resolve("ledger");
-        Path link = Files.createSymbolicLink(folder.resolve("link"), Files.createFile(folder.resolve("target")));
+    void deletesEmptyLedgerIfProgramCannotStart() throws Exception {
+        Path file = directory.resolve("ledger");
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Files.createFile(directory.resolve("target")));
+
         try (WireBroker broker = new WireBroker()) {
-            broker.prepare();
+            broker.warmUp();
             for (Path ledger : List.of(file, link)) {
                 String[] args = {"-b", "localhost:" + broker.port(), "--ledger", "" + ledger, "--", "no-such-program"};
+
                 TestCluster.Run run = TestCluster.run(Witness::run, args);
-                assertEquals(2, run.code(), run.toString());
+                assertEquals(Cli.USAGE, run.code(), run.toString());
             }
         }
+
         assertFalse(Files.exists(file));
         assertTrue(Files.isSymbolicLink(link));
     }

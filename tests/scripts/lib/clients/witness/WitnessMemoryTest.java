@@ -13,10 +13,15 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Sends a witness with a small heap whatever takes memory. It ends at once if that is not enough. */
+/**
+ * Sends memory-intensive traffic to a witness process with a small heap. The process exits if it runs out of memory.
+ */
 @Tag("soak")
 @Timeout(180)
 class WitnessMemoryTest {
+    /** The client counts as blocked if it can't write for this long. */
+    private static final long BLOCKED_NANOS = 5_000_000_000L;
+
     private final WireBroker broker = new WireBroker();
     private WitnessProcess witness;
     private int port;
@@ -24,17 +29,17 @@ class WitnessMemoryTest {
     WitnessMemoryTest() throws Exception {}
 
     @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
+    void startWitness(@TempDir Path directory) throws Exception {
         port = WitnessProcess.freePort();
-        witness = new WitnessProcess(broker, port, folder, "-Xmx192m", "-XX:+ExitOnOutOfMemoryError");
+        witness = new WitnessProcess(broker, port, directory, "-Xmx192m", "-XX:+ExitOnOutOfMemoryError");
     }
 
-    /** Whatever the test has sent, the witness still works for others. */
+    /** After each test, the proxy must still serve other clients. */
     @AfterEach
-    void others() throws Exception {
+    void assertStillServesOtherClients() throws Exception {
         try (WireClient client = new WireClient("other", port)) {
             client.ask(ApiKeys.HEARTBEAT);
-            assertEquals("1 NONE", client.heartbeat());
+            assertEquals("1 NONE", client.readHeartbeat());
         } finally {
             witness.close();
             broker.close();
@@ -42,53 +47,53 @@ class WitnessMemoryTest {
     }
 
     @Test
-    void messagesOf90MB() throws Exception {
+    void handlesRequestsOf90Megabytes() throws Exception {
         try (WireClient client = new WireClient("large", port)) {
-            for (int n = 0; n < 3; n++) {
-                client.ask(ApiKeys.PRODUCE, WireClient.produce(-1, new SimpleRecord(new byte[90 << 20])));
+            for (int i = 0; i < 3; i++) {
+                client.ask(ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[90 << 20])));
                 client.answer();
             }
         }
     }
 
     @Test
-    void twoMillionRecordsThatAreNeverAcknowledged() throws Exception {
+    void handlesTwoMillionUnacknowledgedRecords() throws Exception {
         try (WireClient client = new WireClient("unheard", port)) {
             for (int batch = 0; batch < 1_000; batch++) {
-                int first = 2_000 * batch;
-                client.ask(
-                        ApiKeys.PRODUCE,
-                        WireClient.produce(
-                                0,
-                                IntStream.range(first, first + 2_000)
-                                        .mapToObj(n -> new SimpleRecord(("" + n).getBytes(StandardCharsets.UTF_8)))
-                                        .toArray(SimpleRecord[]::new)));
+                int firstValue = 2_000 * batch;
+                SimpleRecord[] records = IntStream.range(firstValue, firstValue + 2_000)
+                        .mapToObj(i -> new SimpleRecord(("" + i).getBytes(StandardCharsets.UTF_8)))
+                        .toArray(SimpleRecord[]::new);
+                client.ask(ApiKeys.PRODUCE, WireClient.produceRequest(0, records));
             }
+
             client.ask(ApiKeys.HEARTBEAT);
-            assertEquals("1001 NONE", client.heartbeat());
+            assertEquals("1001 NONE", client.readHeartbeat());
         }
     }
 
-    /** It is held up, as it would be by a broker, instead of being given memory. */
+    /** The proxy must apply backpressure like a broker, instead of buffering an unlimited number of requests. */
     @Test
-    void aClientThatNeverReadsItsAnswers() throws Exception {
-        ByteBuffer request = ByteBuffer.allocate(14 * 4_096);
-        while (request.hasRemaining()) {
-            request.putInt(10)
+    void blocksClientThatNeverReadsResponses() throws Exception {
+        // Each 14-byte frame is an ApiVersions request with version 0, correlation ID 1 and no client ID.
+        ByteBuffer requests = ByteBuffer.allocate(14 * 4_096);
+        while (requests.hasRemaining()) {
+            requests.putInt(10)
                     .putShort(ApiKeys.API_VERSIONS.id)
                     .putShort((short) 0)
                     .putInt(1)
                     .putShort((short) -1);
         }
+
         try (SocketChannel client = SocketChannel.open(new InetSocketAddress("localhost", port))) {
             client.configureBlocking(false);
-            long lastWritten = System.nanoTime();
-            while (System.nanoTime() - lastWritten < 5_000_000_000L) {
-                if (!request.hasRemaining()) {
-                    request.clear();
+            long lastWriteNanos = System.nanoTime();
+            while (System.nanoTime() - lastWriteNanos < BLOCKED_NANOS) {
+                if (!requests.hasRemaining()) {
+                    requests.clear();
                 }
-                if (client.write(request) > 0) {
-                    lastWritten = System.nanoTime();
+                if (client.write(requests) > 0) {
+                    lastWriteNanos = System.nanoTime();
                 } else {
                     Thread.sleep(10);
                 }

@@ -10,32 +10,34 @@ import scripts.Witness;
 import support.ChildArchive;
 import support.TestCluster;
 
-/** A witness in a JVM of its own, before a broker of a test. */
+/** Runs the witness script in a separate JVM, in front of a {@link WireBroker}. */
 final class WitnessProcess implements AutoCloseable {
     final int port;
     private final Process process;
-    private final Path log;
+    private final Path outputFile;
 
     /**
-     * Starts it, and waits until it listens.
+     * Starts the process, and waits until it listens.
      *
-     * @param folder gets its ledger, and what it prints
-     * @param jvm options of its JVM
+     * @param directory receives the ledger and the process's output
      */
-    WitnessProcess(WireBroker broker, int port, Path folder, String... jvm) throws Exception {
+    WitnessProcess(WireBroker broker, int port, Path directory, String... jvmOptions) throws Exception {
         this.port = port;
-        broker.prepare();
-        log = folder.resolve("log");
+        broker.warmUp();
+        outputFile = directory.resolve("log");
+
         List<String> command = new ArrayList<>(ChildArchive.java());
-        command.addAll(1, List.of(jvm));
+        command.addAll(1, List.of(jvmOptions));
         command.addAll(List.of(Witness.class.getName(), "--listen", "" + port, "-b", "localhost:" + broker.port()));
-        command.addAll(List.of("--ledger", folder.resolve("ledger").toString()));
+        command.addAll(List.of("--ledger", directory.resolve("ledger").toString()));
+
         process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
+                .redirectOutput(outputFile.toFile())
                 .start();
+
         TestCluster.await("the witness", () -> {
-            assertTrue(process.isAlive(), this::text);
+            assertTrue(process.isAlive(), this::output);
             return !TestCluster.isFree(port);
         });
     }
@@ -46,16 +48,16 @@ final class WitnessProcess implements AutoCloseable {
         }
     }
 
-    /** Returns what it has printed. */
-    String text() {
+    /** Returns the combined stdout and stderr of the process so far. */
+    String output() {
         try {
-            return Files.readString(log);
+            return Files.readString(outputFile);
         } catch (IOException e) {
             return e.toString();
         }
     }
 
-    /** Kills it. */
+    /** Kills the process without letting it finish its ledger. */
     @Override
     public void close() throws Exception {
         process.destroyForcibly().waitFor();

@@ -16,6 +16,7 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -616,23 +617,35 @@ public class CreateTopic implements Callable<Integer> {
             emit(type, fields);
         }
 
+        /** Emits an event that is defined by a record. See {@link EventRecords}. */
+        public void emit(Record event) {
+            emit(EventRecords.type(event), EventRecords.fields(event));
+        }
+
         /** Writes an event to --events, to the listener, and with --json to stdout. */
         public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = new LinkedHashMap<>(Map.of("ts", timestamp()));
-            event.put("source", spec.name());
-            event.put("type", type);
-            event.putAll(fields);
+            Map<String, Object> event = newEvent(spec.name(), type, fields);
             writer.execute(() -> write(event));
         }
 
         private void write(Map<String, Object> event) {
             listener.accept(event);
             try {
-                String line = json || events != null ? printable(JSON.std.asString(event)) : "";
-                if (json) out.println(line);
-                if (events != null) Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
+                if (json || events != null) {
+                    publish(jsonLine(event));
+                }
             } catch (IOException e) {
                 throw new Exit(FAILED, notWritten("--events " + events, e));
+            }
+        }
+
+        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
+        public void publish(String line) throws IOException {
+            if (json) {
+                out.println(line);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
             }
         }
 
@@ -750,59 +763,95 @@ public class CreateTopic implements Callable<Integer> {
         return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
     }
 
+    /** Returns an event with the current time. The source is the name of the command that observed it. */
+    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("ts", timestamp());
+        event.put("source", source);
+        event.put("type", type);
+        event.putAll(fields);
+        return event;
+    }
+
+    public static String jsonLine(Map<String, Object> event) throws IOException {
+        return printable(JSON.std.asString(event));
+    }
+
     public static String timestamp() {
         return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
     }
 
-    /** Reads durations as people type them, and client properties as editors save them. */
+    /** Parses durations and client property files. */
     public static final class InputParser {
-        /** Parses 500ms, 30s, 2 min, 1h30m, or a number of seconds. */
+        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
+        private static final Map<String, Integer> MILLIS_PER_UNIT =
+                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
+
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        private static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
+        private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
+
+        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
         public static Duration duration(String text) {
-            var units = Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
-            String typed = text.strip().toLowerCase(Locale.ROOT);
-            if (typed.matches("[\\d.]+")) {
-                typed += "s";
+            String normalized = text.strip().toLowerCase(Locale.ROOT);
+            if (normalized.matches("[\\d.]+")) {
+                normalized += "s";
             }
-            String part = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-            if (!typed.matches("(" + part + ")+")) {
+            if (!normalized.matches("(" + DURATION_PART + ")+")) {
                 throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
             }
-            double ms = 0;
-            var parts = Pattern.compile(part).matcher(typed);
+
+            double totalMs = 0;
+            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
             while (parts.find()) {
-                ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
             }
-            return Duration.ofMillis(Math.round(ms));
+            return Duration.ofMillis(Math.round(totalMs));
         }
 
-        /** What pipes had, as a shell's <(...), which can be read once. */
-        private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
-
-        /** Reads client properties in UTF-8, in UTF-16 with its mark, which is no UTF-8, or in Latin-1. */
+        /**
+         * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
+         *
+         * @param file the file to read, or null for empty properties
+         */
         public static Properties config(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
             }
-            byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) {
-                PIPES.put(file, bytes);
-            }
+
+            byte[] bytes = readBytes(file);
             String text = new String(bytes, UTF_8);
-            if (text.startsWith("\ufffd\ufffd")) {
+            // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
+            if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
                 text = new String(bytes, UTF_16);
             }
-            boolean isLatin = text.contains("\ufffd");
-            if (isLatin) {
+            boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
+            if (isLatin1) {
                 text = new String(bytes, ISO_8859_1);
             }
-            properties.load(new StringReader(text.replaceFirst("^\ufeff", "")));
-            // No word in Latin-1 has these; read as others than they are, only the login would fail.
-            String strange = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-            if (text.contains("\0") || isLatin && ("" + properties).matches(strange)) {
+            properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
                 throw new IOException("it is in an encoding that is not known: save it as UTF-8");
             }
             return properties;
+        }
+
+        private static byte[] readBytes(Path file) throws IOException {
+            byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
+            if (!Files.isRegularFile(file)) {
+                PIPE_CONTENTS.put(file, bytes);
+            }
+            return bytes;
         }
     }
 
@@ -895,76 +944,123 @@ public class CreateTopic implements Callable<Integer> {
             throw refusal;
         }
     }
+
+    /** Converts a record into an event. The record's name gives the type, and its components are the fields, in order. */
+    public static final class EventRecords {
+        private record Layout(String type, List<RecordComponent> components) {}
+
+        /** Reflection looks at each class only once, because a run can have millions of events. */
+        private static final Map<Class<?>, Layout> LAYOUTS = new ConcurrentHashMap<>();
+
+        private EventRecords() {}
+
+        /** Returns the type of the event. For a {@code SendErrorEvent}, that is {@code send-error}. */
+        public static String type(Record event) {
+            return layout(event).type();
+        }
+
+        /** Returns the components that aren't null. An instant becomes ISO-8601 text. */
+        public static Map<String, Object> fields(Record event) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (RecordComponent component : layout(event).components()) {
+                try {
+                    Object value = component.getAccessor().invoke(event);
+                    if (value != null) {
+                        fields.put(component.getName(), value instanceof Instant ? value.toString() : value);
+                    }
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("Cannot read " + component, e);
+                }
+            }
+            return fields;
+        }
+
+        private static Layout layout(Record event) {
+            return LAYOUTS.computeIfAbsent(event.getClass(), type -> {
+                String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
+                return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
+            });
+        }
+    }
     // ---- End of what is common. ----
 
     // ---- Common to the steps that ask for nodes. Edit in scripts/lib/core/cli. ----
 
-    /** Says which nodes a cluster has. */
+    /** Lists the brokers of a cluster. */
     public static final class ClusterNodes {
-        /** Returns the registered brokers in order; Kafka before 4.0 and controllers do not list the fenced ones. */
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
         public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            for (boolean fenced = true; ; fenced = false) {
-                var options = new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(fenced);
-                try {
-                    var all = admin.describeCluster(options).nodes().get();
-                    return all.stream().sorted(Comparator.comparing(Node::id)).toList();
-                } catch (ExecutionException e) {
-                    if (!fenced || e.getCause() instanceof RetriableException) {
-                        throw e;
-                    }
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
                 }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
             }
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
         }
     }
     // ---- End of ClusterNodes. ----
 
     // ---- Common to the steps that take numbers. Edit in scripts/lib/core/cli. ----
 
-    /** Reads numbers as people write them: 1,000,000, 1_000_000, 1e6, 100k or 1M, where that can mean only one. */
+    /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
-        /** Has the numeric options of a command line read so. */
-        public static void readBy(CommandLine line) {
+        /** Makes all numeric options of the command line accept these notations. */
+        public static void readBy(CommandLine commandLine) {
             for (var type : List.of(long.class, Long.class)) {
-                line.registerConverter(type, Numbers::whole);
+                commandLine.registerConverter(type, Numbers::whole);
             }
             for (var type : List.of(int.class, Integer.class)) {
-                line.registerConverter(type, Numbers::small);
+                commandLine.registerConverter(type, Numbers::parseInt);
             }
             for (var type : List.of(double.class, Double.class)) {
-                line.registerConverter(type, Numbers::number);
+                commandLine.registerConverter(type, Numbers::parseDouble);
             }
         }
 
         public static long whole(String text) {
+            // Depending on the user's locale, 100.000 means either one hundred or one hundred thousand.
             if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
                 throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
             }
+
             try {
-                return new BigDecimal(plain(text)).longValueExact();
+                return new BigDecimal(normalize(text)).longValueExact();
             } catch (ArithmeticException | NumberFormatException e) {
                 throw new TypeConversionException("'" + text + "' is not a whole number");
             }
         }
 
-        private static int small(String text) {
-            if (whole(text) == (int) whole(text)) {
-                return (int) whole(text);
+        private static int parseInt(String text) {
+            long value = whole(text);
+            if (value != (int) value) {
+                throw new TypeConversionException("'" + text + "' is too large");
             }
-            throw new TypeConversionException("'" + text + "' is too large");
+            return (int) value;
         }
 
-        private static double number(String text) {
+        private static double parseDouble(String text) {
             try {
-                return Double.parseDouble(plain(text));
+                return Double.parseDouble(normalize(text));
             } catch (NumberFormatException e) {
                 throw new TypeConversionException("'" + text + "' is not a number");
             }
         }
 
-        private static String plain(String text) {
-            boolean isGrouped = text.matches("[1-9]\\d{0,2}([,_' ]\\d{3})+");
-            String digits = isGrouped ? text.replaceAll("\\D", "") : text.strip();
-            return digits.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
+        /** Removes thousands separators, and replaces the suffixes k and M with exponents. */
+        private static String normalize(String text) {
+            boolean hasSeparators = text.matches("[1-9]\\d{0,2}([,_' ]\\d{3})+");
+            String number = hasSeparators ? text.replaceAll("\\D", "") : text.strip();
+            return number.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
         }
     }
     // ---- End of Numbers. ----

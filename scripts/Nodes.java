@@ -9,6 +9,8 @@ package scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import scripts.lib.cluster.embedded.LinkEvents;
+import scripts.lib.core.events.NodeEvent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -59,8 +61,7 @@ public class Nodes implements Callable<Integer> {
         List<List<String>> rows = new ArrayList<>(List.of(List.of("ID", "NODE", "ADDRESS", "ROLES", "STATE")));
         for (KillNode.Target node : runtime.nodes()) {
             String state = isHidden ? "unknown" : node.state();
-            common.emit(
-                    "node", fields(node, state).with("runtime", runtime.name()).toArray());
+            common.emit(NodeEvent.ofRuntime(node.id(), node.name(), state, node.host(), node.port(), node.roles(), runtime.name()));
             String address = node.port() < 0 ? "unknown" : Utils.formatAddress(node.host(), node.port());
             String roles = node.roles().isEmpty() ? "unknown" : node.roles();
             List<String> row = List.of("" + node.id(), node.name(), address, roles, state);
@@ -75,17 +76,7 @@ public class Nodes implements Callable<Integer> {
     private void reportLinks() throws IOException {
         Optional<LinkRules> rules = LinkRules.ofCluster(runtimes.dataDir);
         if (rules.isEmpty()) return;
-        rules.get().broken().forEach(link -> common.emit("link", rules.get().event(link)));
+        rules.get().broken().forEach(link -> common.emit(LinkEvents.of(rules.get(), link)));
         if (!common.json) common.out.print(TextTable.of(rules.get().table(), 2));
-    }
-
-    private static EventFields fields(KillNode.Target node, String state) {
-        return new EventFields()
-                .with("node", node.id())
-                .with("name", node.name())
-                .with("state", state)
-                .with("host", node.host())
-                .with("port", node.port())
-                .with("roles", node.roles());
     }
 }

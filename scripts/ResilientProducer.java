@@ -18,6 +18,7 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -177,7 +178,7 @@ public class ResilientProducer implements Callable<Integer> {
         try {
             prepare();
             writer.start();
-            emit("producer", ordered("state", "start", "producer", producerId, "topic", topic));
+            emit(new ProducerEvent("start", producerId, topic, null, null, null));
             began = now();
             try {
                 sendOnSchedule();
@@ -219,6 +220,34 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** A time without acknowledgements; partition -1 is the topic as a whole. */
     public record Gap(int partition, Instant from, Duration length) {}
+
+    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
+    record ProducerEvent(
+            String state, String producer, String topic, Long acknowledged, Long failed, Long indeterminate) {}
+
+    record AckEvent(
+            long seq,
+            int attempt,
+            String outcome,
+            String topic,
+            int partition,
+            long offset,
+            long latencyUs,
+            String producer) {}
+
+    record SendErrorEvent(
+            long seq,
+            int attempt,
+            String outcome,
+            String topic,
+            int partition,
+            Long offset,
+            long latencyUs,
+            String producer,
+            String error,
+            String message) {}
+
+    record StallEvent(String topic, int partition, Instant from, long ms, boolean ended) {}
 
     /** The end of a run, with the longest gap of each partition and of the topic, -1. */
     public record Summary(
@@ -531,13 +560,15 @@ public class ResilientProducer implements Callable<Integer> {
         /** Reports how it ended; to the naive loop, no answer in time is an error. */
         void report(Outcome outcome, long offset, Exception error, long now) {
             Long known = offset < 0 ? null : offset;
-            String type = error == null ? null : error.getClass().getSimpleName();
-            String why = error == null ? null : "" + error.getMessage();
-            var fields = ordered("seq", seq, "attempt", number, "outcome", outcome.name(), "topic", topic);
-            fields.putAll(ordered("partition", partition, "offset", known, "latencyUs", now - sent));
-            fields.putAll(ordered("producer", by.id, "error", type, "message", why));
-            if (error != null) emit("send-error", fields);
-            else if (known != null) emit("ack", fields);
+            long latencyUs = now - sent;
+            if (error != null) {
+                String type = error.getClass().getSimpleName();
+                String why = "" + error.getMessage();
+                emit(new SendErrorEvent(
+                        seq, number, outcome.name(), topic, partition, known, latencyUs, by.id, type, why));
+            } else if (known != null) {
+                emit(new AckEvent(seq, number, outcome.name(), topic, partition, offset, latencyUs, by.id));
+            }
             if (common.json || rate > 1000) return; // stdout gets events, or a line a second
             String id = producers == 1 ? "" + seq : seq + " of " + by.id;
             common.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + printable(reason(error)));
@@ -573,16 +604,14 @@ public class ResilientProducer implements Callable<Integer> {
             if (ledger != null) ledger.add(JSON.std.asString(end));
         }
         long[] n = outcomes();
-        var end = ordered("state", "end", "producer", producerId, "topic", topic, "acknowledged", n[0]);
-        end.putAll(ordered("failed", n[1], "indeterminate", n[2]));
-        emit("producer", end);
+        emit(new ProducerEvent("end", producerId, topic, n[0], n[1], n[2]));
         return new Summary(messages, n[0], n[1], n[2], errors, gaps.longest);
     }
 
     /** Emits an event if anyone gets it: at high rates, one for each message would cost more than the message. */
-    private void emit(String type, Map<String, Object> fields) {
+    private void emit(Record event) {
         if (!common.json && common.events == null && common.listener == nobody) return;
-        common.emit(type, fields);
+        common.emit(event);
     }
 
     private static Map<String, Object> ordered(Object... namesAndValues) {
@@ -597,9 +626,7 @@ public class ResilientProducer implements Callable<Integer> {
         for (Gap gap : gaps) {
             long ms = gap.length.toMillis();
             if (ms < Math.max(1000, 3000 / rate)) continue;
-            var stall = ordered("topic", topic, "partition", gap.partition, "from", "" + gap.from, "ms", ms);
-            stall.put("ended", ended);
-            emit("stall", stall);
+            emit(new StallEvent(topic, gap.partition, gap.from, ms, ended));
         }
     }
 
@@ -962,23 +989,35 @@ public class ResilientProducer implements Callable<Integer> {
             emit(type, fields);
         }
 
+        /** Emits an event that is defined by a record. See {@link EventRecords}. */
+        public void emit(Record event) {
+            emit(EventRecords.type(event), EventRecords.fields(event));
+        }
+
         /** Writes an event to --events, to the listener, and with --json to stdout. */
         public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = new LinkedHashMap<>(Map.of("ts", timestamp()));
-            event.put("source", spec.name());
-            event.put("type", type);
-            event.putAll(fields);
+            Map<String, Object> event = newEvent(spec.name(), type, fields);
             writer.execute(() -> write(event));
         }
 
         private void write(Map<String, Object> event) {
             listener.accept(event);
             try {
-                String line = json || events != null ? printable(JSON.std.asString(event)) : "";
-                if (json) out.println(line);
-                if (events != null) Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
+                if (json || events != null) {
+                    publish(jsonLine(event));
+                }
             } catch (IOException e) {
                 throw new Exit(FAILED, notWritten("--events " + events, e));
+            }
+        }
+
+        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
+        public void publish(String line) throws IOException {
+            if (json) {
+                out.println(line);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
             }
         }
 
@@ -1096,59 +1135,95 @@ public class ResilientProducer implements Callable<Integer> {
         return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
     }
 
+    /** Returns an event with the current time. The source is the name of the command that observed it. */
+    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("ts", timestamp());
+        event.put("source", source);
+        event.put("type", type);
+        event.putAll(fields);
+        return event;
+    }
+
+    public static String jsonLine(Map<String, Object> event) throws IOException {
+        return printable(JSON.std.asString(event));
+    }
+
     public static String timestamp() {
         return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
     }
 
-    /** Reads durations as people type them, and client properties as editors save them. */
+    /** Parses durations and client property files. */
     public static final class InputParser {
-        /** Parses 500ms, 30s, 2 min, 1h30m, or a number of seconds. */
+        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
+        private static final Map<String, Integer> MILLIS_PER_UNIT =
+                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
+
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        private static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
+        private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
+
+        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
         public static Duration duration(String text) {
-            var units = Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
-            String typed = text.strip().toLowerCase(Locale.ROOT);
-            if (typed.matches("[\\d.]+")) {
-                typed += "s";
+            String normalized = text.strip().toLowerCase(Locale.ROOT);
+            if (normalized.matches("[\\d.]+")) {
+                normalized += "s";
             }
-            String part = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-            if (!typed.matches("(" + part + ")+")) {
+            if (!normalized.matches("(" + DURATION_PART + ")+")) {
                 throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
             }
-            double ms = 0;
-            var parts = Pattern.compile(part).matcher(typed);
+
+            double totalMs = 0;
+            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
             while (parts.find()) {
-                ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
             }
-            return Duration.ofMillis(Math.round(ms));
+            return Duration.ofMillis(Math.round(totalMs));
         }
 
-        /** What pipes had, as a shell's <(...), which can be read once. */
-        private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
-
-        /** Reads client properties in UTF-8, in UTF-16 with its mark, which is no UTF-8, or in Latin-1. */
+        /**
+         * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
+         *
+         * @param file the file to read, or null for empty properties
+         */
         public static Properties config(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
             }
-            byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) {
-                PIPES.put(file, bytes);
-            }
+
+            byte[] bytes = readBytes(file);
             String text = new String(bytes, UTF_8);
-            if (text.startsWith("\ufffd\ufffd")) {
+            // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
+            if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
                 text = new String(bytes, UTF_16);
             }
-            boolean isLatin = text.contains("\ufffd");
-            if (isLatin) {
+            boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
+            if (isLatin1) {
                 text = new String(bytes, ISO_8859_1);
             }
-            properties.load(new StringReader(text.replaceFirst("^\ufeff", "")));
-            // No word in Latin-1 has these; read as others than they are, only the login would fail.
-            String strange = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-            if (text.contains("\0") || isLatin && ("" + properties).matches(strange)) {
+            properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
                 throw new IOException("it is in an encoding that is not known: save it as UTF-8");
             }
             return properties;
+        }
+
+        private static byte[] readBytes(Path file) throws IOException {
+            byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
+            if (!Files.isRegularFile(file)) {
+                PIPE_CONTENTS.put(file, bytes);
+            }
+            return bytes;
         }
     }
 
@@ -1241,55 +1316,97 @@ public class ResilientProducer implements Callable<Integer> {
             throw refusal;
         }
     }
+
+    /** Converts a record into an event. The record's name gives the type, and its components are the fields, in order. */
+    public static final class EventRecords {
+        private record Layout(String type, List<RecordComponent> components) {}
+
+        /** Reflection looks at each class only once, because a run can have millions of events. */
+        private static final Map<Class<?>, Layout> LAYOUTS = new ConcurrentHashMap<>();
+
+        private EventRecords() {}
+
+        /** Returns the type of the event. For a {@code SendErrorEvent}, that is {@code send-error}. */
+        public static String type(Record event) {
+            return layout(event).type();
+        }
+
+        /** Returns the components that aren't null. An instant becomes ISO-8601 text. */
+        public static Map<String, Object> fields(Record event) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (RecordComponent component : layout(event).components()) {
+                try {
+                    Object value = component.getAccessor().invoke(event);
+                    if (value != null) {
+                        fields.put(component.getName(), value instanceof Instant ? value.toString() : value);
+                    }
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("Cannot read " + component, e);
+                }
+            }
+            return fields;
+        }
+
+        private static Layout layout(Record event) {
+            return LAYOUTS.computeIfAbsent(event.getClass(), type -> {
+                String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
+                return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
+            });
+        }
+    }
     // ---- End of what is common. ----
 
     // ---- Common to the steps that take numbers. Edit in scripts/lib/core/cli. ----
 
-    /** Reads numbers as people write them: 1,000,000, 1_000_000, 1e6, 100k or 1M, where that can mean only one. */
+    /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
-        /** Has the numeric options of a command line read so. */
-        public static void readBy(CommandLine line) {
+        /** Makes all numeric options of the command line accept these notations. */
+        public static void readBy(CommandLine commandLine) {
             for (var type : List.of(long.class, Long.class)) {
-                line.registerConverter(type, Numbers::whole);
+                commandLine.registerConverter(type, Numbers::whole);
             }
             for (var type : List.of(int.class, Integer.class)) {
-                line.registerConverter(type, Numbers::small);
+                commandLine.registerConverter(type, Numbers::parseInt);
             }
             for (var type : List.of(double.class, Double.class)) {
-                line.registerConverter(type, Numbers::number);
+                commandLine.registerConverter(type, Numbers::parseDouble);
             }
         }
 
         public static long whole(String text) {
+            // Depending on the user's locale, 100.000 means either one hundred or one hundred thousand.
             if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
                 throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
             }
+
             try {
-                return new BigDecimal(plain(text)).longValueExact();
+                return new BigDecimal(normalize(text)).longValueExact();
             } catch (ArithmeticException | NumberFormatException e) {
                 throw new TypeConversionException("'" + text + "' is not a whole number");
             }
         }
 
-        private static int small(String text) {
-            if (whole(text) == (int) whole(text)) {
-                return (int) whole(text);
+        private static int parseInt(String text) {
+            long value = whole(text);
+            if (value != (int) value) {
+                throw new TypeConversionException("'" + text + "' is too large");
             }
-            throw new TypeConversionException("'" + text + "' is too large");
+            return (int) value;
         }
 
-        private static double number(String text) {
+        private static double parseDouble(String text) {
             try {
-                return Double.parseDouble(plain(text));
+                return Double.parseDouble(normalize(text));
             } catch (NumberFormatException e) {
                 throw new TypeConversionException("'" + text + "' is not a number");
             }
         }
 
-        private static String plain(String text) {
-            boolean isGrouped = text.matches("[1-9]\\d{0,2}([,_' ]\\d{3})+");
-            String digits = isGrouped ? text.replaceAll("\\D", "") : text.strip();
-            return digits.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
+        /** Removes thousands separators, and replaces the suffixes k and M with exponents. */
+        private static String normalize(String text) {
+            boolean hasSeparators = text.matches("[1-9]\\d{0,2}([,_' ]\\d{3})+");
+            String number = hasSeparators ? text.replaceAll("\\D", "") : text.strip();
+            return number.replaceFirst("(?i)(?<=\\d) ?k$", "e3").replaceFirst("(?i)(?<=\\d) ?m$", "e6");
         }
     }
     // ---- End of Numbers. ----

@@ -17,6 +17,7 @@ import static java.util.stream.Collectors.*;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.lang.ProcessBuilder.Redirect;
+import java.lang.reflect.RecordComponent;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
@@ -258,6 +259,11 @@ public class WatchIsr implements Callable<Integer> {
             return partitions == 0 ? "no topic " + topic : topic + " " + inSyncOfAll();
         }
     }
+
+    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
+    record NodeEvent(int node, String state) {}
+
+    record ControllerEvent(int controller, long epoch) {}
 
     /** The active controller; -1 if none is known. {@code needs}: what is missing to see it, a permission or KRaft. */
     public record Quorum(int controller, long epoch, String leaderless, String frozenSince, String needs) {}
@@ -694,11 +700,14 @@ public class WatchIsr implements Callable<Integer> {
 
         private void emit(Snapshot now) {
             now.nodes.forEach((id, port) -> {
-                if (!port.equals(last.nodes.get(id))) common.emit("node", "node", id, "state", port);
+                if (!port.equals(last.nodes.get(id))) {
+                    common.emit(new NodeEvent(id, port));
+                }
             });
             boolean isShown = now.controller() >= 0 || now.quorum.leaderless != null;
-            if (isShown && (now.controller() != last.controller() || now.quorum.epoch != last.quorum.epoch))
-                common.emit("controller", "controller", now.controller(), "epoch", now.quorum.epoch);
+            if (isShown && (now.controller() != last.controller() || now.quorum.epoch != last.quorum.epoch)) {
+                common.emit(new ControllerEvent(now.controller(), now.quorum.epoch));
+            }
             common.emit("isr", now.fields());
             now.offline().forEach(p -> {
                 if (!last.offline().contains(p)) common.emit("offline", "topic", p.topic(), "partition", p.partition());
@@ -916,23 +925,35 @@ public class WatchIsr implements Callable<Integer> {
             emit(type, fields);
         }
 
+        /** Emits an event that is defined by a record. See {@link EventRecords}. */
+        public void emit(Record event) {
+            emit(EventRecords.type(event), EventRecords.fields(event));
+        }
+
         /** Writes an event to --events, to the listener, and with --json to stdout. */
         public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = new LinkedHashMap<>(Map.of("ts", timestamp()));
-            event.put("source", spec.name());
-            event.put("type", type);
-            event.putAll(fields);
+            Map<String, Object> event = newEvent(spec.name(), type, fields);
             writer.execute(() -> write(event));
         }
 
         private void write(Map<String, Object> event) {
             listener.accept(event);
             try {
-                String line = json || events != null ? printable(JSON.std.asString(event)) : "";
-                if (json) out.println(line);
-                if (events != null) Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
+                if (json || events != null) {
+                    publish(jsonLine(event));
+                }
             } catch (IOException e) {
                 throw new Exit(FAILED, notWritten("--events " + events, e));
+            }
+        }
+
+        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
+        public void publish(String line) throws IOException {
+            if (json) {
+                out.println(line);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
             }
         }
 
@@ -1050,59 +1071,95 @@ public class WatchIsr implements Callable<Integer> {
         return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
     }
 
+    /** Returns an event with the current time. The source is the name of the command that observed it. */
+    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("ts", timestamp());
+        event.put("source", source);
+        event.put("type", type);
+        event.putAll(fields);
+        return event;
+    }
+
+    public static String jsonLine(Map<String, Object> event) throws IOException {
+        return printable(JSON.std.asString(event));
+    }
+
     public static String timestamp() {
         return new DateTimeFormatterBuilder().appendInstant(6).toFormatter().format(Instant.now());
     }
 
-    /** Reads durations as people type them, and client properties as editors save them. */
+    /** Parses durations and client property files. */
     public static final class InputParser {
-        /** Parses 500ms, 30s, 2 min, 1h30m, or a number of seconds. */
+        private static final String DURATION_PART = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
+        private static final Map<String, Integer> MILLIS_PER_UNIT =
+                Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
+
+        /** A decoder substitutes this character for invalid bytes. */
+        private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
+        private static final String BYTE_ORDER_MARK = "\ufeff";
+
+        /** Real Latin-1 text contains neither C1 control characters nor four non-ASCII characters in a row. */
+        private static final String IMPLAUSIBLE_LATIN_1 = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
+
+        /** A pipe, such as one from a shell's process substitution, can be read only once, so its content is cached. */
+        private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
+
+        /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
         public static Duration duration(String text) {
-            var units = Map.of("ms", 1, "s", 1_000, "sec", 1_000, "m", 60_000, "min", 60_000, "h", 3_600_000);
-            String typed = text.strip().toLowerCase(Locale.ROOT);
-            if (typed.matches("[\\d.]+")) {
-                typed += "s";
+            String normalized = text.strip().toLowerCase(Locale.ROOT);
+            if (normalized.matches("[\\d.]+")) {
+                normalized += "s";
             }
-            String part = "(\\d+(?:\\.\\d+)?) *(ms|sec|s|min|m|h) *";
-            if (!typed.matches("(" + part + ")+")) {
+            if (!normalized.matches("(" + DURATION_PART + ")+")) {
                 throw new TypeConversionException("'" + text + "' is not a duration such as 500ms or 2m");
             }
-            double ms = 0;
-            var parts = Pattern.compile(part).matcher(typed);
+
+            double totalMs = 0;
+            var parts = Pattern.compile(DURATION_PART).matcher(normalized);
             while (parts.find()) {
-                ms += Double.parseDouble(parts.group(1)) * units.get(parts.group(2));
+                totalMs += Double.parseDouble(parts.group(1)) * MILLIS_PER_UNIT.get(parts.group(2));
             }
-            return Duration.ofMillis(Math.round(ms));
+            return Duration.ofMillis(Math.round(totalMs));
         }
 
-        /** What pipes had, as a shell's <(...), which can be read once. */
-        private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
-
-        /** Reads client properties in UTF-8, in UTF-16 with its mark, which is no UTF-8, or in Latin-1. */
+        /**
+         * Reads client properties in UTF-8, Latin-1, or UTF-16 with a byte order mark.
+         *
+         * @param file the file to read, or null for empty properties
+         */
         public static Properties config(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
             }
-            byte[] bytes = PIPES.containsKey(file) ? PIPES.get(file) : Files.readAllBytes(file);
-            if (!Files.isRegularFile(file)) {
-                PIPES.put(file, bytes);
-            }
+
+            byte[] bytes = readBytes(file);
             String text = new String(bytes, UTF_8);
-            if (text.startsWith("\ufffd\ufffd")) {
+            // Both bytes of a UTF-16 byte order mark are invalid in UTF-8.
+            if (text.startsWith(REPLACEMENT_CHARACTER + REPLACEMENT_CHARACTER)) {
                 text = new String(bytes, UTF_16);
             }
-            boolean isLatin = text.contains("\ufffd");
-            if (isLatin) {
+            boolean isLatin1 = text.contains(REPLACEMENT_CHARACTER);
+            if (isLatin1) {
                 text = new String(bytes, ISO_8859_1);
             }
-            properties.load(new StringReader(text.replaceFirst("^\ufeff", "")));
-            // No word in Latin-1 has these; read as others than they are, only the login would fail.
-            String strange = "(?s).*([\u0080-\u009f]|[\u00a0-\u00ff]{4}).*";
-            if (text.contains("\0") || isLatin && ("" + properties).matches(strange)) {
+            properties.load(new StringReader(text.replaceFirst("^" + BYTE_ORDER_MARK, "")));
+
+            // Reject other encodings here. Otherwise, the only symptom would be an authentication failure.
+            if (text.contains("\0") || (isLatin1 && properties.toString().matches(IMPLAUSIBLE_LATIN_1))) {
                 throw new IOException("it is in an encoding that is not known: save it as UTF-8");
             }
             return properties;
+        }
+
+        private static byte[] readBytes(Path file) throws IOException {
+            byte[] bytes = PIPE_CONTENTS.containsKey(file) ? PIPE_CONTENTS.get(file) : Files.readAllBytes(file);
+            if (!Files.isRegularFile(file)) {
+                PIPE_CONTENTS.put(file, bytes);
+            }
+            return bytes;
         }
     }
 
@@ -1195,63 +1252,118 @@ public class WatchIsr implements Callable<Integer> {
             throw refusal;
         }
     }
+
+    /** Converts a record into an event. The record's name gives the type, and its components are the fields, in order. */
+    public static final class EventRecords {
+        private record Layout(String type, List<RecordComponent> components) {}
+
+        /** Reflection looks at each class only once, because a run can have millions of events. */
+        private static final Map<Class<?>, Layout> LAYOUTS = new ConcurrentHashMap<>();
+
+        private EventRecords() {}
+
+        /** Returns the type of the event. For a {@code SendErrorEvent}, that is {@code send-error}. */
+        public static String type(Record event) {
+            return layout(event).type();
+        }
+
+        /** Returns the components that aren't null. An instant becomes ISO-8601 text. */
+        public static Map<String, Object> fields(Record event) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            for (RecordComponent component : layout(event).components()) {
+                try {
+                    Object value = component.getAccessor().invoke(event);
+                    if (value != null) {
+                        fields.put(component.getName(), value instanceof Instant ? value.toString() : value);
+                    }
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("Cannot read " + component, e);
+                }
+            }
+            return fields;
+        }
+
+        private static Layout layout(Record event) {
+            return LAYOUTS.computeIfAbsent(event.getClass(), type -> {
+                String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
+                return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
+            });
+        }
+    }
     // ---- End of what is common. ----
 
     // ---- Common to the steps that ask for nodes. Edit in scripts/lib/core/cli. ----
 
-    /** Says which nodes a cluster has. */
+    /** Lists the brokers of a cluster. */
     public static final class ClusterNodes {
-        /** Returns the registered brokers in order; Kafka before 4.0 and controllers do not list the fenced ones. */
+        /** Returns the registered brokers, sorted by ID. The list includes fenced brokers if the server supports it. */
         public static List<Node> brokers(Admin admin, int timeoutMs) throws ExecutionException, InterruptedException {
-            for (boolean fenced = true; ; fenced = false) {
-                var options = new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(fenced);
-                try {
-                    var all = admin.describeCluster(options).nodes().get();
-                    return all.stream().sorted(Comparator.comparing(Node::id)).toList();
-                } catch (ExecutionException e) {
-                    if (!fenced || e.getCause() instanceof RetriableException) {
-                        throw e;
-                    }
+            try {
+                return describe(
+                        admin, new DescribeClusterOptions().timeoutMs(timeoutMs).includeFencedBrokers(true));
+            } catch (ExecutionException e) {
+                if (e.getCause() instanceof RetriableException) {
+                    throw e;
                 }
+                // Controllers, and brokers older than Kafka 4.0, can't list fenced brokers.
+                return describe(admin, new DescribeClusterOptions().timeoutMs(timeoutMs));
             }
+        }
+
+        private static List<Node> describe(Admin admin, DescribeClusterOptions options)
+                throws ExecutionException, InterruptedException {
+            Collection<Node> nodes = admin.describeCluster(options).nodes().get();
+            return nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
         }
     }
     // ---- End of ClusterNodes. ----
 
     // ---- Common to the steps that ask for the quorum. Edit in scripts/lib/core/cli. ----
 
-    /** Says which nodes hold a cluster together. */
+    /** Identifies the voters of a metadata quorum, and checks which of them follow its leader. */
     public static final class Voters {
-        /** Parses controller.quorum.voters, empty in a dynamic quorum; Kafka's own parser is in the broker only. */
-        public static List<Node> configured(String configured) {
-            if (!("" + configured).contains("@")) {
+        private static final long MAX_FETCH_AGE_MS = 3_000;
+        private static final long NEVER_FETCHED = -1;
+
+        /**
+         * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
+         * this setting isn't part of the client library.
+         */
+        public static List<Node> configured(String setting) {
+            if (setting == null || !setting.contains("@")) {
                 return List.of();
             }
-            return Stream.of(configured.split(","))
-                    .map(voter -> voter.strip().split("@", 2))
-                    .map(voter ->
-                            new Node(Integer.parseInt(voter[0]), Utils.getHost(voter[1]), Utils.getPort(voter[1])))
-                    .toList();
+            return Stream.of(setting.split(",")).map(Voters::parseVoter).toList();
         }
 
-        /** Returns the leader and its followers: by its clock, they have fetched in the last three seconds. */
+        /** Parses an entry in the form ID@HOST:PORT. */
+        private static Node parseVoter(String entry) {
+            String[] idAndAddress = entry.strip().split("@", 2);
+            int id = Integer.parseInt(idAndAddress[0]);
+            return new Node(id, Utils.getHost(idAndAddress[1]), Utils.getPort(idAndAddress[1]));
+        }
+
+        /** Returns the leader and the voters that have recently fetched from it. */
         public static Set<Integer> followers(QuorumInfo quorum) {
-            Map<Integer, Long> fetches = new TreeMap<>();
+            Map<Integer, Long> lastFetchMs = new TreeMap<>();
             for (var voter : quorum.voters()) {
-                fetches.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(-1));
+                lastFetchMs.put(voter.replicaId(), voter.lastFetchTimestamp().orElse(NEVER_FETCHED));
             }
-            return followers(fetches);
+            return followers(lastFetchMs);
         }
 
-        /** Takes the time of each voter's last fetch. */
-        static Set<Integer> followers(Map<Integer, Long> fetches) {
-            long now = Collections.max(fetches.values());
-            Set<Integer> followers = new TreeSet<>(fetches.keySet());
-            followers.removeIf(voter -> now - fetches.get(voter) > 3_000);
+        /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
+        static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
+            long leaderTimeMs = Collections.max(lastFetchMs.values());
+            Set<Integer> followers = new TreeSet<>(lastFetchMs.keySet());
+            followers.removeIf(voter -> leaderTimeMs - lastFetchMs.get(voter) > MAX_FETCH_AGE_MS);
             return followers;
         }
 
-        /** Returns whether a majority follows the leader: the last node of a lost quorum stays it for some seconds. */
+        /**
+         * Returns true if a majority of the voters follows the leader. The leader ID alone doesn't prove this, because
+         * the last surviving node remains the leader for several seconds after the quorum is lost.
+         */
         public static boolean isFollowed(QuorumInfo quorum) {
             return quorum.leaderId() >= 0
                     && followers(quorum).size() * 2 > quorum.voters().size();
@@ -1261,21 +1373,29 @@ public class WatchIsr implements Callable<Integer> {
 
     // ---- Common to the steps that watch. Edit in scripts/lib/core/cli. ----
 
-    /** Notices that nobody reads stdout any more. */
+    /** Detects that the reader of stdout has closed the pipe. */
     public static final class BrokenPipeDetector {
-        private static final int SIGPIPE = 128 + 13;
+        private static final int SIGPIPE_EXIT_CODE = 128 + 13;
 
-        /** Returns whether the reader is gone, also while a script has nothing to print: GNU's tail ends then. */
+        /**
+         * Starts monitoring stdout, and returns a supplier that reports whether the pipe is broken. This works even
+         * while the script prints nothing, because GNU tail exits as soon as its output has no reader.
+         */
         public static BooleanSupplier isGone(PrintWriter out) {
-            String pid = "--pid=" + ProcessHandle.current().pid();
-            var command = new ProcessBuilder("tail", pid, "-f", "/dev/null").redirectError(Redirect.DISCARD);
+            String pidOption = "--pid=" + ProcessHandle.current().pid();
+            ProcessBuilder command = new ProcessBuilder("tail", pidOption, "-f", "/dev/null")
+                    .redirectOutput(Redirect.INHERIT)
+                    .redirectError(Redirect.DISCARD);
+
             try {
-                Process tail = command.redirectOutput(Redirect.INHERIT).start();
-                // Else it keeps stdout open until we are waited for, by a parent that may first read that to its end.
+                Process tail = command.start();
+                // Without this hook, tail keeps stdout open until the parent process reaps the JVM. A parent that
+                // first reads stdout to the end would wait forever.
                 Runtime.getRuntime().addShutdownHook(new Thread(tail::destroy));
-                return () -> out.checkError() || !tail.isAlive() && tail.exitValue() == SIGPIPE;
-            } catch (IOException | IllegalStateException none) {
-                return out::checkError; // the next line that is printed shows it, too
+                return () -> out.checkError() || (!tail.isAlive() && tail.exitValue() == SIGPIPE_EXIT_CODE);
+            } catch (IOException | IllegalStateException e) {
+                // Without tail, the next write reveals the broken pipe.
+                return out::checkError;
             }
         }
     }
@@ -1284,55 +1404,55 @@ public class WatchIsr implements Callable<Integer> {
     // ---- Common to the steps that draw. Edit in scripts/lib/core/cli. ----
 
     /**
-     * A status area in the last lines of a terminal, redrawn in place; printed lines scroll by above it. Where the
-     * stream is no terminal (a pipe, a file, TERM=dumb, a script that another one calls), nothing is drawn and no
-     * control character is written. The cursor is never hidden, so there is nothing to restore, however the
-     * script ends.
+     * Redraws a status area in the last lines of a terminal, while normal output scrolls above it. If the stream is a
+     * pipe, a file, a dumb terminal or a writer supplied by another script, this class doesn't draw or write any
+     * control characters. It never hides the cursor, so the terminal needs no cleanup when the script exits.
      *
-     * <p>Not JLine: its terminal opens in 250 ms instead of 50, fails if stdin is no terminal, and takes two more jars.
+     * <p>JLine isn't used because it takes 250 ms instead of 50 ms to open a terminal, fails if stdin isn't a terminal,
+     * and adds two jars.
      */
     public static final class StatusArea {
-        /** The streams of the process, which main passes on: where any other stream leads is not known. */
-        public static final PrintWriter OUT = writer(System.out), ERR = writer(System.err);
+        /** The process's stdout. Only this writer and {@link #ERR} can be recognized as terminals. */
+        public static final PrintWriter OUT = newWriter(System.out);
 
-        public static final boolean COLOURS = environment("NO_COLOR").isEmpty();
-        /** Whether the terminal can show block characters. */
-        public static final boolean UNICODE = encoding().equalsIgnoreCase("UTF-8");
+        public static final PrintWriter ERR = newWriter(System.err);
 
-        private static final long RESIZE_NANOS = 400_000_000;
+        public static final boolean COLOURS = getenvOrEmpty("NO_COLOR").isEmpty();
 
-        /** Adds colours to a line that has its final width. */
+        /** Whether the terminal can display non-ASCII characters, such as the blocks of a bar chart. */
+        public static final boolean UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
+
+        private static final long SIZE_CHECK_INTERVAL_NANOS = 400_000_000;
+
+        private static final String ERASE_TO_LINE_END = "\033[K";
+        private static final String ERASE_TO_SCREEN_END = "\033[J";
+        private static final String CURSOR_UP = "\033[A";
+        private static final char ELLIPSIS = '\u2026';
+
+        private static final int FIRST_COMBINING_CODE_POINT = 0x300;
+        private static final int FIRST_CJK_CODE_POINT = 0x2e80;
+
+        /** Adds colors to a line after it has been truncated to the terminal's width. */
         public UnaryOperator<String> paint = line -> line;
 
+        /** The terminal to draw on, or null if the area is disabled or closed. */
         private PrintWriter terminal;
-        private List<String> drawn = List.of();
-        private int columns = 80, rows = 24;
-        private long measuredAt = System.nanoTime() - RESIZE_NANOS;
+
+        private List<String> drawnLines = List.of();
+        private int columns = 80;
+        private int rows = 24;
+        private long lastSizeCheckNanos = System.nanoTime() - SIZE_CHECK_INTERVAL_NANOS;
 
         private StatusArea(PrintWriter terminal) {
             this.terminal = terminal;
         }
 
-        private static String environment(String name) {
-            return Objects.requireNonNullElse(System.getenv(name), "");
-        }
-
-        private static String encoding() {
-            return System.getProperty(
-                    "stdout.encoding", Charset.defaultCharset().name());
-        }
-
-        /** Without a locale, as in a container or under cron, Java assumes ASCII; the reader has UTF-8. */
-        private static PrintWriter writer(PrintStream stream) {
-            var set = Charset.forName(encoding());
-            boolean isAscii = set.name().equals("US-ASCII"); // which has other names in newer Java
-            return new PrintWriter(stream, true, isAscii ? UTF_8 : set);
-        }
-
+        /** Returns an area that never draws. */
         public static StatusArea none() {
             return new StatusArea(null);
         }
 
+        /** Returns an area that draws on the stream if the stream is a terminal. */
         public static StatusArea on(PrintWriter stream) {
             return isTerminal(stream) ? new StatusArea(stream) : none();
         }
@@ -1342,126 +1462,125 @@ public class WatchIsr implements Callable<Integer> {
             return terminal != null;
         }
 
-        /** Asks test(1), since System.console() is about stdin and stdout together or, in newer Java, about neither. */
+        /** Returns true if the stream is a terminal that supports cursor movement. */
         public static boolean isTerminal(PrintWriter stream) {
-            if (stream != OUT && stream != ERR || System.getenv("JPY_PARENT_PID") != null) {
-                return false; // a cell
-            }
-            return !List.of("", "dumb").contains(environment("TERM")) && test("-t", stream == OUT ? "1" : "2");
-        }
-
-        private static boolean test(String question, String about) {
-            ProcessBuilder test = new ProcessBuilder("test", question, about).inheritIO();
-            try {
-                return test.start().onExit().join().exitValue() == 0;
-            } catch (IOException noSuchCommand) {
+            if (stream != OUT && stream != ERR) {
                 return false;
             }
+
+            // A Jupyter notebook cell claims to be a terminal, but it can't redraw lines.
+            boolean isNotebookCell = System.getenv("JPY_PARENT_PID") != null;
+            boolean isDumb = List.of("", "dumb").contains(getenvOrEmpty("TERM"));
+            return !isNotebookCell && !isDumb && isTty(stream == OUT ? "1" : "2");
         }
 
-        /** Returns the columns to use: all but the last one, after which terminals differ. */
+        /** Returns the usable width. It excludes the last column, because terminals differ in how they wrap there. */
         public synchronized int width() {
-            if (System.nanoTime() - measuredAt < RESIZE_NANOS) {
-                return columns - 1;
-            }
-            measuredAt = System.nanoTime();
-            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                int height = size.nextInt(), width = size.nextInt();
-                if (height > 0) {
-                    rows = height;
-                }
-                if (width > 0) {
-                    columns = width;
-                }
-            } catch (IOException | NoSuchElementException unknown) {
-                // stays as it was
+            if (System.nanoTime() - lastSizeCheckNanos >= SIZE_CHECK_INTERVAL_NANOS) {
+                lastSizeCheckNanos = System.nanoTime();
+                readTerminalSize();
             }
             return columns - 1;
         }
 
+        /** Replaces the area's content. Lines that don't fit on the screen are truncated or omitted. */
         public synchronized void draw(List<String> lines) {
             if (terminal == null) {
                 return;
             }
+
+            // Between draws, the cursor rests at the start of the area's last line.
             int width = width();
-            int before = drawn.stream().mapToInt(this::rows).sum();
-            int up = drawn.isEmpty() ? 0 : before - rows(drawn.get(drawn.size() - 1));
-            drawn = lines.stream()
+            int previousRows =
+                    drawnLines.stream().mapToInt(this::rowsOccupiedBy).sum();
+            int rowsUp =
+                    drawnLines.isEmpty() ? 0 : previousRows - rowsOccupiedBy(drawnLines.get(drawnLines.size() - 1));
+            String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
+
+            drawnLines = lines.stream()
                     .limit(Math.max(1, rows - 1))
                     .map(line -> cut(printable(line), width))
                     .toList();
-            List<String> painted = drawn.stream().map(paint).toList();
-            terminal.print((up == 0 ? "\r" : "\r\033[" + up + "A") + "\033[K" + String.join("\n\033[K", painted));
-            // Erased line by line: tmux would keep a screen that is cleared at once in its history.
-            if (!drawn.isEmpty()) {
-                terminal.print("\033[J\r");
+            List<String> colored = drawnLines.stream().map(paint).toList();
+
+            // Erase line by line, because tmux copies the screen to its history if the whole screen is cleared at once.
+            terminal.print(moveToTop + ERASE_TO_LINE_END + String.join("\n" + ERASE_TO_LINE_END, colored));
+            if (!drawnLines.isEmpty()) {
+                terminal.print(ERASE_TO_SCREEN_END + "\r");
+            } else if (previousRows > 1) {
+                terminal.print("\n" + ERASE_TO_SCREEN_END + CURSOR_UP + "\r");
             } else {
-                terminal.print(before > 1 ? "\n\033[J\033[A\r" : "\r");
+                terminal.print("\r");
             }
             terminal.flush();
         }
 
-        /** Returns how many rows a drawn line takes: a terminal that was made narrower has wrapped it. */
-        private int rows(String line) {
-            return Math.max(1, (width(line) + columns - 1) / columns);
-        }
-
-        /** Erases what is drawn. */
+        /** Erases the area until the next draw. */
         synchronized void clear() {
-            if (!drawn.isEmpty()) {
+            if (!drawnLines.isEmpty()) {
                 draw(List.of());
             }
         }
 
-        /** Erases what is drawn, for good. */
+        /** Erases the area and stops drawing. */
         public synchronized void close() {
             clear();
             terminal = null;
         }
 
-        /** Leaves what is drawn where it is, for good. */
+        /** Stops drawing, but leaves the current content on the screen. */
         synchronized void keep() {
-            draw(drawn); // over the ^C of the terminal
-            if (!drawn.isEmpty()) {
+            // Redraw to overwrite the ^C that the terminal may have echoed.
+            draw(drawnLines);
+            if (!drawnLines.isEmpty()) {
                 terminal.println();
             }
-            drawn = List.of();
+
+            drawnLines = List.of();
             terminal = null;
         }
 
-        /** Returns a writer whose lines go above what is drawn; on a terminal, each in the given form. */
-        public PrintWriter above(PrintWriter stream, UnaryOperator<String> form) {
+        /**
+         * Wraps a stream so that its lines appear above the area.
+         *
+         * @param format transforms each line if the stream is a terminal
+         */
+        public PrintWriter above(PrintWriter stream, UnaryOperator<String> format) {
             if (terminal == null) {
                 return stream;
             }
-            boolean onTerminal = isTerminal(stream);
-            StringWriter text = new StringWriter() {
+
+            boolean isStreamTerminal = isTerminal(stream);
+            StringWriter lineBuffer = new StringWriter() {
                 @Override
                 public void flush() {
                     synchronized (StatusArea.this) {
-                        int end = getBuffer().lastIndexOf("\n") + 1;
-                        if (end == 0) {
+                        int completeLinesEnd = getBuffer().lastIndexOf("\n") + 1;
+                        if (completeLinesEnd == 0) {
                             return;
                         }
-                        List<String> below = drawn;
+
+                        List<String> status = drawnLines;
                         clear();
-                        String lines = getBuffer().substring(0, end);
-                        if (onTerminal) {
-                            lines.lines().map(form).forEach(stream::println);
+
+                        String completeLines = getBuffer().substring(0, completeLinesEnd);
+                        if (isStreamTerminal) {
+                            completeLines.lines().map(format).forEach(stream::println);
                         } else {
-                            stream.print(lines);
+                            stream.print(completeLines);
                         }
                         stream.flush();
-                        getBuffer().delete(0, end);
-                        // What is piped may reach the terminal later: the area stays erased until its next redraw.
-                        if (onTerminal && !below.isEmpty()) {
-                            draw(below);
+                        getBuffer().delete(0, completeLinesEnd);
+
+                        // Piped output may reach the terminal later, so the area then stays erased until the next draw.
+                        if (isStreamTerminal && !status.isEmpty()) {
+                            draw(status);
                         }
                     }
                 }
             };
-            return new PrintWriter(text, true) {
+
+            return new PrintWriter(lineBuffer, true) {
                 @Override
                 public boolean checkError() {
                     return super.checkError() || stream.checkError();
@@ -1469,31 +1588,88 @@ public class WatchIsr implements Callable<Integer> {
             };
         }
 
-        /** Returns how many columns of a terminal a line takes. */
+        /** Returns the number of terminal columns that the line occupies. */
         public static int width(String line) {
-            return line.codePoints().map(StatusArea::width).sum();
+            return line.codePoints().map(StatusArea::codePointWidth).sum();
         }
 
-        /** From the CJK blocks on, characters count as wide: one that is not ends a line early, but never wraps it. */
-        private static int width(int c) {
-            int zeroWidth = 1 << Character.NON_SPACING_MARK | 1 << Character.ENCLOSING_MARK | 1 << Character.FORMAT;
-            if (c >= 0x300 && (zeroWidth >> Character.getType(c) & 1) == 1) {
-                return 0;
-            }
-            return c < 0x2e80 ? 1 : 2;
-        }
-
+        /** Shortens a line to fit the columns and marks the truncation. Control characters become question marks. */
         public static String cut(String line, int columns) {
-            StringBuilder cut = new StringBuilder();
-            int left = width(line) <= columns ? columns : columns - 1;
-            for (int c : line.codePoints().toArray()) {
-                left -= width(c);
-                if (left < 0) {
-                    return cut.append(UNICODE ? '\u2026' : '>').toString();
+            StringBuilder result = new StringBuilder();
+            int remainingColumns = width(line) <= columns ? columns : columns - 1;
+            for (int codePoint : line.codePoints().toArray()) {
+                remainingColumns -= codePointWidth(codePoint);
+                if (remainingColumns < 0) {
+                    return result.append(UNICODE ? ELLIPSIS : '>').toString();
                 }
-                cut.appendCodePoint(Character.isISOControl(c) ? '?' : c);
+                result.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint);
             }
-            return cut.toString();
+            return result.toString();
+        }
+
+        /**
+         * Treats every character from the CJK blocks onward as wide. An overestimate only truncates a line early,
+         * whereas an underestimate would make it wrap.
+         */
+        private static int codePointWidth(int codePoint) {
+            if (codePoint < FIRST_COMBINING_CODE_POINT) {
+                return 1;
+            }
+            return switch (Character.getType(codePoint)) {
+                case Character.NON_SPACING_MARK, Character.ENCLOSING_MARK, Character.FORMAT -> 0;
+                default -> codePoint < FIRST_CJK_CODE_POINT ? 1 : 2;
+            };
+        }
+
+        /** A drawn line occupies several rows if the user has narrowed the terminal since the last draw. */
+        private int rowsOccupiedBy(String line) {
+            return Math.max(1, (width(line) + columns - 1) / columns);
+        }
+
+        private void readTerminalSize() {
+            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
+            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int reportedRows = size.nextInt();
+                int reportedColumns = size.nextInt();
+                if (reportedRows > 0) {
+                    rows = reportedRows;
+                }
+                if (reportedColumns > 0) {
+                    columns = reportedColumns;
+                }
+            } catch (IOException | NoSuchElementException e) {
+                // The size is unavailable, so keep the previous values.
+            }
+        }
+
+        /**
+         * Runs test(1), because System.console() can't check a single stream. It requires both stdin and stdout to be
+         * terminals or, in newer Java versions, neither of them.
+         */
+        private static boolean isTty(String fileDescriptor) {
+            ProcessBuilder test = new ProcessBuilder("test", "-t", fileDescriptor).inheritIO();
+            try {
+                return test.start().onExit().join().exitValue() == 0;
+            } catch (IOException e) {
+                return false;
+            }
+        }
+
+        /** If no locale is set, as in a container or under cron, Java assumes ASCII, but readers expect UTF-8. */
+        private static PrintWriter newWriter(PrintStream stream) {
+            Charset charset = Charset.forName(stdoutEncoding());
+            // Compare the canonical name, because newer Java versions report ASCII under an alias.
+            boolean isAscii = charset.name().equals("US-ASCII");
+            return new PrintWriter(stream, true, isAscii ? UTF_8 : charset);
+        }
+
+        private static String stdoutEncoding() {
+            return System.getProperty(
+                    "stdout.encoding", Charset.defaultCharset().name());
+        }
+
+        private static String getenvOrEmpty(String name) {
+            return Objects.requireNonNullElse(System.getenv(name), "");
         }
     }
     // ---- End of StatusArea. ----

@@ -36,7 +36,7 @@ import support.TestRun;
 class AllTests {
     private static final String USAGE = """
         Usage: test [--fast | --soak] [NAME...]
-        Runs all tests, or the classes with one of these names in theirs (lib.outage: a package).
+        Runs all tests, or the classes with one of these names in theirs (analysis.outage: a package).
           --fast   Leave out what needs a cluster, Docker or a browser.
           --soak   Run only the long tests.\
         """;
@@ -111,7 +111,7 @@ class AllTests {
                 .build();
     }
 
-    /** Returns a pattern for full names of classes: what has a dot may also name a package, as in lib.lab. */
+    /** Returns a pattern for full names of classes: what has a dot may also name a package, as in experiments.lab. */
     private static String namePattern(String part) {
         if (part.contains(".")) return "(?i)(?=.*" + part + ").*Test";
         String begin = part.startsWith("^") ? part.substring(1) : "[^.]*" + part;

@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //DEPS com.google.errorprone:error_prone_core:2.36.0
-// Error Prone works inside the JDK's own compiler, whose packages are not exported.
+// Error Prone runs inside javac, whose packages aren't exported.
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED
@@ -12,7 +12,7 @@
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED
-// It ends before the optimizing compiler would pay.
+// The run is too short to benefit from the C2 compiler.
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn512m
 //DESCRIPTION Compiles scripts and tests with the compiler's lints and Error Prone
 
@@ -29,22 +29,22 @@ import javax.lang.model.type.DeclaredType;
 import javax.tools.*;
 
 /**
- * Compiles scripts and tests at once, in the repository's root. Prints what the compiler and Error Prone find, and
- * writes into a file which source needs which, a pair a line.
+ * Compiles the scripts and tests together, and prints the warnings of javac and Error Prone. It also writes the
+ * dependencies between the source files to FILE, one pair of paths per line. Run it in the repository root.
  *
  * <pre>jbang tests/Compile.java CLASS_PATH FILE</pre>
  */
 class Compile {
-    /** All of the compiler's lints but for taste. */
+    /** All of javac's lints, except two that don't apply to this code. */
     private static final String LINTS = "-Xlint:all"
-            + ",-serial" // no exception of ours is written into a stream
-            + ",-try"; // a resource may be there only to be closed, and closing may be interrupted
+            + ",-serial" // Our exceptions are never serialized.
+            + ",-try"; // Some resources exist only to be closed, and close() may be interrupted.
 
     /**
-     * Error Prone's checks that are only warnings by default, and find faults here. Its errors are on as they are. The
-     * others ask for another style, or know libraries that we do not have; each check costs time.
+     * The warnings of Error Prone that find real bugs in this code. Its other warnings enforce a different style or
+     * cover libraries that we don't use, and each check costs time. Its errors are enabled by default.
      */
-    private static final String CHECKS = """
+    private static final String ENABLED_CHECKS = """
         AddressSelection AlreadyChecked ArrayAsKeyOfSetOrMap AssertionFailureIgnored BadComparable BigDecimalEquals
         CatchFail ClassInitializationDeadlock CollectionUndefinedEquality DefaultCharset DoubleCheckedLocking
         EqualsIncompatibleType ErroneousBitwiseExpression FallThrough Finally FloatCast InconsistentHashCode IntLongMath
@@ -57,20 +57,21 @@ class Compile {
         WaitNotInLoop\
         """;
 
-    /** Error Prone's errors in the use of annotations that neither we nor our libraries have. */
-    private static final String NOT_OURS = """
+    /** These errors of Error Prone concern annotations that neither this code nor its libraries use. */
+    private static final String DISABLED_CHECKS = """
         CheckReturnValue CompileTimeConstant DoNotMock ForOverride FormatStringAnnotation GuardedBy Immutable
         InlineMeValidator LenientFormatStringValidation MustBeClosedChecker NonFinalCompileTimeConstant RestrictedApi\
         """;
 
-    private static final Map<Element, CompilationUnitTree> OWNERS = new HashMap<>();
+    private static final Map<Element, CompilationUnitTree> SOURCES_BY_TYPE = new HashMap<>();
 
     public static void main(String... args) throws Exception {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
         files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of());
+
         String checks =
-                CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:WARN") + NOT_OURS.replaceAll("(\\w+)\\s*", " -Xep:$1:OFF");
+                ENABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:WARN") + DISABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:OFF");
         List<String> options = List.of(
                 "--release=17",
                 "--class-path=" + args[0],
@@ -89,25 +90,27 @@ class Compile {
                 options,
                 null,
                 files.getJavaFileObjectsFromPaths(sources()));
+
         List<CompilationUnitTree> units = new ArrayList<>();
         task.parse().forEach(units::add);
         task.analyze();
+
         Trees trees = Trees.instance(task);
         for (CompilationUnitTree unit : units) {
             for (Tree type : unit.getTypeDecls()) {
-                OWNERS.put(trees.getElement(new TreePath(new TreePath(unit), type)), unit);
+                SOURCES_BY_TYPE.put(trees.getElement(new TreePath(new TreePath(unit), type)), unit);
             }
         }
         Files.write(
                 Path.of(args[1]),
-                units.stream().flatMap(unit -> needs(unit, trees)).toList());
+                units.stream().flatMap(unit -> dependencyLines(unit, trees)).toList());
     }
 
-    /** Returns all sources of scripts and tests but the formatter's, which has dependencies of its own. */
+    /** Returns the sources of all scripts and tests. The formatter is left out, because it needs other libraries. */
     private static List<Path> sources() throws Exception {
         List<Path> sources = new ArrayList<>();
-        for (String folder : List.of("scripts", "tests")) {
-            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+        for (String directory : List.of("scripts", "tests")) {
+            try (Stream<Path> files = Files.walk(Path.of(directory))) {
                 files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("Format.java"))
                         .forEach(sources::add);
             }
@@ -115,22 +118,25 @@ class Compile {
         return sources;
     }
 
-    /** Returns the sources of all types that a source names or, as in {@code a.b().c()}, has in between. */
-    private static Stream<String> needs(CompilationUnitTree unit, Trees trees) {
+    /**
+     * Returns a line for each source file that this one needs. That includes types that it never names, such as the
+     * return type of {@code b} in {@code a.b().c()}.
+     */
+    private static Stream<String> dependencyLines(CompilationUnitTree unit, Trees trees) {
         Set<CompilationUnitTree> needed = new LinkedHashSet<>(List.of(unit));
         new TreePathScanner<Void, Void>() {
             @Override
             public Void visitIdentifier(IdentifierTree tree, Void none) {
-                return note();
+                return addCurrentElement();
             }
 
             @Override
             public Void visitMemberSelect(MemberSelectTree tree, Void none) {
-                note();
+                addCurrentElement();
                 return super.visitMemberSelect(tree, none);
             }
 
-            private Void note() {
+            private Void addCurrentElement() {
                 Element named = trees.getElement(getCurrentPath());
                 add(named);
                 if (named instanceof ExecutableElement method && method.getReturnType() instanceof DeclaredType type) {
@@ -140,9 +146,9 @@ class Compile {
             }
 
             private void add(Element element) {
-                for (Element e = element; e != null; e = e.getEnclosingElement()) {
-                    if (OWNERS.containsKey(e)) {
-                        needed.add(OWNERS.get(e));
+                for (Element owner = element; owner != null; owner = owner.getEnclosingElement()) {
+                    if (SOURCES_BY_TYPE.containsKey(owner)) {
+                        needed.add(SOURCES_BY_TYPE.get(owner));
                     }
                 }
             }

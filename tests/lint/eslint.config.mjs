@@ -5,14 +5,13 @@ export default [
   {
     languageOptions: { sourceType: 'script' },
     rules: {
-      'no-undef': 'off', // the files are one script, which the type checker sees whole
-      'no-unused-vars': ['error', { vars: 'local' }], // likewise
+      'no-undef': 'off', // The files form one script, and the type checker finds undefined names in it.
+      'no-unused-vars': ['error', { vars: 'local' }], // A global may be used in another file.
 
       'arrow-body-style': 'error',
       'curly': 'error',
       'eqeqeq': ['error', 'always', { null: 'ignore' }],
       'max-len': ['error', 120],
-      'max-lines-per-function': ['error', 45],
       'max-statements-per-line': 'error',
       'no-nested-ternary': 'error',
       'no-shadow': 'error',

@@ -84,8 +84,8 @@ class EscapeTest {
                 .invoke(common, instance, new PrintWriter(out, true), TestCluster.quiet());
         line.getCommandSpec().findOption("--json").setValue(true);
         line.getCommandSpec().findOption("--events").setValue(events.toFile());
-        Method emit = ContractTest.method(common.getClass(), "emit"); // one of two, which write alike
-        emit.invoke(common, "node", emit.isVarArgs() ? new Object[] {"name", BEYOND} : Map.of("name", BEYOND));
+        Method emit = common.getClass().getMethod("emit", String.class, Map.class);
+        emit.invoke(common, "node", Map.of("name", BEYOND));
         for (String json : List.of(out.toString(), Files.readString(events))) {
             assertEquals(BEYOND, JSON.std.mapFrom(json).get("name"), json);
             assertTrue(json.contains("\ud83d\ude00 \\udb40\\udc67 \\ud83d \\ude00"), json);

@@ -10,30 +10,35 @@ import java.util.stream.*;
 import support.Repository;
 import support.TestCluster;
 
-/** What {@code tests/Compile.java} says of all sources. It takes long, so the tests that ask share one run. */
+/** The result of {@code tests/Compile.java}. It is slow, so all tests share one run. */
 final class Compilation {
-    private static Compilation only;
+    private static Compilation shared;
 
+    /** The warnings and errors, or an empty string if there are none. */
     final String findings;
-    /** The sources that each source needs, itself among them. */
+
+    /** For each source file, the files that it needs to compile, including itself. */
     final Map<Path, Set<Path>> needs = new HashMap<>();
 
     static synchronized Compilation ofAll() throws Exception {
-        if (only == null) {
-            only = new Compilation();
+        if (shared == null) {
+            shared = new Compilation();
         }
-        return only;
+        return shared;
     }
 
     private Compilation() throws Exception {
-        Path pairs = TestCluster.HOME.resolve("needs"), err = TestCluster.HOME.resolve("compile.err");
+        Path pairs = TestCluster.HOME.resolve("needs");
+Path err = TestCluster.HOME.resolve("compile.err");
         Process process = new ProcessBuilder("./jbang", "tests/Compile.java", libraries(), pairs.toString())
                 .directory(Repository.ROOT.toFile())
                 .redirectInput(new File("/dev/null"))
                 .redirectError(err.toFile())
                 .start();
+
         findings = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), () -> findings + err);
+
         for (String pair : Files.readAllLines(pairs)) {
             String[] sources = pair.split(" ");
             needs.computeIfAbsent(Repository.ROOT.resolve(sources[0]), source -> new HashSet<>())
@@ -41,15 +46,15 @@ final class Compilation {
         }
     }
 
-    /** Returns the jars on the tests' class path, without the scripts' own classes. */
+    /** Returns the jars on the tests' class path, without the jar of the scripts and tests. */
     private static String libraries() throws Exception {
-        Path own = Path.of(Compilation.class
+        Path testJar = Path.of(Compilation.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                .filter(jar -> !Path.of(jar).toAbsolutePath().equals(own))
+                .filter(jar -> !Path.of(jar).toAbsolutePath().equals(testJar))
                 .collect(Collectors.joining(File.pathSeparator));
     }
 }

@@ -10,49 +10,71 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import support.Repository;
 
-/** The tables of docs/events.md and docs/event-results.md. Integration tests validate emitted events with them. */
+/** Validates events against the tables in docs/events.md and docs/event-results.md. */
 public final class EventSchema {
-    private record Spec(String name, List<String> types, boolean optional, List<String> values) {}
-
-    private static Map<String, List<Spec>> types;
+    /** One documented field. If {@code values} is empty, any value of the right type is allowed. */
+    private record Field(String name, List<String> types, boolean optional, List<String> values) {}
 
     private static final String TYPE = "(?:string|number|integer|boolean|list|object)";
     private static final Pattern FIELD =
             Pattern.compile("`(\\w+)` (" + TYPE + "(?: or " + TYPE + ")*)(\\?)?(?: \\(([^)]*)\\))?");
+    private static final Pattern EXTENDS_OTHER_TYPE = Pattern.compile("as `([a-z-]+)`, and (.*)");
+    private static final Pattern QUOTED_VALUE = Pattern.compile("`([^`]+)`");
+    private static final String COMMA_OUTSIDE_PARENTHESES = ", (?![^(]*\\))";
+    private static final String TIMESTAMP = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z";
 
-    static synchronized Map<String, List<Spec>> types() throws IOException {
-        if (types != null) {
-            return types;
+    /** Splitting a row with three columns gives an empty cell first. */
+    private static final int CELLS_PER_ROW = 4;
+
+    private static Map<String, List<Field>> fieldsByType;
+
+    /** Returns the documented fields of each event type. */
+    static synchronized Map<String, List<Field>> types() throws IOException {
+        if (fieldsByType == null) {
+            fieldsByType = parseTables(Files.readString(Repository.ROOT.resolve("docs/events.md"))
+                    + Files.readString(Repository.ROOT.resolve("docs/event-results.md")));
         }
-        Map<String, List<Spec>> read = new TreeMap<>();
-        String tables = Files.readString(Repository.ROOT.resolve("docs/events.md"))
-                + Files.readString(Repository.ROOT.resolve("docs/event-results.md"));
-        for (String row : tables.lines().toList()) {
-            String[] cell = row.split("\\s*\\|\\s*");
-            if (cell.length != 4 || !cell[1].matches("`[a-z-]+`") || cell[2].equals("string")) {
-                continue; // ts, source, type: see problems()
-            }
-            Matcher like = Pattern.compile("as `([a-z-]+)`, and (.*)").matcher(cell[2]);
-            List<Spec> fields = new ArrayList<>(like.matches() ? read.get(like.group(1)) : List.of());
-            for (String text : (like.matches() ? like.group(2) : cell[2]).split(", (?![^(]*\\))")) {
-                Matcher m = FIELD.matcher(text);
-                assertTrue(
-                        m.matches(),
-                        () -> "'" + text + "' of " + cell[1]
-                                + " is not `name` type, with ? if optional, and (`value`, ...)");
-                List<String> values = Pattern.compile("`([^`]+)`")
-                        .matcher(Objects.requireNonNullElse(m.group(4), ""))
-                        .results()
-                        .map(r -> r.group(1))
-                        .toList();
-                fields.add(new Spec(m.group(1), List.of(m.group(2).split(" or ")), m.group(3) != null, values));
-            }
-            read.put(cell[1].replace("`", ""), fields);
-        }
-        return types = read;
+        return fieldsByType;
     }
 
-    /** Fails with every problem of an event, read from JSON or received by a script's listener. */
+    private static Map<String, List<Field>> parseTables(String markdown) {
+        Map<String, List<Field>> types = new TreeMap<>();
+        for (String row : markdown.lines().toList()) {
+            String[] cells = row.split("\\s*\\|\\s*");
+            // The rows whose second column is just "string" describe ts, source and type, which problems() checks.
+            if (cells.length != CELLS_PER_ROW || !cells[1].matches("`[a-z-]+`") || cells[2].equals("string")) {
+                continue;
+            }
+
+            String type = cells[1].replace("`", "");
+            String declarations = cells[2];
+            List<Field> fields = new ArrayList<>();
+            Matcher extension = EXTENDS_OTHER_TYPE.matcher(declarations);
+            if (extension.matches()) {
+                fields.addAll(types.get(extension.group(1)));
+                declarations = extension.group(2);
+            }
+
+            for (String declaration : declarations.split(COMMA_OUTSIDE_PARENTHESES)) {
+                fields.add(parseField(type, declaration));
+            }
+            types.put(type, fields);
+        }
+        return types;
+    }
+
+    private static Field parseField(String type, String declaration) {
+        Matcher field = FIELD.matcher(declaration);
+        assertTrue(field.matches(), () -> "'" + declaration + "' in " + type + " must have the form `name` type[?] [(`value`, ...)]");
+
+        List<String> values = QUOTED_VALUE.matcher(Objects.requireNonNullElse(field.group(4), ""))
+                .results()
+                .map(value -> value.group(1))
+                .toList();
+        return new Field(field.group(1), List.of(field.group(2).split(" or ")), field.group(3) != null, values);
+    }
+
+    /** Fails if the event differs from the documentation. The event may come from JSON or from a script's listener. */
     public static void validate(Map<String, Object> event) throws Exception {
         Map<String, Object> json = JSON.std.mapFrom(JSON.std.asString(event));
         List<String> problems = problems(json);
@@ -63,29 +85,29 @@ public final class EventSchema {
 
     static List<String> problems(Map<String, Object> event) throws Exception {
         List<String> problems = new ArrayList<>();
-        if (!(event.get("ts") instanceof String ts)
-                || !ts.matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}Z")) {
+        if (!(event.get("ts") instanceof String ts) || !ts.matches(TIMESTAMP)) {
             problems.add("ts is not UTC with microseconds");
         }
-        if (ContractTest.aliases().stream().noneMatch(a -> a.name().equals(event.get("source")))) {
-            problems.add("source is no alias");
+        if (ContractTest.aliases().stream().noneMatch(alias -> alias.name().equals(event.get("source")))) {
+            problems.add("source is not a command");
         }
         if (!(event.get("type") instanceof String type) || !types().containsKey(type)) {
-            problems.add("type is none of " + types().keySet());
+            problems.add("type is not one of " + types().keySet());
             return problems;
         }
-        for (Spec f : types().get(type)) {
-            Object value = event.get(f.name);
-            if (value == null ? !f.optional : f.types.stream().noneMatch(t -> is(t, value))) {
-                problems.add(f.name + " is not " + String.join(" or ", f.types));
-            } else if (value != null && !f.values.isEmpty() && !f.values.contains(value)) {
-                problems.add(f.name + " is none of " + f.values);
+
+        for (Field field : types().get(type)) {
+            Object value = event.get(field.name);
+            if (value == null ? !field.optional : field.types.stream().noneMatch(allowed -> hasType(allowed, value))) {
+                problems.add(field.name + " is not " + String.join(" or ", field.types));
+            } else if (value != null && !field.values.isEmpty() && !field.values.contains(value)) {
+                problems.add(field.name + " is not one of " + field.values);
             }
         }
         return problems;
     }
 
-    private static boolean is(String type, Object value) {
+    private static boolean hasType(String type, Object value) {
         return switch (type) {
             case "string" -> value instanceof String;
             case "number" -> value instanceof Number;

@@ -2,6 +2,8 @@ package scripts.lib.analysis.outage;
 
 import static java.util.Map.entry;
 
+import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.core.events.FaultEvent;
 import java.io.*;
 import java.time.Instant;
 import java.util.*;
@@ -133,10 +135,10 @@ public final class OutageStream {
 
     private final Map<String, Consumer<Event>> handlers = Map.ofEntries(
             entry("experiment", this::experiment),
-            entry("fault", e -> faults.add(new Fault(e.id("node"), e.text("mode"), e.at(), null))),
+            entry("fault", this::fault),
             entry("power-cut", e -> powerCuts.add(new Restored(e.id("node"), e.at()))),
             entry("phase", this::step),
-            entry("restored", e -> restores.add(new Restored(e.id("node"), e.at()))),
+            entry("restored", e -> restored(RestoredEvent.from(e))),
             entry("voter-back", e -> votersBack.add(new Restored(e.id("node"), e.at()))),
             entry("link", links::add),
             entry("controller", this::controller),
@@ -178,6 +180,16 @@ public final class OutageStream {
         int dedicated = event.id("controllers");
         int known = dedicated > 0 ? dedicated : event.id("nodes");
         if (known > 0) voters = known;
+    }
+
+    private void fault(Event event) {
+        FaultEvent fault = FaultEvent.from(event);
+        // The analysis depends on the mode, so an event without one counts as damaged here.
+        faults.add(new Fault(fault.node(), event.text("mode"), fault.atMicros(), null));
+    }
+
+    private void restored(RestoredEvent restored) {
+        restores.add(new Restored(restored.node(), restored.atMicros()));
     }
 
     private void step(Event event) {

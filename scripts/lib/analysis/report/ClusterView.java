@@ -1,5 +1,6 @@
 package scripts.lib.analysis.report;
 
+import scripts.lib.core.events.LeaderEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,17 +64,9 @@ public final class ClusterView {
     }
 
     private static Map<String, Object> leaderChange(String topic, TopicPartitionInfo partition) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", Cli.timestamp());
-        event.put("source", "dashboard");
-        event.put("type", "leader");
-        event.put("topic", topic);
-        event.put("partition", partition.partition());
-        event.put("leader", leader(partition));
-        event.put("leaderEpoch", -1);
-        event.put("isr", partition.isr().stream().map(Node::id).toList());
-        event.put("replicas", partition.replicas().stream().map(Node::id).toList());
-        return event;
+        List<Integer> isr = partition.isr().stream().map(Node::id).toList();
+        List<Integer> replicas = partition.replicas().stream().map(Node::id).toList();
+        return Cli.newEvent("dashboard", new LeaderEvent(topic, partition.partition(), leader(partition), LeaderEvent.UNKNOWN_EPOCH, isr, replicas));
     }
 
     /** Returns the cluster as the page gets it. */

@@ -291,14 +291,13 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
         if (damagedLines++ == 0) firstDamage = damage.fault();
     }
 
-    /** Takes an event that a script of this JVM emits. */
+    /** Takes an event that a script in this JVM emits. */
     @Override
     public void accept(Map<String, Object> event) {
         try {
-            byte[] line = (JSON.std.asString(event) + "\n").getBytes(StandardCharsets.UTF_8);
-            reader().readAll(new ByteArrayInputStream(line));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            event(new Event(event));
+        } catch (IllegalArgumentException e) {
+            damaged(new EventReader.Damage(1, e.getMessage()));
         }
     }
 

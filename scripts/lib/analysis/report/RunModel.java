@@ -3,6 +3,9 @@ package scripts.lib.analysis.report;
 import static java.util.Map.entry;
 import static scripts.lib.analysis.report.Verdicts.Check.*;
 
+import java.util.Objects;
+import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.core.events.FaultEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -86,8 +89,8 @@ final class RunModel {
             entry("topic", this::topic),
             entry("node", this::nodeState),
             entry("link", links::changed),
-            entry("fault", event -> mark(faults, event)),
-            entry("restored", event -> mark(restorations, event)),
+            entry("fault", event -> fault(FaultEvent.from(event))),
+            entry("restored", event -> restored(RestoredEvent.from(event))),
             entry("power-cut", this::powerCut),
             entry("experiment", this::experiment),
             entry("phase", this::step),
@@ -275,10 +278,17 @@ final class RunModel {
 
     // ---- The experiment ----
 
-    private void mark(List<Mark> marks, Event event) {
-        long node = event.whole("node");
-        long time = plausible(event.at());
-        Mark mark = new Mark(time, node, event.text("mode", ""));
+    private void fault(FaultEvent fault) {
+        mark(faults, fault.atMicros(), fault.node(), Objects.requireNonNullElse(fault.mode(), ""));
+    }
+
+    private void restored(RestoredEvent restored) {
+        mark(restorations, restored.atMicros(), restored.node(), "");
+    }
+
+    private void mark(List<Mark> marks, long atMicros, int node, String mode) {
+        long time = plausible(atMicros);
+        Mark mark = new Mark(time, node, mode);
         if (marks.size() == MANY) {
             marksLeftOut++;
         } else if (!marks.contains(mark)) {

@@ -1,5 +1,7 @@
 package scripts.lib.checks.delivery;
 
+import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.core.events.FaultEvent;
 import java.io.*;
 import java.time.Instant;
 import java.util.*;
@@ -112,9 +114,14 @@ record FaultWindow(int node, String mode, long at, long until) {
         private void accept(Event event) {
             if (event.isOfLedger()) return;
             switch (event.type()) {
-                case "fault" ->
-                    begins(new FaultWindow(event.id("node"), event.text("mode", "null"), ms(event), Long.MAX_VALUE));
-                case "restored" -> restored(event.id("node"), ms(event));
+                case "fault" -> {
+                    FaultEvent fault = FaultEvent.from(event);
+                    begins(new FaultWindow(fault.node(), String.valueOf(fault.mode()), fault.at().toEpochMilli(), Long.MAX_VALUE));
+                }
+                case "restored" -> {
+                    RestoredEvent restored = RestoredEvent.from(event);
+                    restored(restored.node(), restored.at().toEpochMilli());
+                }
                 case "link" -> links.changes(event);
                 case "isr" -> inSyncReplicas(event.value("inSync"), event.value("replicas"), ms(event));
                 default -> {} // of no fault

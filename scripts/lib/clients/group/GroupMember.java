@@ -1,5 +1,7 @@
 package scripts.lib.clients.group;
 
+import scripts.lib.core.cli.EventRecords;
+import scripts.lib.core.events.MemberEvent;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
@@ -105,7 +107,7 @@ class GroupMember implements Runnable {
 
     @Override
     public void run() {
-        emit("member", new EventFields().with("state", "start"));
+        emitState("start");
         try (ledger) {
             consume();
         } catch (InterruptException | InterruptedException e) {
@@ -113,7 +115,7 @@ class GroupMember implements Runnable {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         } finally {
-            emit("member", new EventFields().with("state", "end"));
+            emitState("end");
         }
     }
 
@@ -239,6 +241,11 @@ class GroupMember implements Runnable {
 
     void emit(String type, EventFields fields) {
         events.accept(type, fields.with("group", settings.group).with("member", id));
+    }
+
+    private void emitState(String state) {
+        MemberEvent event = new MemberEvent(state, settings.group, id);
+        events.accept(EventRecords.type(event), EventFields.of(event));
     }
 
     private void emitProcessed(MemberLedger.Range range) {

@@ -2,6 +2,7 @@
 
 package scripts.lib.clients.group;
 
+import scripts.lib.core.events.MemberEvent;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.charset.StandardCharsets;
@@ -120,14 +121,7 @@ public final class MemberProcess implements RunningMember {
 
     /** Returns the event that a killed member cannot write. */
     private Map<String, Object> killed(Map<String, Object> last) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", Cli.timestamp());
-        event.put("source", "resilient-consumer");
-        event.put("type", "member");
-        event.put("state", "killed");
-        event.put("group", last.get("group"));
-        event.put("member", id);
-        return event;
+        return Cli.newEvent("resilient-consumer", new MemberEvent("killed", (String) last.get("group"), id));
     }
 
     @Override

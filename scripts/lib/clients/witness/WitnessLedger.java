@@ -1,5 +1,8 @@
 package scripts.lib.clients.witness;
 
+import scripts.lib.core.events.SendErrorEvent;
+import scripts.lib.core.events.AckEvent;
+import scripts.lib.core.events.ProducerEvent;
 import java.io.*;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -98,14 +101,7 @@ public final class WitnessLedger implements Closeable {
         }
         activeProducers.add(producer);
 
-        EventFields event = new EventFields()
-                .with("state", "start")
-                .with("producer", producer.name)
-                .with("topic", producer.topic.name)
-                .with("software", client.software())
-                .with("acks", acksSetting(firstBatch))
-                .with("idempotent", firstBatch.isIdempotent());
-        common.emit("producer", event.toArray());
+        common.emit(ProducerEvent.started(producer.name, producer.topic.name, client.software(), acksSetting(firstBatch), firstBatch.isIdempotent()));
         return producer;
     }
 
@@ -204,22 +200,20 @@ public final class WitnessLedger implements Closeable {
             return;
         }
 
-        EventFields fields =
-                new EventFields().with("seq", sent.sequences()[lastIndex]).with("attempt", 1);
-        boolean isAcknowledged = outcome.kind() == Kind.ACKNOWLEDGED;
-        if (isAcknowledged) {
-            fields.with("offset", outcome.baseOffset() + lastIndex).with("records", lastIndex + 1);
-        } else {
-            fields.with("outcome", outcome.kind().jsonName())
-                    .with("error", outcome.error().name())
-                    .with("message", "");
-        }
-        fields.with("topic", sent.batch().topic().name())
-                .with("partition", sent.batch().partition())
-                .with("latencyUs", clockUs.getAsLong() - sent.waitStartUs())
-                .with("producer", sent.producer().name);
+        long seq = sent.sequences()[lastIndex];
+        String topic = sent.batch().topic().name();
+        int partition = sent.batch().partition();
+        long latencyUs = clockUs.getAsLong() - sent.waitStartUs();
+        String producer = sent.producer().name;
 
-        common.emit(isAcknowledged ? "ack" : "send-error", fields.toArray());
+        if (outcome.kind() == Kind.ACKNOWLEDGED) {
+            long offset = outcome.baseOffset() + lastIndex;
+            common.emit(new AckEvent(seq, 1, null, topic, partition, offset, lastIndex + 1, latencyUs, producer));
+        } else {
+            String kind = outcome.kind().jsonName();
+            String error = outcome.error().name();
+            common.emit(new SendErrorEvent(seq, 1, kind, topic, partition, null, latencyUs, producer, error, ""));
+        }
     }
 
     /** Builds the line for the batch's records from index {@code start} (inclusive) to {@code end} (exclusive). */
@@ -268,7 +262,7 @@ public final class WitnessLedger implements Closeable {
                 lines.write(topics.addPartitionFields(new EventFields().with("deleted", offset), partition)));
         for (WitnessedProducer producer : producers) {
             lines.write(producer.endLine(topics.lookUpId(producer.topic)));
-            common.emit("producer", "state", "end", "producer", producer.name, "topic", producer.topic.name);
+            common.emit(ProducerEvent.ended(producer.name, producer.topic.name));
         }
         consumers.finish();
 

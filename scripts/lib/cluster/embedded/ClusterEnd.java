@@ -1,5 +1,6 @@
 package scripts.lib.cluster.embedded;
 
+import scripts.lib.core.events.NodeEvent;
 import java.io.IOException;
 import java.util.*;
 import scripts.lib.core.cli.Cli;
@@ -28,7 +29,7 @@ public final class ClusterEnd {
         for (LocalNode each : cluster.nodes()) each.forget();
         releaseClients();
         if (!running.isEmpty()) {
-            common.emit("node", "node", cluster.nodes().stream().map(n -> n.id).toList(), "state", "down");
+            common.emit(NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "down"));
         }
         if (interrupted) Thread.currentThread().interrupt();
         return running.size();

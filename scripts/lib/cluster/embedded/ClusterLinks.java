@@ -1,5 +1,6 @@
 package scripts.lib.cluster.embedded;
 
+import scripts.lib.core.events.LinkEvent;
 import java.io.IOException;
 import java.net.*;
 import java.nio.file.*;
@@ -129,9 +130,9 @@ public final class ClusterLinks {
         SortedSet<Link> links = new TreeSet<>(before.broken());
         links.addAll(after.broken());
         for (Link link : links) {
-            Object[] fields = after.event(link);
-            if (!Arrays.equals(fields, before.event(link))) {
-                common.emit("link", fields);
+            LinkEvent event = LinkEvents.of(after, link);
+            if (!event.equals(LinkEvents.of(before, link))) {
+                common.emit(event);
             }
         }
     }

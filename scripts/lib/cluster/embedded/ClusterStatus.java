@@ -1,5 +1,6 @@
 package scripts.lib.cluster.embedded;
 
+import scripts.lib.core.events.NodeEvent;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
@@ -45,7 +46,7 @@ public final class ClusterStatus {
         common.say(HiddenFaults.NOTE);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("NODE", "ID", "STATE", "PORT")));
         for (LocalNode node : cluster.nodes()) {
-            common.emit("node", "node", node.id, "name", node.name, "state", "unknown", "port", node.port);
+            common.emit(NodeEvent.ofProcess(node.id, node.name, "unknown", null, node.port, null));
             rows.add(List.of(node.name, "" + node.id, "unknown", "" + node.port));
         }
         if (!common.json) common.out.print(TextTable.of(rows));
@@ -53,7 +54,7 @@ public final class ClusterStatus {
 
     /** Reports the links between nodes that are cut or slow. */
     private void report(LinkRules links) {
-        links.broken().forEach(link -> common.emit("link", links.event(link)));
+        links.broken().forEach(link -> common.emit(LinkEvents.of(links, link)));
         if (!common.json) common.out.print(TextTable.of(links.table(), 2));
     }
 
@@ -69,9 +70,7 @@ public final class ClusterStatus {
     private List<String> report(LocalNode node, Optional<ProcessHandle> process, String state) throws IOException {
         Long pid = process.map(ProcessHandle::pid).orElse(null);
         String fault = node.fault().map(f -> String.valueOf(f.get("mode"))).orElse(null);
-        common.emit(
-                "node", "node", node.id, "name", node.name, "state", state, "pid", pid, "port", node.port, "fault",
-                fault);
+        common.emit(NodeEvent.ofProcess(node.id, node.name, state, pid, node.port, fault));
         String since = process.flatMap(p -> p.info().startInstant())
                 .map(start -> start.truncatedTo(ChronoUnit.SECONDS).toString())
                 .orElse("-");

@@ -1,5 +1,6 @@
 package scripts.lib.cluster.embedded;
 
+import scripts.lib.core.events.NodeEvent;
 import java.io.*;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
@@ -59,7 +60,7 @@ public final class EmbeddedCluster {
             cluster.requireWhole();
             boolean newData = !cluster.hasData();
             int ranBefore = newData ? startNew(asked) : startOld();
-            common.emit("node", "node", cluster.nodes().stream().map(n -> n.id).toList(), "state", "up");
+            common.emit(NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "up"));
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             return new Up(ranBefore == cluster.nodes().size(), ranBefore > 0, newData, took);
         } catch (ClosedByInterruptException e) { // Ctrl-C while a file was being written

@@ -1,5 +1,7 @@
 package scripts.lib.cluster.embedded;
 
+import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.core.events.FaultEvent;
 import java.time.*;
 import java.util.*;
 import org.apache.kafka.clients.admin.*;
@@ -33,12 +35,12 @@ final class VersionUpgrade {
         }
         requireAllRunning();
         Instant at = stop(node);
-        common.emit("fault", "node", node.id, "name", node.name, "mode", "stop", "at", at.toString());
+        common.emit(new FaultEvent(node.id, node.name, "stop", null, at));
         cluster.reshape(cluster.shape().with(node.spec.withKafka(BrokerJars.OWN)));
         Instant started = Instant.now();
         LocalNode upgraded = cluster.node(node.id);
         new NodeStart(settings, common, List.of(upgraded)).run(List.of(upgraded), LIMIT);
-        common.emit("restored", "node", node.id, "name", node.name, "at", started.toString());
+        common.emit(new RestoredEvent(node.id, node.name, null, started));
         print(node.name + " upgraded from Kafka " + before + " to " + BrokerJars.OWN);
     }
 

@@ -1,5 +1,7 @@
 package scripts.lib.cluster.leaders;
 
+import scripts.lib.core.events.LeaderEvent;
+import scripts.lib.core.events.ControllerEvent;
 import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
@@ -237,20 +239,13 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void controller(int node, int epoch, Instant at) {
-        common.emit("controller", "controller", node, "epoch", epoch, "at", at == null ? null : at.toString());
+        common.emit(new ControllerEvent(node, (long) epoch, at));
         print(node < 0 ? "no active controller after epoch " + epoch : "controller " + node + " epoch " + epoch);
     }
 
     @Override
     public void leader(TopicPartition partition, LeaderView.Leader leader) {
-        EventFields fields = new EventFields()
-                .with("topic", partition.topic())
-                .with("partition", partition.partition())
-                .with("leader", leader.node())
-                .with("leaderEpoch", leader.epoch())
-                .with("isr", leader.isr())
-                .with("replicas", leader.replicas());
-        common.emit("leader", fields.toArray());
+        common.emit(new LeaderEvent(partition.topic(), partition.partition(), leader.node(), leader.epoch(), leader.isr(), leader.replicas()));
         String node = leader.node() < 0 ? "none" : "" + leader.node();
         String isr = leader.isr().stream().map(String::valueOf).collect(Collectors.joining(","));
         print(Cli.printable(partition) + " leader " + node + " epoch " + leader.epoch() + " ISR " + isr);

@@ -115,22 +115,13 @@ public record LinkRules(
         return cuts.contains(link) || isDisconnected || (isIsolated && isBetweenNodes);
     }
 
-    int delayMs(Link link) {
+    public int delayMs(Link link) {
         return delaysMs.getOrDefault(link, 0);
     }
 
-    /** Returns the fields of a {@code link} event. Disconnected and isolated nodes are reported by other events. */
-    public Object[] event(Link link) {
-        String state = "up";
-        Integer delayMs = null;
-        if (cuts.contains(link)) {
-            state = "cut";
-        } else if (delaysMs.containsKey(link)) {
-            state = "slow";
-            delayMs = delaysMs.get(link);
-        }
-
-        return new Object[] {"from", link.from(), "to", link.to(), "state", state, "delayMs", delayMs};
+    /** Returns true if this link itself was cut, as opposed to one of its nodes being disconnected or isolated. */
+    public boolean hasCut(Link link) {
+        return cuts.contains(link);
     }
 
     /** Returns a header and one row for each cut or slow link. If there are no such links, the result is empty. */

@@ -259,18 +259,9 @@ public abstract class ExperimentCluster {
         return script.common.configure(script, err(), common.listener, reaching(all));
     }
 
-    public void emit(String type, EventFields fields) {
-        common.listener.accept(event(type, fields));
-    }
-
-    /** Returns an event of the experiment itself. */
-    public Map<String, Object> event(String type, EventFields fields) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", Cli.timestamp());
-        event.put("source", common.spec.name());
-        event.put("type", type);
-        event.putAll(fields.asMap());
-        return event;
+    /** Passes an event of the experiment itself to the listener. */
+    public void emit(Record event) {
+        common.listener.accept(Cli.newEvent(common.spec.name(), event));
     }
 
     /** Waits for a condition that a text names, as long as a task works on which it depends. */

@@ -49,6 +49,11 @@ public class Cli {
         return Common.isLab(chosen) ? "" : chosen;
     }
 
+    /** Returns the event that a record defines, with the current time. */
+    public static Map<String, Object> newEvent(String source, Record event) {
+        return newEvent(source, EventRecords.type(event), EventRecords.fields(event));
+    }
+
     // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
     public static final int OK = 0, FAILED = 1, USAGE = 2, UNREACHABLE = 10, NO_CONTROLLER = 11, REFUSED = 12;
     public static final int INCOMPLETE = 14, MISSED = 15, ALL_FAILED = 16, INTERRUPTED = 130;
@@ -211,23 +216,35 @@ public class Cli {
             emit(type, fields);
         }
 
+        /** Emits an event that is defined by a record. See {@link EventRecords}. */
+        public void emit(Record event) {
+            emit(EventRecords.type(event), EventRecords.fields(event));
+        }
+
         /** Writes an event to --events, to the listener, and with --json to stdout. */
         public synchronized void emit(String type, Map<String, ?> fields) {
-            Map<String, Object> event = new LinkedHashMap<>(Map.of("ts", timestamp()));
-            event.put("source", spec.name());
-            event.put("type", type);
-            event.putAll(fields);
+            Map<String, Object> event = newEvent(spec.name(), type, fields);
             writer.execute(() -> write(event));
         }
 
         private void write(Map<String, Object> event) {
             listener.accept(event);
             try {
-                String line = json || events != null ? printable(JSON.std.asString(event)) : "";
-                if (json) out.println(line);
-                if (events != null) Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
+                if (json || events != null) {
+                    publish(jsonLine(event));
+                }
             } catch (IOException e) {
                 throw new Exit(FAILED, notWritten("--events " + events, e));
+            }
+        }
+
+        /** Prints the JSON line of an event if --json is set, and appends it to the --events file if there is one. */
+        public void publish(String line) throws IOException {
+            if (json) {
+                out.println(line);
+            }
+            if (events != null) {
+                Files.writeString(events.toPath(), line + "\n", CREATE, APPEND);
             }
         }
 
@@ -343,6 +360,20 @@ public class Cli {
         var control = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}]").matcher("" + value);
         IntFunction<String> escape = half -> String.format(Locale.ROOT, "\\\\u%04x", half);
         return control.replaceAll(c -> c.group().chars().mapToObj(escape).collect(joining()));
+    }
+
+    /** Returns an event with the current time. The source is the name of the command that observed it. */
+    public static Map<String, Object> newEvent(String source, String type, Map<String, ?> fields) {
+        Map<String, Object> event = new LinkedHashMap<>();
+        event.put("ts", timestamp());
+        event.put("source", source);
+        event.put("type", type);
+        event.putAll(fields);
+        return event;
+    }
+
+    public static String jsonLine(Map<String, Object> event) throws IOException {
+        return printable(JSON.std.asString(event));
     }
 
     public static String timestamp() {

@@ -70,6 +70,11 @@ public record Event(Map<String, Object> fields) {
         return has(field) ? whole(field) : otherwise;
     }
 
+    /** Returns null if the field is missing or isn't an integer. */
+    public Long optionalLong(String field) {
+        return isWhole(value(field)) ? whole(field) : null;
+    }
+
     /** Returns the id of a node or of a partition. */
     public int id(String field) {
         return (int) whole(field);

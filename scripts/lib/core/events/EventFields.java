@@ -1,5 +1,6 @@
 package scripts.lib.core.events;
 
+import scripts.lib.core.cli.EventRecords;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,22 @@ import java.util.function.Function;
 /** The fields of an event, in the order in which they are written. */
 public final class EventFields {
     private final Map<String, Object> values = new LinkedHashMap<>();
+
+    /** Returns the fields of an event record. */
+    public static EventFields of(Record event) {
+        EventFields fields = new EventFields();
+        fields.values.putAll(EventRecords.fields(event));
+        return fields;
+    }
+
+    /** Returns the fields for a list of alternating names and values. */
+    public static EventFields ofPairs(Object... pairs) {
+        EventFields fields = new EventFields();
+        for (int i = 0; i < pairs.length; i += 2) {
+            fields.values.put((String) pairs[i], pairs[i + 1]);
+        }
+        return fields;
+    }
 
     /** Adds a field. What is given as EventFields, or as a list of them, is an object in JSON. */
     public EventFields with(String name, Object value) {

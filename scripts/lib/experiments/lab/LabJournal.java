@@ -2,6 +2,7 @@
 
 package scripts.lib.experiments.lab;
 
+import scripts.lib.core.events.EventFields;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.time.Duration;
@@ -191,19 +192,14 @@ public class LabJournal implements Closeable {
     // ---- Events ----
 
     void emit(String type, Object... fields) {
-        Map<String, Object> event = new LinkedHashMap<>();
-        event.put("ts", Cli.timestamp());
-        event.put("source", "lab");
-        event.put("type", type);
-        for (int i = 0; i < fields.length; i += 2) event.put((String) fields[i], fields[i + 1]);
-        record(event);
+        record(Cli.newEvent("lab", type, EventFields.ofPairs(fields).asMap()));
     }
 
     /** Takes every event of every step: to the run's folder, to --events, and with --json to stdout. */
     public synchronized void record(Map<String, Object> event) {
         listeners.forEach(listener -> listener.accept(event));
         try {
-            String line = Cli.printable(JSON.std.asString(event));
+            String line = Cli.jsonLine(event);
             if (isHidden) hiddenEvents.add(line);
             else write(line);
         } catch (IOException e) {
@@ -215,8 +211,7 @@ public class LabJournal implements Closeable {
         try {
             events.write(line + "\n");
             events.flush();
-            if (common.json) common.out.println(line);
-            if (common.events != null) copy(line);
+            publish(line);
         } catch (IOException e) {
             if (!isClosed) { // one may come after the end of the run
                 failed.accept(e);
@@ -224,10 +219,10 @@ public class LabJournal implements Closeable {
         }
     }
 
-    /** Appends to --events, of which the run needs nothing itself. */
-    private void copy(String line) {
-        try (Writer more = new OutputStreamWriter(new FileOutputStream(common.events, true), "UTF-8")) {
-            more.write(line + "\n");
+    /** The run doesn't depend on the --events file, so a failure to write it causes only one warning. */
+    private void publish(String line) {
+        try {
+            common.publish(line);
         } catch (IOException e) {
             if (!isIncomplete) {
                 common.say("Events are missing in %s from now on: %s.", common.events, OwnFiles.reason(e));

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.workload;
 
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.MemberEvent;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.Consumer;
@@ -138,8 +140,7 @@ public final class BuiltInGroup implements ConsumingGroup {
     }
 
     private void reportPausedMemberState(String state) {
-        EventFields fields = new EventFields().with("group", groupId).with("member", pausedMember.id);
-        listener.accept(cluster.event("member", fields.with("state", state)));
+        listener.accept(Cli.newEvent(cluster.common.spec.name(), new MemberEvent(state, groupId, pausedMember.id)));
     }
 
     private MemberProcess findProcess(String member) {

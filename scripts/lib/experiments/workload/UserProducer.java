@@ -1,5 +1,6 @@
 package scripts.lib.experiments.workload;
 
+import scripts.lib.core.events.StallEvent;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,12 +70,7 @@ public final class UserProducer implements ProducingClient {
 
         for (Gap gap : writes.accept(event)) {
             if (gap.length().compareTo(MIN_REPORTED_STALL) >= 0) {
-                EventFields stall = new EventFields()
-                        .with("topic", topic)
-                        .with("partition", gap.partition())
-                        .with("from", gap.from().toString())
-                        .with("ms", gap.length().toMillis());
-                cluster.emit("stall", stall.with("ended", true));
+                cluster.emit(new StallEvent(topic, gap.partition(), gap.from(), gap.length().toMillis(), true));
             }
         }
     }

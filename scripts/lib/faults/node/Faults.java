@@ -1,5 +1,7 @@
 package scripts.lib.faults.node;
 
+import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.core.events.FaultEvent;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
@@ -313,9 +315,7 @@ public class Faults {
                 .orElseThrow(() -> new Cli.Exit(2, "There is no node " + id + "."));
         Instant from = Instant.now();
         addBroken(id);
-        EventFields fault = new EventFields().with("node", id).with("name", node.name());
-        fault.with("mode", "pause").with("runtime", runtime.name()).with("at", from.toString());
-        cluster.emit("fault", fault.with("burstMs", BURST_MS).with("everyMs", BURST_MS + REST_MS));
+        cluster.emit(new FaultEvent(id, node.name(), "pause", runtime.name(), from, BURST_MS, BURST_MS + REST_MS));
         int bursts = 0;
         for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() < end; bursts++) {
             runtime.fault(node, KillNode.Mode.PAUSE);
@@ -325,11 +325,7 @@ public class Faults {
             Thread.sleep(REST_MS);
         }
         broken.remove(id);
-        EventFields restored = new EventFields().with("node", id).with("name", node.name());
-        cluster.emit(
-                "restored",
-                restored.with("runtime", runtime.name())
-                        .with("at", Instant.now().toString()));
+        cluster.emit(new RestoredEvent(id, node.name(), runtime.name(), Instant.now()));
         return new Slow(node.name(), bursts, from);
     }
 

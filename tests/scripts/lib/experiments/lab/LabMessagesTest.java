@@ -84,20 +84,19 @@ class LabMessagesTest {
         return CYRILLIC.matcher(text).find();
     }
 
+    /** Returns the text of the sources and scenarios that may use the lab's messages. */
     private static String source() throws Exception {
+        String classes = ".*/(Lab|Scenario|Probe|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
+        String packages = ".*/lib/(experiments/(lab|workload)|cluster/runtime|faults/node|teaching/mystery|checks/delivery)/\\w+\\.java";
+        String scenarios = ".*/scenario/builtin/.*";
+
         StringBuilder text = new StringBuilder();
         try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("scripts"))) {
-            for (Path f : files.filter(f -> f.getFileName()
-                                    .toString()
-                                    .matches("(Lab|Scenario|Probe|Outage|LogExplainer|LogStory|Kill).*\\.java")
-                            || f.getParent().endsWith("lib/experiment")
-                            || f.getParent().endsWith("lib/mystery")
-                                    && f.toString().endsWith(".java")
-                            || f.getParent().endsWith("lib/delivery")
-                                    && f.toString().endsWith(".java")
-                            || f.endsWith("scenarios/" + f.getFileName()))
-                    .sorted()
-                    .toList()) text.append(Files.readString(f));
+            for (Path file : files.sorted().toList()) {
+                if (file.toString().matches(String.join("|", classes, packages, scenarios))) {
+                    text.append(Files.readString(file));
+                }
+            }
         }
         return text.toString();
     }

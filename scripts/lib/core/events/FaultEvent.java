@@ -1,0 +1,39 @@
+package scripts.lib.core.events;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The {@code fault} event: a fault was injected into a node.
+ *
+ * @param runtime how the node runs, such as embedded or in Docker
+ * @param at when the fault took effect, which can be before the event was written
+ * @param burstMs the length of each pause, if the node is slowed down by repeated pauses
+ * @param everyMs the interval between the starts of those pauses
+ */
+public record FaultEvent(int node, String name, String mode, String runtime, Instant at, Long burstMs, Long everyMs) {
+    public FaultEvent(int node, String name, String mode, String runtime, Instant at) {
+        this(node, name, mode, runtime, at, null, null);
+    }
+
+    /**
+     * Reads an event from any release. Uses {@code ts} if {@code at} is missing.
+     *
+     * @throws IllegalArgumentException if the node or the time is missing or malformed
+     */
+    public static FaultEvent from(Event event) {
+        return new FaultEvent(
+                event.id("node"),
+                event.text("name", null),
+                event.text("mode", null),
+                event.text("runtime", null),
+                Event.instant(event.at()),
+                event.optionalLong("burstMs"),
+                event.optionalLong("everyMs"));
+    }
+
+    public long atMicros() {
+        return Event.micros(at);
+    }
+}

@@ -1,0 +1,31 @@
+package scripts.lib.core.events;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The {@code node} event: the state of a node was observed or has changed. Each command fills in only the fields that
+ * it knows, so use one of the factory methods.
+ *
+ * @param node the ID of a node, or a list of IDs if the whole cluster was started or stopped
+ * @param fault the mode of the fault that is active on the node, or null
+ * @param roles the node's {@code process.roles}, or an empty string if they are unknown
+ */
+public record NodeEvent(
+        Object node, String name, String state, Long pid, String host, Integer port, String fault, String roles, String runtime) {
+    /** Describes all nodes of a cluster that was started or stopped. */
+    public static NodeEvent ofCluster(List<Integer> nodes, String state) {
+        return new NodeEvent(nodes, null, state, null, null, null, null, null, null);
+    }
+
+    /** Describes a node of the embedded cluster. The process ID and the fault may be null. */
+    public static NodeEvent ofProcess(int node, String name, String state, Long pid, int port, String fault) {
+        return new NodeEvent(node, name, state, pid, null, port, fault, null, null);
+    }
+
+    /** Describes a node as the embedded, Docker or external runtime lists it. */
+    public static NodeEvent ofRuntime(int node, String name, String state, String host, int port, String roles, String runtime) {
+        return new NodeEvent(node, name, state, null, host, port, null, roles, runtime);
+    }
+}

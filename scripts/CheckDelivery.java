@@ -108,8 +108,8 @@ public class CheckDelivery implements Callable<Integer> {
             throw new Cli.Exit(
                     2, "--events-from needs the ledgers of resilient-producer: those of perf have no times.");
         }
-        junit.expect(() -> DeliveryTestCases.of("check-delivery", files(), topics));
-        List<Verdict<?>> verdicts = junit.of("check-delivery", () -> check(isLoad));
+        junit.expect(() -> DeliveryTestCases.forLedgers("check-delivery", files(), topics));
+        List<Verdict<?>> verdicts = junit.run("check-delivery", () -> check(isLoad));
         if (!common.json) verdicts.forEach(verdict -> verdict.print(common.out));
         return Verdict.exitCode(verdicts);
     }
@@ -117,14 +117,14 @@ public class CheckDelivery implements Callable<Integer> {
     /** Compares what a program's log says to be stored with the topics. */
     private int checkWord() throws Exception {
         if (eventsFrom != null) throw new Cli.Exit(Cli.USAGE, "--events-from is for ledgers: drop it, or --stored.");
-        Set<String> where = topics.named();
+        Set<String> where = topics.explicitTopics();
         if (where.isEmpty())
             throw new Cli.Exit(Cli.USAGE, "--stored needs --topic: where the records are that the log speaks of.");
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
         for (File log : files()) ProgramOutput.readLog(log, said);
-        ReportedVerdict verdict = junit.of(
+        ReportedVerdict verdict = junit.run(
                         "check-delivery",
-                        () -> List.of(ReportedStoredCheck.of(common, said, word.id(), where, Map.of())))
+                        () -> List.of(ReportedStoredCheck.run(common, said, word.recordId(), where, Map.of())))
                 .get(0);
         if (!common.json) verdict.print(common.out);
         return verdict.exitCode();

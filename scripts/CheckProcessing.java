@@ -61,7 +61,7 @@ public class CheckProcessing implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        return Verdict.exitCode(junit.of("check-processing", this::check));
+        return Verdict.exitCode(junit.run("check-processing", this::check));
     }
 
     private List<ProcessingVerdict> check() throws Exception {

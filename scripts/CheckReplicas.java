@@ -71,7 +71,7 @@ public class CheckReplicas implements Callable<Integer> {
     public Integer call() throws Exception {
         ReplicaCheck check = new ReplicaCheck(common, topics, home.dataDir);
         junit.expect(() -> List.of(ReplicaVerdict.QUESTION));
-        ReplicaVerdict verdict = junit.of("check-replicas", check::run, found -> found.addTo(junit));
+        ReplicaVerdict verdict = junit.run("check-replicas", check::run, found -> found.addTo(junit));
         if (!common.json) verdict.lines().forEach(common.out::println);
         return verdict.exitCode();
     }

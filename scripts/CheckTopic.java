@@ -90,7 +90,7 @@ public class CheckTopic implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         junit.expect(() -> TopicVerdict.questions("check-topic", topics));
-        return Verdict.exitCode(junit.of("check-topic", this::check));
+        return Verdict.exitCode(junit.run("check-topic", this::check));
     }
 
     private List<TopicVerdict> check() throws Exception {

@@ -263,7 +263,7 @@ public class Completion implements Callable<Integer> {
         String java = ProcessHandle.current().info().command().orElse("java");
         String classPath = System.getProperty("java.class.path");
         List<String> words = new ArrayList<>(List.of(java));
-        words.addAll(Jvm.LIGHT);
+        words.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         words.addAll(List.of("-cp", classPath, Completion.class.getName()));
         return words.stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")

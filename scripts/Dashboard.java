@@ -140,8 +140,8 @@ public class Dashboard implements Callable<Integer> {
         watch.common.configure(watch, nowhere(), run, withConnection(args));
         watch.watch(
                 snapshot -> {
-                    cluster.showLeaders(snapshot);
-                    cluster.show(snapshot);
+                    cluster.recordLeaderChanges(snapshot);
+                    cluster.publish(snapshot);
                     return false;
                 },
                 null);
@@ -154,7 +154,7 @@ public class Dashboard implements Callable<Integer> {
         nodes.common.configure(nodes, nowhere(), event -> {}, args);
         KillNode.NodeRuntime runtime = nodes.runtimes.choose();
         while (true) {
-            if (!HiddenFaults.of(home.dataDir)) cluster.nodes(runtime.name(), runtime.nodes());
+            if (!HiddenFaults.areHidden(home.dataDir)) cluster.updateNodes(runtime.name(), runtime.nodes());
             Thread.sleep(300);
         }
     }

@@ -95,7 +95,7 @@ public class FailoverMatrix implements Callable<Integer> {
         @Override
         protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
             CommandLine line = super.commandLine(script, out, err);
-            Numbers.readBy(line); // kill-node has no option with a number
+            Numbers.registerConverters(line); // kill-node has no option with a number
             return line;
         }
     };
@@ -149,11 +149,11 @@ public class FailoverMatrix implements Callable<Integer> {
         MatrixCluster.requireNoneNamed(common, runtimes);
         ProgramMatrix matrix = new ProgramMatrix(choice);
         if (list) {
-            matrix.list().forEach(common.out::println);
+            matrix.listCombinations().forEach(common.out::println);
             return Cli.OK;
         }
         if (out == null) out = MatrixFolder.create();
-        MatrixResults results = matrix.read(out);
+        MatrixResults results = matrix.openDirectory(out);
         Terminal screen = begin();
         Timeouts given = givenTimeouts().iterator().next();
         return show(results, attempt(() -> matrix.run(cluster, given), screen));
@@ -263,7 +263,7 @@ public class FailoverMatrix implements Callable<Integer> {
         if (found.isPresent()) {
             requirePossible(found.get(), faults);
         } else if (faults.stream().anyMatch(Fault::needsLinks)) {
-            ClusterLinks.requirePossible();
+            ClusterLinks.requireSupported();
         }
     }
 

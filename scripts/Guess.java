@@ -89,9 +89,10 @@ public class Guess implements Callable<Integer> {
         File eventFile = fileOrDirectory.isDirectory() ? new File(fileOrDirectory, "events.jsonl") : fileOrDirectory;
         List<MysteryAnswers.GradedAnswer> guesses;
         try {
-            guesses = Guesses.judge(eventFile);
+            guesses = Guesses.gradeAll(eventFile);
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(eventFile) + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(
+                    Cli.USAGE, "Cannot read " + Cli.printable(eventFile) + ": " + TextFile.describeError(e) + ".");
         }
 
         if (guesses.isEmpty()) {
@@ -106,7 +107,8 @@ public class Guess implements Callable<Integer> {
 
     private void report(MysteryAnswers.GradedAnswer guess, Messages messages) {
         boolean hasSolution = !guess.solution().isEmpty();
-        String line = hasSolution ? guess.line(messages) : "Not known yet: " + guess.question() + " " + guess.answer();
+        String line =
+                hasSolution ? guess.describe(messages) : "Not known yet: " + guess.question() + " " + guess.answer();
         if (!common.json) {
             common.out.println(Cli.printable(line));
         }

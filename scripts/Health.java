@@ -11,7 +11,8 @@
 package scripts;
 
 import java.io.PrintWriter;
-import java.util.*;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,7 +74,7 @@ public class Health implements Callable<Integer> {
     }
 
     private static int parseNodeId(String argument) {
-        String id = NodeName.id(argument);
+        String id = NodeName.toId(argument);
         if (id.matches("\\d{1,9}")) {
             return Integer.parseInt(id);
         }
@@ -83,7 +84,7 @@ public class Health implements Callable<Integer> {
     private void print(List<String> lines) {
         int width = TerminalWidth.of(common.out);
         for (String line : lines) {
-            common.out.println(TerminalWidth.fold(line, width));
+            common.out.println(TerminalWidth.wrap(line, width));
         }
     }
 }

@@ -366,11 +366,11 @@ public class KillNode implements Callable<Integer> {
         var there =
                 known.stream().filter(n -> n.host.equalsIgnoreCase(idOrName)).toList();
         if (there.size() == 1) return there.get(0);
-        for (Target node : known) if (NodeName.id(idOrName).equals("" + node.id)) return node;
+        for (Target node : known) if (NodeName.toId(idOrName).equals("" + node.id)) return node;
         // Nobody lists a dedicated controller without a quorum, or a dead broker before Kafka 4.0.
         if (restore && idOrName.matches("\\d{1,9}") && known.stream().allMatch(n -> n.state.equals("unknown")))
             return External.target(Integer.parseInt(idOrName), "", -1, "controller");
-        if (known.stream().allMatch(n -> n.state.equals("unknown")) && hasReplicas(NodeName.id(idOrName)))
+        if (known.stream().allMatch(n -> n.state.equals("unknown")) && hasReplicas(NodeName.toId(idOrName)))
             throw new Exit(FAILED, idOrName + " has replicas, but is not listed: it is down, or lacks this listener.");
         String nodes = known.stream().map(n -> n.id + " (" + n.name + ")").collect(joining(", "));
         throw new Exit(USAGE, "There is no node '" + idOrName + "'; there are " + nodes + ".");
@@ -1039,7 +1039,7 @@ public class KillNode implements Callable<Integer> {
                 List<Node> brokers = ClusterNodes.brokers(admin, (int) common.timeout.toMillis());
                 for (Target voter : voters) nodes.put(voter.id, voter);
                 if (voters.stream().allMatch(voter -> voter.host.isEmpty()))
-                    for (Node n : Voters.configured(configuredVoters(admin, brokers)))
+                    for (Node n : Voters.parseSetting(configuredVoters(admin, brokers)))
                         nodes.put(n.id(), target(n.id(), n.host(), n.port(), "controller"));
                 String other = nodes.isEmpty() ? "" : "broker"; // without a quorum, roles are unknown
                 for (Node broker : brokers) {
@@ -1224,7 +1224,7 @@ public class KillNode implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -1334,8 +1334,8 @@ public class KillNode implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(
-                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
+                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
+                        .originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1462,7 +1462,7 @@ public class KillNode implements Callable<Integer> {
         private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
         /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration duration(String text) {
+        public static Duration parseDuration(String text) {
             String normalized = text.strip().toLowerCase(Locale.ROOT);
             if (normalized.matches("[\\d.]+")) {
                 normalized += "s";
@@ -1484,7 +1484,7 @@ public class KillNode implements Callable<Integer> {
          *
          * @param file the file to read, or null for empty properties
          */
-        public static Properties config(Path file) throws IOException {
+        public static Properties readProperties(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
@@ -1684,7 +1684,7 @@ public class KillNode implements Callable<Integer> {
          * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
          * this setting isn't part of the client library.
          */
-        public static List<Node> configured(String setting) {
+        public static List<Node> parseSetting(String setting) {
             if (setting == null || !setting.contains("@")) {
                 return List.of();
             }
@@ -1731,7 +1731,7 @@ public class KillNode implements Callable<Integer> {
     /** Converts node names to node IDs. */
     public static final class NodeName {
         /** Returns the ID in a name such as 1, kafka01, KAFKA1 or node1. Any other text is returned unchanged. */
-        public static String id(String text) {
+        public static String toId(String text) {
             return text.replaceFirst("(?i)^(kafka|node)?0*(?=\\d{1,9}$)", "");
         }
     }

@@ -155,7 +155,7 @@ public class Lab implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        choice.requirePossible(common.spec.commandLine().getParseResult());
+        choice.validate(common.spec.commandLine().getParseResult());
         junit.requireUsable();
         try {
             prepare();
@@ -195,12 +195,12 @@ public class Lab implements Callable<Integer> {
 
     private void prepare() throws Exception {
         Messages words = LabJournal.messages(lang);
-        runtime = choice.where == KillNode.RuntimeKind.AUTO ? ContainerCluster.orProcesses() : choice.where;
+        runtime = choice.runtime == KillNode.RuntimeKind.AUTO ? ContainerCluster.orProcesses() : choice.runtime;
         riddle = choice.mystery.draw(runtime);
         scenario = scenario(words, ClusterRoles.CLASSIC);
         scenario.requireRuntime(runtime, words);
-        ownProducer = choice.ownProducer();
-        ownGroup = choice.ownGroup();
+        ownProducer = choice.userProducer();
+        ownGroup = choice.userGroup();
         verdict.isGroupOwn = ownGroup != null;
         if (ownGroup != null) scenario.requireNoMembers(words);
         if (choice.isExternal()) {
@@ -217,7 +217,7 @@ public class Lab implements Callable<Integer> {
             requirePossible(words);
             clusterLock = cluster.reserve();
             journal = new LabJournal(common, words, folder.claim(words), e -> alarm.raise(folder.refusal(e)));
-            journal.identity = LabIdentity.of(choice.mystery.student());
+            journal.identity = LabIdentity.forNewRun(choice.mystery.student());
             common.listener = journal::record;
             ready = true;
         } finally {
@@ -268,10 +268,10 @@ public class Lab implements Callable<Integer> {
         createTopics();
         loadTest();
         consumers.leaveOutEarlierRecords(cluster);
-        ReportedStoredStep word = new ReportedStoredStep(choice.word, journal);
-        word.begin(cluster);
+        ReportedStoredStep word = new ReportedStoredStep(choice.storedOptions, journal);
+        word.start(cluster);
         ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
-        processed.begin();
+        processed.start();
         producer.begin(cluster, choice.rate, folder.file("ledger.jsonl"), background);
         consumers.begin(cluster, folder.file("consumers.jsonl"), background);
         ScenarioRun.LabClients clients = new ScenarioRun.LabClients(producer, consumers);
@@ -279,7 +279,7 @@ public class Lab implements Callable<Integer> {
                 new ScenarioRun.Parts(cluster, journal, watch, clients, faults, choice.waitDuration());
         LabSurvivor survivor = new LabSurvivor(cluster, journal, faults);
         ScenarioRun run = new ScenarioRun(scenario, parts, PROBED);
-        LabMystery mystery = riddle == null ? null : new LabMystery(riddle.riddle(), journal, common);
+        LabMystery mystery = riddle == null ? null : new LabMystery(riddle.fault(), journal, common);
         if (mystery == null) run.run();
         else play(mystery, run);
         verdict.sent = producer.end();
@@ -288,7 +288,7 @@ public class Lab implements Callable<Integer> {
         List<String> topics = List.of(LOAD, CRITICAL);
         new LabChecks(cluster, faults, journal, folder, verdict, word, processed)
                 .run(producer, consumers, survivor, topics);
-        if (mystery != null) mystery.judge(verdict, run().command());
+        if (mystery != null) mystery.gradeAnswers(verdict, run().command());
         Stream.of(producer.failure(), consumers.failure())
                 .flatMap(Optional::stream)
                 .forEach(verdict.failures::add);

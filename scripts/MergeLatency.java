@@ -132,7 +132,7 @@ public class MergeLatency implements Callable<Integer> {
         try {
             log = LatencyFile.read(file.toPath(), unit);
         } catch (IOException e) {
-            throw new Cli.Exit(2, "Cannot read " + name + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(2, "Cannot read " + name + ": " + TextFile.describeError(e) + ".");
         }
         switch (log.state()) {
             case FOREIGN -> throw new Cli.Exit(2, name + " is not a histogram log; perf --hdr-log writes one.");

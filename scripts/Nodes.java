@@ -9,8 +9,6 @@ package scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import scripts.lib.cluster.embedded.LinkEvents;
-import scripts.lib.core.events.NodeEvent;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -21,9 +19,10 @@ import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.lib.cluster.embedded.HiddenFaults;
+import scripts.lib.cluster.embedded.LinkEvents;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.TextTable;
-import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.NodeEvent;
 
 /**
  * Lists the nodes as what runs them sees them, whatever the cluster's metadata says: what kill-node would break.
@@ -56,12 +55,13 @@ public class Nodes implements Callable<Integer> {
     public Integer call() throws Exception {
         KillNode.NodeRuntime runtime = runtimes.choose();
         if (runtime.kind() != KillNode.RuntimeKind.EXTERNAL) common.say("Runtime: " + runtime.name());
-        boolean isHidden = runtime.kind() == KillNode.RuntimeKind.EMBEDDED && HiddenFaults.of(runtimes.dataDir);
-        if (isHidden) common.say(HiddenFaults.NOTE);
+        boolean isHidden = runtime.kind() == KillNode.RuntimeKind.EMBEDDED && HiddenFaults.areHidden(runtimes.dataDir);
+        if (isHidden) common.say(HiddenFaults.NOTICE);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("ID", "NODE", "ADDRESS", "ROLES", "STATE")));
         for (KillNode.Target node : runtime.nodes()) {
             String state = isHidden ? "unknown" : node.state();
-            common.emit(NodeEvent.ofRuntime(node.id(), node.name(), state, node.host(), node.port(), node.roles(), runtime.name()));
+            common.emit(NodeEvent.ofRuntime(
+                    node.id(), node.name(), state, node.host(), node.port(), node.roles(), runtime.name()));
             String address = node.port() < 0 ? "unknown" : Utils.formatAddress(node.host(), node.port());
             String roles = node.roles().isEmpty() ? "unknown" : node.roles();
             List<String> row = List.of("" + node.id(), node.name(), address, roles, state);
@@ -74,9 +74,9 @@ public class Nodes implements Callable<Integer> {
 
     /** Reports the links between nodes that are cut or slow. */
     private void reportLinks() throws IOException {
-        Optional<LinkRules> rules = LinkRules.ofCluster(runtimes.dataDir);
+        Optional<LinkRules> rules = LinkRules.read(runtimes.dataDir);
         if (rules.isEmpty()) return;
-        rules.get().broken().forEach(link -> common.emit(LinkEvents.of(rules.get(), link)));
-        if (!common.json) common.out.print(TextTable.of(rules.get().table(), 2));
+        rules.get().faultedLinks().forEach(link -> common.emit(LinkEvents.of(rules.get(), link)));
+        if (!common.json) common.out.print(TextTable.of(rules.get().tableRows(), 2));
     }
 }

@@ -444,8 +444,8 @@ public class PerfTest implements Callable<Integer> {
                 Matcher range = RANGE.matcher(part.trim());
                 String wrong = "'" + text + "' is not a size above zero such as 1000, 16KiB, 100-2000 or 200:9,10KiB:1";
                 if (!range.matches()) throw new TypeConversionException(wrong);
-                long from = ByteSize.bytes(range.group(1));
-                long to = range.group(2) == null ? from : ByteSize.bytes(range.group(2));
+                long from = ByteSize.parseBytes(range.group(1));
+                long to = range.group(2) == null ? from : ByteSize.parseBytes(range.group(2));
                 double weight = range.group(3) == null ? 1 : Double.parseDouble(range.group(3));
                 if (from < 1 || to < from || to > 1 << 30 || weight == 0) throw new TypeConversionException(wrong);
                 sizes.ranges.put(weights += weight, new int[] {(int) from, (int) to});
@@ -1734,8 +1734,8 @@ public class PerfTest implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
-            Numbers.readBy(line);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
+            Numbers.registerConverters(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -1845,8 +1845,8 @@ public class PerfTest implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(
-                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
+                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
+                        .originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1973,7 +1973,7 @@ public class PerfTest implements Callable<Integer> {
         private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
         /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration duration(String text) {
+        public static Duration parseDuration(String text) {
             String normalized = text.strip().toLowerCase(Locale.ROOT);
             if (normalized.matches("[\\d.]+")) {
                 normalized += "s";
@@ -1995,7 +1995,7 @@ public class PerfTest implements Callable<Integer> {
          *
          * @param file the file to read, or null for empty properties
          */
-        public static Properties config(Path file) throws IOException {
+        public static Properties readProperties(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
@@ -2163,9 +2163,9 @@ public class PerfTest implements Callable<Integer> {
     /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
         /** Makes all numeric options of the command line accept these notations. */
-        public static void readBy(CommandLine commandLine) {
+        public static void registerConverters(CommandLine commandLine) {
             for (var type : List.of(long.class, Long.class)) {
-                commandLine.registerConverter(type, Numbers::whole);
+                commandLine.registerConverter(type, Numbers::parseLong);
             }
             for (var type : List.of(int.class, Integer.class)) {
                 commandLine.registerConverter(type, Numbers::parseInt);
@@ -2175,7 +2175,7 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        public static long whole(String text) {
+        public static long parseLong(String text) {
             // Depending on the user's locale, 100.000 means either one hundred or one hundred thousand.
             if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
                 throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
@@ -2189,7 +2189,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         private static int parseInt(String text) {
-            long value = whole(text);
+            long value = parseLong(text);
             if (value != (int) value) {
                 throw new TypeConversionException("'" + text + "' is too large");
             }
@@ -2221,7 +2221,7 @@ public class PerfTest implements Callable<Integer> {
 
         @Override
         public Integer convert(String text) {
-            long bytes = bytes(text);
+            long bytes = parseBytes(text);
             if (bytes > Integer.MAX_VALUE) {
                 throw new TypeConversionException("'" + text + "' is too large");
             }
@@ -2229,14 +2229,14 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Parses a size such as 1000, 16k, 16 KiB or 1GB. As in JVM options, all units are powers of 1024. */
-        public static long bytes(String text) {
+        public static long parseBytes(String text) {
             var size = SIZE.matcher(text.strip());
             if (!size.matches()) {
                 throw invalidSize(text);
             }
 
             try {
-                return Math.multiplyExact(Numbers.whole(size.group(1)), bytesPerUnit(size.group(2)));
+                return Math.multiplyExact(Numbers.parseLong(size.group(1)), bytesPerUnit(size.group(2)));
             } catch (ArithmeticException | TypeConversionException e) {
                 throw invalidSize(text);
             }

@@ -85,7 +85,7 @@ public class ProbeCluster implements Callable<Integer> {
         List<ProbeAnswer> answers = probe.run();
         int width = TerminalWidth.of(common.out);
         if (!common.json) {
-            ProbeTable.lines(answers).forEach(line -> common.out.println(TerminalWidth.fold(line, width)));
+            ProbeTable.lines(answers).forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
         }
         probe.requireController();
         probe.requireLeaders();

@@ -932,8 +932,8 @@ public class ResilientProducer implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
-            Numbers.readBy(line);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
+            Numbers.registerConverters(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -1043,8 +1043,8 @@ public class ResilientProducer implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(
-                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
+                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
+                        .originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1171,7 +1171,7 @@ public class ResilientProducer implements Callable<Integer> {
         private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
         /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration duration(String text) {
+        public static Duration parseDuration(String text) {
             String normalized = text.strip().toLowerCase(Locale.ROOT);
             if (normalized.matches("[\\d.]+")) {
                 normalized += "s";
@@ -1193,7 +1193,7 @@ public class ResilientProducer implements Callable<Integer> {
          *
          * @param file the file to read, or null for empty properties
          */
-        public static Properties config(Path file) throws IOException {
+        public static Properties readProperties(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
@@ -1361,9 +1361,9 @@ public class ResilientProducer implements Callable<Integer> {
     /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
     public static final class Numbers {
         /** Makes all numeric options of the command line accept these notations. */
-        public static void readBy(CommandLine commandLine) {
+        public static void registerConverters(CommandLine commandLine) {
             for (var type : List.of(long.class, Long.class)) {
-                commandLine.registerConverter(type, Numbers::whole);
+                commandLine.registerConverter(type, Numbers::parseLong);
             }
             for (var type : List.of(int.class, Integer.class)) {
                 commandLine.registerConverter(type, Numbers::parseInt);
@@ -1373,7 +1373,7 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        public static long whole(String text) {
+        public static long parseLong(String text) {
             // Depending on the user's locale, 100.000 means either one hundred or one hundred thousand.
             if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
                 throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
@@ -1387,7 +1387,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         private static int parseInt(String text) {
-            long value = whole(text);
+            long value = parseLong(text);
             if (value != (int) value) {
                 throw new TypeConversionException("'" + text + "' is too large");
             }

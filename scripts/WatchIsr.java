@@ -137,14 +137,14 @@ public class WatchIsr implements Callable<Integer> {
     public Integer call() throws Exception {
         if (once) return printOnce();
         screen = common.json ? StatusArea.none() : StatusArea.on(common.out);
-        if (until == null) isUnread = BrokenPipeDetector.isGone(common.out);
-        if (StatusArea.COLOURS) screen.paint = WatchIsr::paint;
-        common.out = screen.above(common.out, line -> StatusArea.cut(line, screen.width()));
+        if (until == null) isUnread = BrokenPipeDetector.monitor(common.out);
+        if (StatusArea.COLOR_ENABLED) screen.colorizer = WatchIsr::paint;
+        common.out = screen.writerAbove(common.out, line -> StatusArea.truncate(line, screen.width()));
         try {
             boolean ended = until == null ? watch(s -> false, null) : watch(until, common.timeout);
             return ended ? OK : INTERRUPTED;
         } finally {
-            screen.keep();
+            screen.closeKeepingContent();
         }
     }
 
@@ -160,7 +160,7 @@ public class WatchIsr implements Callable<Integer> {
 
     /** Says how much is in sync. ACLs may hide all topics: then nothing is known, and the next node would go down. */
     private void sayWhatWasChecked(Snapshot now) throws Exception {
-        screen.keep();
+        screen.closeKeepingContent();
         int partitions = now.total().partitions;
         if (partitions > 0) {
             String checked = "Checked the topics that the principal may see: %d, with %d partitions.";
@@ -190,7 +190,7 @@ public class WatchIsr implements Callable<Integer> {
             poll(condition, 2, timeout, changes);
             return true;
         } catch (InterruptedException | InterruptException e) {
-            screen.keep();
+            screen.closeKeepingContent();
             common.say("Watched for %.1f s, %d changes.", changes.seconds(), Math.max(0, changes.printed - 1));
             return false;
         }
@@ -742,7 +742,7 @@ public class WatchIsr implements Callable<Integer> {
         String topic = "%-32s %11s %4s %7s";
         lines.add(String.format(Locale.ROOT, topic, "TOPIC", "IN SYNC", "URP", "OFFLINE"));
         now.topics.entrySet().stream()
-                .map(t -> Map.entry(StatusArea.cut(printable(t.getKey()), 32), ReplicaCounts.of(t.getValue())))
+                .map(t -> Map.entry(StatusArea.truncate(printable(t.getKey()), 32), ReplicaCounts.of(t.getValue())))
                 .sorted(Comparator.comparing(t -> t.getValue().inSync - t.getValue().replicas))
                 .forEach(t -> {
                     ReplicaCounts c = t.getValue();
@@ -869,7 +869,7 @@ public class WatchIsr implements Callable<Integer> {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -979,8 +979,8 @@ public class WatchIsr implements Callable<Integer> {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(
-                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
+                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
+                        .originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }
@@ -1107,7 +1107,7 @@ public class WatchIsr implements Callable<Integer> {
         private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
         /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-        public static Duration duration(String text) {
+        public static Duration parseDuration(String text) {
             String normalized = text.strip().toLowerCase(Locale.ROOT);
             if (normalized.matches("[\\d.]+")) {
                 normalized += "s";
@@ -1129,7 +1129,7 @@ public class WatchIsr implements Callable<Integer> {
          *
          * @param file the file to read, or null for empty properties
          */
-        public static Properties config(Path file) throws IOException {
+        public static Properties readProperties(Path file) throws IOException {
             Properties properties = new Properties();
             if (file == null) {
                 return properties;
@@ -1329,7 +1329,7 @@ public class WatchIsr implements Callable<Integer> {
          * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
          * this setting isn't part of the client library.
          */
-        public static List<Node> configured(String setting) {
+        public static List<Node> parseSetting(String setting) {
             if (setting == null || !setting.contains("@")) {
                 return List.of();
             }
@@ -1381,7 +1381,7 @@ public class WatchIsr implements Callable<Integer> {
          * Starts monitoring stdout, and returns a supplier that reports whether the pipe is broken. This works even
          * while the script prints nothing, because GNU tail exits as soon as its output has no reader.
          */
-        public static BooleanSupplier isGone(PrintWriter out) {
+        public static BooleanSupplier monitor(PrintWriter out) {
             String pidOption = "--pid=" + ProcessHandle.current().pid();
             ProcessBuilder command = new ProcessBuilder("tail", pidOption, "-f", "/dev/null")
                     .redirectOutput(Redirect.INHERIT)
@@ -1417,10 +1417,10 @@ public class WatchIsr implements Callable<Integer> {
 
         public static final PrintWriter ERR = newWriter(System.err);
 
-        public static final boolean COLOURS = getenvOrEmpty("NO_COLOR").isEmpty();
+        public static final boolean COLOR_ENABLED = getenvOrEmpty("NO_COLOR").isEmpty();
 
         /** Whether the terminal can display non-ASCII characters, such as the blocks of a bar chart. */
-        public static final boolean UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
+        public static final boolean SUPPORTS_UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
 
         private static final long SIZE_CHECK_INTERVAL_NANOS = 400_000_000;
 
@@ -1433,7 +1433,7 @@ public class WatchIsr implements Callable<Integer> {
         private static final int FIRST_CJK_CODE_POINT = 0x2e80;
 
         /** Adds colors to a line after it has been truncated to the terminal's width. */
-        public UnaryOperator<String> paint = line -> line;
+        public UnaryOperator<String> colorizer = line -> line;
 
         /** The terminal to draw on, or null if the area is disabled or closed. */
         private PrintWriter terminal;
@@ -1499,9 +1499,9 @@ public class WatchIsr implements Callable<Integer> {
 
             drawnLines = lines.stream()
                     .limit(Math.max(1, rows - 1))
-                    .map(line -> cut(printable(line), width))
+                    .map(line -> truncate(printable(line), width))
                     .toList();
-            List<String> colored = drawnLines.stream().map(paint).toList();
+            List<String> colored = drawnLines.stream().map(colorizer).toList();
 
             // Erase line by line, because tmux copies the screen to its history if the whole screen is cleared at once.
             terminal.print(moveToTop + ERASE_TO_LINE_END + String.join("\n" + ERASE_TO_LINE_END, colored));
@@ -1529,7 +1529,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Stops drawing, but leaves the current content on the screen. */
-        synchronized void keep() {
+        synchronized void closeKeepingContent() {
             // Redraw to overwrite the ^C that the terminal may have echoed.
             draw(drawnLines);
             if (!drawnLines.isEmpty()) {
@@ -1545,7 +1545,7 @@ public class WatchIsr implements Callable<Integer> {
          *
          * @param format transforms each line if the stream is a terminal
          */
-        public PrintWriter above(PrintWriter stream, UnaryOperator<String> format) {
+        public PrintWriter writerAbove(PrintWriter stream, UnaryOperator<String> format) {
             if (terminal == null) {
                 return stream;
             }
@@ -1589,18 +1589,18 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Returns the number of terminal columns that the line occupies. */
-        public static int width(String line) {
+        public static int displayWidth(String line) {
             return line.codePoints().map(StatusArea::codePointWidth).sum();
         }
 
         /** Shortens a line to fit the columns and marks the truncation. Control characters become question marks. */
-        public static String cut(String line, int columns) {
+        public static String truncate(String line, int columns) {
             StringBuilder result = new StringBuilder();
-            int remainingColumns = width(line) <= columns ? columns : columns - 1;
+            int remainingColumns = displayWidth(line) <= columns ? columns : columns - 1;
             for (int codePoint : line.codePoints().toArray()) {
                 remainingColumns -= codePointWidth(codePoint);
                 if (remainingColumns < 0) {
-                    return result.append(UNICODE ? ELLIPSIS : '>').toString();
+                    return result.append(SUPPORTS_UNICODE ? ELLIPSIS : '>').toString();
                 }
                 result.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint);
             }
@@ -1623,7 +1623,7 @@ public class WatchIsr implements Callable<Integer> {
 
         /** A drawn line occupies several rows if the user has narrowed the terminal since the last draw. */
         private int rowsOccupiedBy(String line) {
-            return Math.max(1, (width(line) + columns - 1) / columns);
+            return Math.max(1, (displayWidth(line) + columns - 1) / columns);
         }
 
         private void readTerminalSize() {

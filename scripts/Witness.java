@@ -12,12 +12,23 @@
 
 package scripts;
 
-import java.io.*;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.nio.file.*;
-import java.util.*;
-import java.util.concurrent.*;
-import java.util.regex.*;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -140,7 +151,7 @@ public class Witness implements Callable<Integer> {
         // The script still has to read the log after Ctrl-C, so it needs more time than usual to shut down.
         common.patience = common.timeout.multipliedBy(2);
 
-        reported.begin(common);
+        reported.start(common);
         Path ledgerFile = ledger == null ? Files.createTempFile("witness-", ".jsonl") : ledger.toPath();
         WitnessLedger witnessLedger = openLedger(ledgerFile);
         Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), clientConfig);
@@ -165,7 +176,7 @@ public class Witness implements Callable<Integer> {
         }
 
         closeLedger(witnessLedger, ledgerFile);
-        reported.end(common);
+        reported.finish(common);
         activeFaults.forEach(this::reportHits);
 
         int exitCode = witnessLedger.isEmpty()
@@ -239,8 +250,8 @@ public class Witness implements Callable<Integer> {
     private int runProgram(WitnessProxy proxy) throws IOException, InterruptedException {
         Process program = startProgram("localhost:" + proxy.port());
         try {
-            if (reported.hearsOutput()) {
-                reported.hear(program, common.json ? System.err : System.out, System.err);
+            if (reported.readsOutput()) {
+                reported.followOutput(program, common.json ? System.err : System.out, System.err);
             } else if (common.json) {
                 copyOutputToStderr(program);
             }
@@ -260,8 +271,8 @@ public class Witness implements Callable<Integer> {
             // With --json, stdout is reserved for events.
             builder.redirectOutput(ProcessBuilder.Redirect.PIPE);
         }
-        if (reported.hearsOutput()) {
-            reported.prepare(builder);
+        if (reported.readsOutput()) {
+            reported.captureOutput(builder);
         }
         builder.environment().put("KAFKA_BOOTSTRAP", bootstrap);
 
@@ -321,7 +332,7 @@ public class Witness implements Callable<Integer> {
     /** Reports the run as inconclusive. Returns the program's exit code instead if the program failed. */
     private int reportEmptyLedger(String reason, int programExitCode) throws IOException {
         common.say("%s", reason);
-        junit.unknown(LEDGER_NOT_EMPTY, reason);
+        junit.addError(LEDGER_NOT_EMPTY, reason);
         junit.write("witness");
 
         isLedgerDisposable = true;
@@ -331,12 +342,12 @@ public class Witness implements Callable<Integer> {
     /** Compares the ledger with the log. Returns the check's exit code, or the program's if the check passes. */
     private int checkLedger(Path ledgerFile, int programExitCode) throws Exception {
         List<File> ledgers = List.of(ledgerFile.toFile());
-        junit.answer(LEDGER_NOT_EMPTY, null);
-        junit.expect(() -> DeliveryTestCases.of("witness", ledgers, topics));
+        junit.addResult(LEDGER_NOT_EMPTY, null);
+        junit.expect(() -> DeliveryTestCases.forLedgers("witness", ledgers, topics));
 
         try {
             List<Verdict<?>> verdicts =
-                    junit.of("witness", () -> DeliveryCheck.checkClients(common, ledgers, null, topics));
+                    junit.run("witness", () -> DeliveryCheck.checkClients(common, ledgers, null, topics));
             for (Verdict<?> verdict : verdicts) {
                 if (verdict instanceof DeliveryVerdict delivery) {
                     producedTopics.add(delivery.topic());
@@ -347,7 +358,7 @@ public class Witness implements Callable<Integer> {
             isLedgerDisposable = checkExitCode == Cli.OK;
             return checkExitCode == Cli.OK ? programExitCode : checkExitCode;
         } finally {
-            String arguments = connectionArguments() + topics.typed() + shellQuote(ledgerFile);
+            String arguments = connectionArguments() + topics.toArguments() + shellQuote(ledgerFile);
             if (!isLedgerDisposable) {
                 common.say("To look again: ./jbang check-delivery %s", arguments);
             }
@@ -356,11 +367,11 @@ public class Witness implements Callable<Integer> {
 
     /** Compares the records that the program itself reported with the log, if the user requested that check. */
     private int checkReported(Path ledgerFile) throws Exception {
-        if (!reported.isAsked()) {
+        if (!reported.isRequested()) {
             return Cli.OK;
         }
         return printVerdicts(
-                junit.of("witness", () -> reported.check(common, producedTopics, ledgerFile.toFile(), topics)));
+                junit.run("witness", () -> reported.check(common, producedTopics, ledgerFile.toFile(), topics)));
     }
 
     /** Prints the verdicts unless --json is set, and returns their exit code. */

@@ -18,15 +18,31 @@
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.sun.source.tree.*;
-import com.sun.source.util.*;
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.MemberSelectTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.TreePath;
+import com.sun.source.util.TreePathScanner;
+import com.sun.source.util.Trees;
 import java.io.PrintWriter;
-import java.nio.file.*;
-import java.util.*;
-import java.util.stream.*;
-import javax.lang.model.element.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.type.DeclaredType;
-import javax.tools.*;
+import javax.tools.JavaCompiler;
+import javax.tools.StandardJavaFileManager;
+import javax.tools.StandardLocation;
+import javax.tools.ToolProvider;
 
 /**
  * Compiles the scripts and tests together, and prints the warnings of javac and Error Prone. It also writes the
@@ -70,8 +86,8 @@ class Compile {
         StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null);
         files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of());
 
-        String checks =
-                ENABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:WARN") + DISABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:OFF");
+        String checks = ENABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:WARN")
+                + DISABLED_CHECKS.replaceAll("(\\w+)\\s*", " -Xep:$1:OFF");
         List<String> options = List.of(
                 "--release=17",
                 "--class-path=" + args[0],

@@ -223,7 +223,7 @@ class Format implements Callable<Integer> {
             String copy = text.substring(text.indexOf(begin), text.lastIndexOf(end) + end.length());
             // A step without numeric options needs nothing that reads them.
             if (!source.contains("Common to the steps that take numbers"))
-                copy = copy.replaceFirst("\n *Numbers\\.readBy\\(.*", "");
+                copy = copy.replaceFirst("\n *Numbers\\.registerConverters\\(.*", "");
             return withImports(before) + copy + after;
         }
 

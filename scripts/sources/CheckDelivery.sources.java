@@ -48,6 +48,7 @@
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Numbers.java
@@ -58,6 +59,8 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/OffsetRanges.java

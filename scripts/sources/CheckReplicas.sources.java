@@ -26,6 +26,7 @@
 //SOURCES ../lib/cluster/embedded/ClusterSecurity.java
 //SOURCES ../lib/cluster/embedded/ClusterShape.java
 //SOURCES ../lib/cluster/embedded/DataLock.java
+//SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/LinkProcess.java
 //SOURCES ../lib/cluster/embedded/LocalCluster.java
 //SOURCES ../lib/cluster/embedded/LocalNode.java
@@ -42,6 +43,7 @@
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/NodeName.java
@@ -49,6 +51,7 @@
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java

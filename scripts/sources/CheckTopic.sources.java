@@ -14,6 +14,7 @@
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/RegexConverter.java

@@ -12,6 +12,7 @@
 //SOURCES ../lib/cluster/embedded/DataLock.java
 //SOURCES ../lib/cluster/embedded/EmbeddedCluster.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
+//SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/LinkProcess.java
 //SOURCES ../lib/cluster/embedded/LocalCluster.java
 //SOURCES ../lib/cluster/embedded/LocalNode.java
@@ -43,6 +44,7 @@
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Messages.java
@@ -50,6 +52,11 @@
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
+//SOURCES ../lib/core/events/Event.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/LinkEvent.java
+//SOURCES ../lib/core/events/NodeEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/RunLock.java

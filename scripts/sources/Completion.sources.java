@@ -50,6 +50,7 @@
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/Comparison.java
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
+//SOURCES ../lib/analysis/report/ConsumerIncidents.java
 //SOURCES ../lib/analysis/report/ConsumerResults.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
@@ -58,6 +59,7 @@
 //SOURCES ../lib/analysis/report/Html.java
 //SOURCES ../lib/analysis/report/ImpactSummary.java
 //SOURCES ../lib/analysis/report/Incident.java
+//SOURCES ../lib/analysis/report/IncidentBars.java
 //SOURCES ../lib/analysis/report/Incidents.java
 //SOURCES ../lib/analysis/report/IsrState.java
 //SOURCES ../lib/analysis/report/KeyFigure.java
@@ -77,8 +79,8 @@
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/analysis/report/RunModel.java
+//SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
-//SOURCES ../lib/analysis/report/Setting.java
 //SOURCES ../lib/analysis/report/Severity.java
 //SOURCES ../lib/analysis/report/StateChanges.java
 //SOURCES ../lib/analysis/report/StatusLine.java
@@ -203,13 +205,13 @@
 //SOURCES ../lib/clients/witness/InFlightBatch.java
 //SOURCES ../lib/clients/witness/LedgerLines.java
 //SOURCES ../lib/clients/witness/MetadataLookup.java
-//SOURCES ../lib/clients/witness/NamedPartitions.java
 //SOURCES ../lib/clients/witness/Outcome.java
 //SOURCES ../lib/clients/witness/PendingRequest.java
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
+//SOURCES ../lib/clients/witness/RequestPartitions.java
 //SOURCES ../lib/clients/witness/ResponseHandler.java
 //SOURCES ../lib/clients/witness/TopicIncarnation.java
 //SOURCES ../lib/clients/witness/Topics.java
@@ -236,6 +238,7 @@
 //SOURCES ../lib/cluster/embedded/DataLock.java
 //SOURCES ../lib/cluster/embedded/EmbeddedCluster.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
+//SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/LinkProcess.java
 //SOURCES ../lib/cluster/embedded/LocalCluster.java
 //SOURCES ../lib/cluster/embedded/LocalNode.java
@@ -258,6 +261,7 @@
 //SOURCES ../lib/cluster/health/HealthQuery.java
 //SOURCES ../lib/cluster/health/HealthScreen.java
 //SOURCES ../lib/cluster/health/HealthSummary.java
+//SOURCES ../lib/cluster/health/HealthText.java
 //SOURCES ../lib/cluster/health/NodeProblem.java
 //SOURCES ../lib/cluster/health/PartitionProblem.java
 //SOURCES ../lib/cluster/health/PartitionQuery.java
@@ -306,6 +310,7 @@
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
@@ -323,10 +328,21 @@
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/Voters.java
+//SOURCES ../lib/core/events/AckEvent.java
+//SOURCES ../lib/core/events/ControllerEvent.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/events/EventWriter.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/events/LinkEvent.java
+//SOURCES ../lib/core/events/MemberEvent.java
+//SOURCES ../lib/core/events/NodeEvent.java
+//SOURCES ../lib/core/events/ProducerEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
+//SOURCES ../lib/core/events/SendErrorEvent.java
+//SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/os/LocalProcess.java
@@ -386,7 +402,7 @@
 //SOURCES ../lib/experiments/matrix/MatrixUserGroup.java
 //SOURCES ../lib/experiments/matrix/Measure.java
 //SOURCES ../lib/experiments/matrix/ProducerAdvice.java
-//SOURCES ../lib/experiments/matrix/ProgramFolder.java
+//SOURCES ../lib/experiments/matrix/ProgramDirectory.java
 //SOURCES ../lib/experiments/matrix/ProgramHistory.java
 //SOURCES ../lib/experiments/matrix/ProgramMatrix.java
 //SOURCES ../lib/experiments/matrix/ProgramOptions.java
@@ -447,7 +463,7 @@
 //SOURCES ../lib/teaching/grade/GradedRun.java
 //SOURCES ../lib/teaching/grade/Grades.java
 //SOURCES ../lib/teaching/grade/Guesses.java
-//SOURCES ../lib/teaching/grade/LedgerFacts.java
+//SOURCES ../lib/teaching/grade/LedgerSummary.java
 //SOURCES ../lib/teaching/grade/Remark.java
 //SOURCES ../lib/teaching/grade/RunFiles.java
 //SOURCES ../lib/teaching/grade/RunNames.java
@@ -460,6 +476,7 @@
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
 //SOURCES ../lib/teaching/mystery/MysteryOptions.java
+//SOURCES ../lib/teaching/mystery/MysteryPrompt.java
 //SOURCES ../lib/teaching/mystery/MysteryRates.java
 //SOURCES ../lib/teaching/mystery/Question.java
 //SOURCES ../lib/teaching/mystery/Remedy.java
@@ -494,9 +511,9 @@
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
-//FILES report/deeds.js=../lib/analysis/report/web/deeds.js
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
 //FILES report/live.js=../lib/analysis/report/web/live.js
+//FILES report/markers.js=../lib/analysis/report/web/markers.js
 //FILES report/model.js=../lib/analysis/report/web/model.js
 //FILES report/now.js=../lib/analysis/report/web/now.js
 //FILES report/page.css=../lib/analysis/report/web/page.css
@@ -518,7 +535,7 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
-//FILES report/words.js=../lib/analysis/report/web/words.js
+//FILES report/translation.js=../lib/analysis/report/web/translation.js
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt
 //FILES scenarios/classic-small.txt=../lib/experiments/scenario/builtin/classic-small.txt

@@ -1,3 +1,4 @@
 // Generated for scripts/FindMaxRate.java by './jbang format'. Do not edit.
 //SOURCES ../PerfTest.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/events/EventFields.java

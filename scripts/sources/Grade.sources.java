@@ -21,6 +21,7 @@
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
@@ -33,6 +34,8 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Spread.java
@@ -47,7 +50,7 @@
 //SOURCES ../lib/teaching/grade/GradedRun.java
 //SOURCES ../lib/teaching/grade/Grades.java
 //SOURCES ../lib/teaching/grade/Guesses.java
-//SOURCES ../lib/teaching/grade/LedgerFacts.java
+//SOURCES ../lib/teaching/grade/LedgerSummary.java
 //SOURCES ../lib/teaching/grade/Remark.java
 //SOURCES ../lib/teaching/grade/RunFiles.java
 //SOURCES ../lib/teaching/grade/RunNames.java
@@ -59,6 +62,7 @@
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
+//SOURCES ../lib/teaching/mystery/MysteryPrompt.java
 //SOURCES ../lib/teaching/mystery/Question.java
 //SOURCES ../lib/teaching/mystery/Remedy.java
 //FILES grade-messages.properties=../lib/teaching/grade/grade-messages.properties

@@ -20,6 +20,7 @@
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/NodeName.java
@@ -29,12 +30,15 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/teaching/grade/Guesses.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
+//SOURCES ../lib/teaching/mystery/MysteryPrompt.java
 //SOURCES ../lib/teaching/mystery/Question.java
 //SOURCES ../lib/teaching/mystery/Remedy.java
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties

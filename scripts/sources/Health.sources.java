@@ -8,6 +8,7 @@
 //SOURCES ../lib/cluster/health/HealthQuery.java
 //SOURCES ../lib/cluster/health/HealthScreen.java
 //SOURCES ../lib/cluster/health/HealthSummary.java
+//SOURCES ../lib/cluster/health/HealthText.java
 //SOURCES ../lib/cluster/health/NodeProblem.java
 //SOURCES ../lib/cluster/health/PartitionProblem.java
 //SOURCES ../lib/cluster/health/PartitionQuery.java
@@ -21,6 +22,7 @@
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/ClusterNodes.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java

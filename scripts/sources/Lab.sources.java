@@ -28,6 +28,7 @@
 //SOURCES ../lib/analysis/report/ClusterView.java
 //SOURCES ../lib/analysis/report/Comparison.java
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
+//SOURCES ../lib/analysis/report/ConsumerIncidents.java
 //SOURCES ../lib/analysis/report/ConsumerResults.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
@@ -36,6 +37,7 @@
 //SOURCES ../lib/analysis/report/Html.java
 //SOURCES ../lib/analysis/report/ImpactSummary.java
 //SOURCES ../lib/analysis/report/Incident.java
+//SOURCES ../lib/analysis/report/IncidentBars.java
 //SOURCES ../lib/analysis/report/Incidents.java
 //SOURCES ../lib/analysis/report/IsrState.java
 //SOURCES ../lib/analysis/report/KeyFigure.java
@@ -54,8 +56,8 @@
 //SOURCES ../lib/analysis/report/ReportRun.java
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/analysis/report/RunModel.java
+//SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
-//SOURCES ../lib/analysis/report/Setting.java
 //SOURCES ../lib/analysis/report/Severity.java
 //SOURCES ../lib/analysis/report/StateChanges.java
 //SOURCES ../lib/analysis/report/StatusLine.java
@@ -172,13 +174,13 @@
 //SOURCES ../lib/clients/witness/InFlightBatch.java
 //SOURCES ../lib/clients/witness/LedgerLines.java
 //SOURCES ../lib/clients/witness/MetadataLookup.java
-//SOURCES ../lib/clients/witness/NamedPartitions.java
 //SOURCES ../lib/clients/witness/Outcome.java
 //SOURCES ../lib/clients/witness/PendingRequest.java
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
+//SOURCES ../lib/clients/witness/RequestPartitions.java
 //SOURCES ../lib/clients/witness/ResponseHandler.java
 //SOURCES ../lib/clients/witness/TopicIncarnation.java
 //SOURCES ../lib/clients/witness/Topics.java
@@ -204,6 +206,7 @@
 //SOURCES ../lib/cluster/embedded/DataLock.java
 //SOURCES ../lib/cluster/embedded/EmbeddedCluster.java
 //SOURCES ../lib/cluster/embedded/HiddenFaults.java
+//SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/LinkProcess.java
 //SOURCES ../lib/cluster/embedded/LocalCluster.java
 //SOURCES ../lib/cluster/embedded/LocalNode.java
@@ -254,6 +257,7 @@
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Jvm.java
@@ -269,10 +273,21 @@
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
+//SOURCES ../lib/core/events/AckEvent.java
+//SOURCES ../lib/core/events/ControllerEvent.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/events/EventWriter.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/LeaderEvent.java
+//SOURCES ../lib/core/events/LinkEvent.java
+//SOURCES ../lib/core/events/MemberEvent.java
+//SOURCES ../lib/core/events/NodeEvent.java
+//SOURCES ../lib/core/events/ProducerEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
+//SOURCES ../lib/core/events/SendErrorEvent.java
+//SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/os/LocalProcess.java
@@ -357,6 +372,7 @@
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
 //SOURCES ../lib/teaching/mystery/MysteryOptions.java
+//SOURCES ../lib/teaching/mystery/MysteryPrompt.java
 //SOURCES ../lib/teaching/mystery/MysteryRates.java
 //SOURCES ../lib/teaching/mystery/Question.java
 //SOURCES ../lib/teaching/mystery/Remedy.java
@@ -384,9 +400,9 @@
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
-//FILES report/deeds.js=../lib/analysis/report/web/deeds.js
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
 //FILES report/live.js=../lib/analysis/report/web/live.js
+//FILES report/markers.js=../lib/analysis/report/web/markers.js
 //FILES report/model.js=../lib/analysis/report/web/model.js
 //FILES report/now.js=../lib/analysis/report/web/now.js
 //FILES report/page.css=../lib/analysis/report/web/page.css
@@ -408,7 +424,7 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
-//FILES report/words.js=../lib/analysis/report/web/words.js
+//FILES report/translation.js=../lib/analysis/report/web/translation.js
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt
 //FILES scenarios/classic-small.txt=../lib/experiments/scenario/builtin/classic-small.txt

@@ -20,6 +20,7 @@
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Markdown.java
@@ -32,6 +33,8 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/util/Spread.java
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties

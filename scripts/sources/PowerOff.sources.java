@@ -8,6 +8,7 @@
 //SOURCES ../lib/cluster/embedded/ClusterSecurity.java
 //SOURCES ../lib/cluster/embedded/ClusterShape.java
 //SOURCES ../lib/cluster/embedded/DataLock.java
+//SOURCES ../lib/cluster/embedded/LinkEvents.java
 //SOURCES ../lib/cluster/embedded/LinkProcess.java
 //SOURCES ../lib/cluster/embedded/LocalCluster.java
 //SOURCES ../lib/cluster/embedded/LocalNode.java
@@ -24,10 +25,12 @@
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/RunLock.java

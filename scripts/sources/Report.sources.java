@@ -19,6 +19,7 @@
 //SOURCES ../lib/analysis/report/CheckResults.java
 //SOURCES ../lib/analysis/report/Comparison.java
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
+//SOURCES ../lib/analysis/report/ConsumerIncidents.java
 //SOURCES ../lib/analysis/report/ConsumerResults.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
@@ -27,6 +28,7 @@
 //SOURCES ../lib/analysis/report/Html.java
 //SOURCES ../lib/analysis/report/ImpactSummary.java
 //SOURCES ../lib/analysis/report/Incident.java
+//SOURCES ../lib/analysis/report/IncidentBars.java
 //SOURCES ../lib/analysis/report/Incidents.java
 //SOURCES ../lib/analysis/report/IsrState.java
 //SOURCES ../lib/analysis/report/KeyFigure.java
@@ -45,8 +47,8 @@
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/analysis/report/RunModel.java
+//SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
-//SOURCES ../lib/analysis/report/Setting.java
 //SOURCES ../lib/analysis/report/Severity.java
 //SOURCES ../lib/analysis/report/StateChanges.java
 //SOURCES ../lib/analysis/report/StatusLine.java
@@ -69,6 +71,7 @@
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Messages.java
@@ -78,6 +81,8 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Spread.java
 //FILES delivery-messages.properties=../lib/checks/delivery/delivery-messages.properties
@@ -86,9 +91,9 @@
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
-//FILES report/deeds.js=../lib/analysis/report/web/deeds.js
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
 //FILES report/live.js=../lib/analysis/report/web/live.js
+//FILES report/markers.js=../lib/analysis/report/web/markers.js
 //FILES report/model.js=../lib/analysis/report/web/model.js
 //FILES report/now.js=../lib/analysis/report/web/now.js
 //FILES report/page.css=../lib/analysis/report/web/page.css
@@ -110,4 +115,4 @@
 //FILES report/text.js=../lib/analysis/report/web/text.js
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
-//FILES report/words.js=../lib/analysis/report/web/words.js
+//FILES report/translation.js=../lib/analysis/report/web/translation.js

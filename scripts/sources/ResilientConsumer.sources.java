@@ -19,6 +19,7 @@
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Numbers.java
@@ -28,5 +29,6 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventWriter.java
+//SOURCES ../lib/core/events/MemberEvent.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/OffsetRanges.java

@@ -5,7 +5,9 @@
 //SOURCES ../lib/core/cli/BrokenPipeDetector.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Terminal.java
-//SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/events/ControllerEvent.java
+//SOURCES ../lib/core/events/LeaderEvent.java

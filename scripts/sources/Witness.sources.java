@@ -65,13 +65,13 @@
 //SOURCES ../lib/clients/witness/InFlightBatch.java
 //SOURCES ../lib/clients/witness/LedgerLines.java
 //SOURCES ../lib/clients/witness/MetadataLookup.java
-//SOURCES ../lib/clients/witness/NamedPartitions.java
 //SOURCES ../lib/clients/witness/Outcome.java
 //SOURCES ../lib/clients/witness/PendingRequest.java
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
+//SOURCES ../lib/clients/witness/RequestPartitions.java
 //SOURCES ../lib/clients/witness/ResponseHandler.java
 //SOURCES ../lib/clients/witness/TopicIncarnation.java
 //SOURCES ../lib/clients/witness/Topics.java
@@ -87,6 +87,7 @@
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
+//SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Numbers.java
@@ -94,9 +95,14 @@
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
+//SOURCES ../lib/core/events/AckEvent.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
+//SOURCES ../lib/core/events/FaultEvent.java
+//SOURCES ../lib/core/events/ProducerEvent.java
+//SOURCES ../lib/core/events/RestoredEvent.java
+//SOURCES ../lib/core/events/SendErrorEvent.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/OffsetRanges.java

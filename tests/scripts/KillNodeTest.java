@@ -245,11 +245,11 @@ class KillNodeTest {
         String voters = "3000@controller-1:9093,3001@[::1]:9093, 3002@10.0.0.3:9093";
         assertEquals(
                 List.of("3000 controller-1 9093", "3001 ::1 9093", "3002 10.0.0.3 9093"),
-                KillNode.Voters.configured(voters).stream()
+                KillNode.Voters.parseSetting(voters).stream()
                         .map(voter -> voter.id() + " " + voter.host() + " " + voter.port())
                         .toList());
-        assertEquals(List.of(), KillNode.Voters.configured(""));
-        assertEquals(List.of(), KillNode.Voters.configured(null));
+        assertEquals(List.of(), KillNode.Voters.parseSetting(""));
+        assertEquals(List.of(), KillNode.Voters.parseSetting(null));
     }
 
     // ---- Ctrl-C ----

@@ -1,6 +1,6 @@
 package scripts;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +116,7 @@ class LabTerminalTest {
     @Test
     void reportListsDifferencesBetweenRuns() throws Exception {
         for (String timeouts : List.of("default", "fast")) {
-            new PlantedRun().begin(timeouts, "all", 0).writes(5).write(directory.resolve(timeouts));
+            new PlantedRun().boot(timeouts, "all", 0).writes(5).write(directory.resolve(timeouts));
         }
         String[] runs = {
             directory.resolve("default").toString(), directory.resolve("fast").toString()

@@ -1,18 +1,31 @@
 package scripts;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static support.TestCluster.cluster;
 
-import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.*;
-import org.junit.jupiter.api.condition.*;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import scripts.lib.cluster.embedded.ClusterLinks;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Cli;
@@ -86,7 +99,7 @@ class LinksTest {
         produceRecord();
         TestCluster.await("the ISR to shrink", () -> !isr().contains(link.from()));
 
-        links.change(rules -> rules.heal(rules.broken()), common);
+        links.change(rules -> rules.heal(rules.faultedLinks()), common);
         TestCluster.await("a full ISR", () -> isr().size() == 3);
 
         TestCluster.await("both link events", () -> events.size() == 2);
@@ -209,7 +222,7 @@ class LinksTest {
                     },
                     Duration.ofMinutes(1));
         } finally {
-            links.change(rules -> rules.heal(rules.broken()), common);
+            links.change(rules -> rules.heal(rules.faultedLinks()), common);
             events.clear();
         }
         TestCluster.await("a full ISR", () -> isr().size() == 3);

@@ -190,18 +190,18 @@ class MeasureTest {
                         300_000L,
                         "1m30s",
                         90_000L)
-                .forEach((text, ms) -> assertEquals(Duration.ofMillis(ms), InputParser.duration(text), text));
+                .forEach((text, ms) -> assertEquals(Duration.ofMillis(ms), InputParser.parseDuration(text), text));
         for (String bad : List.of("", "s", "-1s", "5 5s", "1d", "1,5s", "ten"))
-            assertThrows(TypeConversionException.class, () -> InputParser.duration(bad), bad);
+            assertThrows(TypeConversionException.class, () -> InputParser.parseDuration(bad), bad);
     }
 
     @Test
     void wholeNumbersAreReadAsPeopleGroupThem() {
         for (String million : List.of("1000000", "1,000,000", "1_000_000", "1 000 000", "1e6", "1E6"))
-            assertEquals(1_000_000, Numbers.whole(million), million);
-        assertEquals(-1, Numbers.whole("-1"));
+            assertEquals(1_000_000, Numbers.parseLong(million), million);
+        assertEquals(-1, Numbers.parseLong("-1"));
         for (String bad : List.of("", "1,00", "1,000.5", "1.5", "many", "1e30"))
-            assertThrows(TypeConversionException.class, () -> Numbers.whole(bad), bad);
+            assertThrows(TypeConversionException.class, () -> Numbers.parseLong(bad), bad);
     }
 
     @Test

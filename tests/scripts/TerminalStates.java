@@ -16,7 +16,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.experiments.lab.LabJournal;
 import scripts.lib.experiments.lab.LabScreen;
-import scripts.lib.experiments.lab.PlantedEnd;
+import scripts.lib.experiments.lab.PlantedLabResult;
 import support.PlantedRun;
 
 /**
@@ -103,7 +103,7 @@ public final class TerminalStates {
 
     private void showFinishedRun(String state, int width) throws Exception {
         Path run = directory.resolve(state);
-        PlantedRun events = new PlantedRun(language).begin("default", "all", state.equals("dedicated") ? 3 : 0);
+        PlantedRun events = new PlantedRun(language).boot("default", "all", state.equals("dedicated") ? 3 : 0);
         events.writes(10);
 
         switch (state) {
@@ -120,13 +120,13 @@ public final class TerminalStates {
         }
         events.write(run);
 
-        PlantedEnd end = new PlantedEnd(common, messages, run);
+        PlantedLabResult end = new PlantedLabResult(common, messages, run);
 
         switch (state) {
-            case "interrupted" -> end.interrupted(width);
-            case "lost" -> end.checked(width, 160, 20_000);
-            case "power-cut" -> end.checked(width, 90, 0);
-            default -> end.checked(width, 0, 0);
+            case "interrupted" -> end.printInterrupted(width);
+            case "lost" -> end.printCompleted(width, 160, 20_000);
+            case "power-cut" -> end.printCompleted(width, 90, 0);
+            default -> end.printCompleted(width, 0, 0);
         }
     }
 }

@@ -40,7 +40,7 @@ public class ChildArchive {
 
     private static List<String> java(String archive) {
         List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
-        command.addAll(Jvm.LIGHT);
+        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         command.addAll(List.of(archive, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return command;

@@ -197,7 +197,7 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     }
 
     /** Marks the run as aborted, so that it gets an incomplete verdict.json with the given message. */
-    public PlantedRun brokeOff(String message) {
+    public PlantedRun aborted(String message) {
         abortMessage = message;
         return this;
     }
@@ -208,7 +208,7 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     }
 
     /** Boots the cluster, runs a load test, and starts the producer. */
-    public PlantedRun begin(String timeouts, String acks, int controllers) {
+    public PlantedRun boot(String timeouts, String acks, int controllers) {
         step(
                 4,
                 "Boot the cluster",
@@ -344,7 +344,7 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     }
 
     /** Stops the producer, and adds the delivery results for the producer and for the load test. */
-    public PlantedRun checked(int lost, int lostInLoadTest) {
+    public PlantedRun finishWithChecks(int lost, int lostInLoadTest) {
         now += 4;
         producer(now, "end", "p1");
 
@@ -362,7 +362,7 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     }
 
     /** Writes the run to a directory and reads it back as the report command would. */
-    public ReportRun in(Path directory) throws IOException {
+    public ReportRun writeAndRead(Path directory) throws IOException {
         write(directory);
         if (abortMessage != null) {
             Map<String, Object> step = Map.of("title", "", "complete", false);
@@ -378,7 +378,7 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
     }
 
     /** Feeds the events directly to a run, as the live dashboard does. */
-    public ReportRun live() {
+    public ReportRun toLiveRun() {
         ReportRun run = new ReportRun("live");
         events.forEach(run);
         return run;

@@ -1,6 +1,7 @@
 package support;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Minimizes the list of steps that reproduces a failure in a randomized test. */
 public final class Shrinking {

@@ -3,8 +3,8 @@ package support;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * Provides commands that run Kafka clients written in other languages. The producers use mostly default settings, and

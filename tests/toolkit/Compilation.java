@@ -4,9 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.File;
-import java.nio.file.*;
-import java.util.*;
-import java.util.stream.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import support.Repository;
 import support.TestCluster;
 
@@ -29,7 +34,7 @@ final class Compilation {
 
     private Compilation() throws Exception {
         Path pairs = TestCluster.HOME.resolve("needs");
-Path err = TestCluster.HOME.resolve("compile.err");
+        Path err = TestCluster.HOME.resolve("compile.err");
         Process process = new ProcessBuilder("./jbang", "tests/Compile.java", libraries(), pairs.toString())
                 .directory(Repository.ROOT.toFile())
                 .redirectInput(new File("/dev/null"))

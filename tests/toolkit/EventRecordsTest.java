@@ -50,7 +50,8 @@ class EventRecordsTest {
     static Map<String, Class<?>> libraryRecords() throws Exception {
         Map<String, Class<?>> records = new TreeMap<>();
         try (Stream<Path> files = Files.list(EVENTS_PACKAGE)) {
-            for (Path file : files.filter(path -> path.toString().matches(".*\\wEvent\\.java")).toList()) {
+            for (Path file : files.filter(path -> path.toString().matches(".*\\wEvent\\.java"))
+                    .toList()) {
                 Class<?> type = Class.forName(ContractTest.className(Repository.ROOT.relativize(file)));
                 records.put(eventType(type), type);
             }
@@ -59,7 +60,13 @@ class EventRecordsTest {
     }
 
     static List<Class<?>> standaloneRecords() {
-        return Stream.of(CreateTopic.class, PerfTest.class, FindController.class, KillNode.class, WatchIsr.class, ResilientProducer.class)
+        return Stream.of(
+                        CreateTopic.class,
+                        PerfTest.class,
+                        FindController.class,
+                        KillNode.class,
+                        WatchIsr.class,
+                        ResilientProducer.class)
                 .flatMap(script -> Arrays.stream(script.getDeclaredClasses()))
                 .filter(type -> type.isRecord() && type.getSimpleName().endsWith("Event"))
                 .toList();
@@ -127,10 +134,12 @@ class EventRecordsTest {
 
     @Test
     void noScriptAssemblesAnEventThatHasARecord() throws Exception {
-        Pattern byHand = Pattern.compile("emit\\(\\s*\"(" + String.join("|", libraryRecords().keySet()) + ")\"");
+        Pattern byHand = Pattern.compile(
+                "emit\\(\\s*\"(" + String.join("|", libraryRecords().keySet()) + ")\"");
 
         try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("scripts"))) {
-            for (Path file : files.filter(path -> path.toString().endsWith(".java")).toList()) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith(".java")).toList()) {
                 assertFalse(byHand.matcher(Files.readString(file)).find(), file + " should emit a record");
             }
         }
@@ -181,7 +190,8 @@ class EventRecordsTest {
     /** Creates a record from JSON values. A component without a value becomes null. */
     private static Record create(Class<?> type, Map<String, Object> values) throws Exception {
         RecordComponent[] components = type.getRecordComponents();
-        Class<?>[] types = Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
+        Class<?>[] types =
+                Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         Object[] arguments = Arrays.stream(components)
                 .map(component -> convert(values.get(component.getName()), boxed(component)))
                 .toArray();

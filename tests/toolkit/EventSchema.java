@@ -1,11 +1,16 @@
 package toolkit;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import support.Repository;
@@ -65,9 +70,12 @@ public final class EventSchema {
 
     private static Field parseField(String type, String declaration) {
         Matcher field = FIELD.matcher(declaration);
-        assertTrue(field.matches(), () -> "'" + declaration + "' in " + type + " must have the form `name` type[?] [(`value`, ...)]");
+        assertTrue(
+                field.matches(),
+                () -> "'" + declaration + "' in " + type + " must have the form `name` type[?] [(`value`, ...)]");
 
-        List<String> values = QUOTED_VALUE.matcher(Objects.requireNonNullElse(field.group(4), ""))
+        List<String> values = QUOTED_VALUE
+                .matcher(Objects.requireNonNullElse(field.group(4), ""))
                 .results()
                 .map(value -> value.group(1))
                 .toList();

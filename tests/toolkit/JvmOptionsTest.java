@@ -44,7 +44,7 @@ class JvmOptionsTest {
     @ValueSource(strings = {"G1", "Parallel", "Z"})
     void anotherCollectorOfTheUsersEndsNoScript(String collector) throws Exception {
         Map<?, ?> catalog = JSON.std.mapFrom(Files.readString(Repository.ROOT.resolve("jbang-catalog.json")));
-        Set<List<String>> all = new HashSet<>(Set.of(Jvm.LIGHT));
+        Set<List<String>> all = new HashSet<>(Set.of(Jvm.LIGHTWEIGHT_OPTIONS));
         for (Object alias : ((Map<?, ?>) catalog.get("aliases")).keySet()) {
             List<?> options = options(alias.toString());
             if (options != null) all.add(options.stream().map(Object::toString).toList());
@@ -68,7 +68,7 @@ class JvmOptionsTest {
     void theClassesOfAStepCanBeArchived(String step, @TempDir Path folder) throws Exception {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(Jvm.LIGHT);
+        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         command.addAll(List.of("-XX:ArchiveClassesAtExit=" + folder.resolve("jsa"), "-Xlog:disable"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts." + step, "--help"));
         ProcessBuilder java =

@@ -22,10 +22,12 @@ final class GroupAnalysis {
         this.causes = causes;
         Collection<GroupEvent> events = stream.groups.get(group);
         List<GroupHistory.Wait> waits = events.stream()
-                .sorted(Comparator.comparingLong(GroupEvent::at).thenComparing(GroupEvent.Processed.class::isInstance))
+                .sorted(Comparator.comparingLong(GroupEvent::timeMicros)
+                        .thenComparing(GroupEvent.Processed.class::isInstance))
                 .flatMap(event -> history.accept(event).stream())
                 .toList();
-        long lastSign = events.stream().mapToLong(GroupEvent::reported).max().orElse(0);
+        long lastSign =
+                events.stream().mapToLong(GroupEvent::reportedMicros).max().orElse(0);
         owners = history.owners();
         history.lateCommits(lastSign).forEach(this::add);
         stalls = new GroupStalls(history, waits, stream, lastSign);
@@ -33,7 +35,8 @@ final class GroupAnalysis {
 
     private void add(GroupHistory.LateCommit commit) {
         commits.computeIfAbsent(commit.member(), member -> new ArrayList<>())
-                .add(new SendTimes.Wait(commit.from(), commit.to(), commit.isAnswered(), commit.from()));
+                .add(new SendTimes.Wait(
+                        commit.fromMicros(), commit.toMicros(), commit.hasResponse(), commit.fromMicros()));
     }
 
     /** Returns what a fault cost the group; nothing if the group did not work then. */
@@ -87,7 +90,9 @@ final class GroupAnalysis {
             Long last = ended.size() < felt.size() ? null : lastOf(felt);
             return new GroupOutage.Moments(
                     OutageStream.instant(committed()),
-                    felt.isEmpty() ? null : OutageStream.instant(history.completed(fault.at(), lastOf(felt))),
+                    felt.isEmpty()
+                            ? null
+                            : OutageStream.instant(history.lastRebalanceEndMicros(fault.at(), lastOf(felt))),
                     OutageStream.instant(first),
                     OutageStream.instant(last));
         }
@@ -136,11 +141,11 @@ final class GroupAnalysis {
             GroupEvent.Processed end = stalls.endOf(wait);
             TopicPartition partition = end == null ? name : end.partition();
             List<GroupHistory.Owner> given = owners.getOrDefault(partition.partition(), List.of()).stream()
-                    .filter(owner -> owner.member() != null && owner.from() <= wait.to())
+                    .filter(owner -> owner.member() != null && owner.fromMicros() <= wait.to())
                     .toList();
             Map<Gap.Phase, Long> found = new EnumMap<>(Gap.Phase.class);
             found.put(Gap.Phase.LEAD, led(partition, wait));
-            found.put(Gap.Phase.OWNER, last(given.stream().map(GroupHistory.Owner::from)));
+            found.put(Gap.Phase.OWNER, last(given.stream().map(GroupHistory.Owner::fromMicros)));
             found.put(Gap.Phase.COMMIT, committed(given, wait));
             found.values().removeIf(Objects::isNull);
             return found;
@@ -157,9 +162,9 @@ final class GroupAnalysis {
             List<Long> answered = new ArrayList<>();
             for (int i = 0; i < given.size(); i++) {
                 GroupHistory.Owner owner = given.get(i);
-                long until = i + 1 < given.size() ? given.get(i + 1).from() : wait.to();
+                long until = i + 1 < given.size() ? given.get(i + 1).fromMicros() : wait.to();
                 commits.getOrDefault(owner.member(), List.of()).stream()
-                        .filter(commit -> commit.ended() && commit.to() > owner.from() && commit.to() <= until)
+                        .filter(commit -> commit.ended() && commit.to() > owner.fromMicros() && commit.to() <= until)
                         .forEach(commit -> answered.add(commit.to()));
             }
             return last(answered.stream());

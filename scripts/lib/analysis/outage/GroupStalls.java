@@ -21,10 +21,10 @@ final class GroupStalls {
 
     /** @param lastSign when the group was last heard of */
     GroupStalls(GroupHistory history, List<GroupHistory.Wait> waits, OutageStream stream, long lastSign) {
-        begin = history.complete();
+        begin = history.fullyAssignedMicros();
         waits.forEach(this::add);
         all = new ArrayList<>(times.waits(0).stream().toList());
-        addOpen(stream, history.over(), lastSign);
+        addOpen(stream, history.stopMicros(), lastSign);
     }
 
     /** What was processed of a partition, for the first time. */
@@ -37,17 +37,17 @@ final class GroupStalls {
     }
 
     private void add(GroupHistory.Wait wait) {
-        GroupEvent.Processed end = wait.end();
+        GroupEvent.Processed end = wait.endedBy();
         Partition partition = partitions.computeIfAbsent(end.partition(), p -> new Partition());
         byPartition
                 .computeIfAbsent(end.partition(), p -> new ArrayList<>())
-                .add(new SendTimes.Wait(wait.from(), wait.to(), true, wait.previous()));
-        times.acknowledged(wait.from(), wait.to());
-        times.acknowledged(end.until(), end.until());
-        byTime.put(wait.to(), end);
+                .add(new SendTimes.Wait(wait.fromMicros(), wait.toMicros(), true, wait.previousProcessedMicros()));
+        times.acknowledged(wait.fromMicros(), wait.toMicros());
+        times.acknowledged(end.untilMicros(), end.untilMicros());
+        byTime.put(wait.toMicros(), end);
         if (end.offsets().first() >= partition.next) partition.processed.add(end);
         partition.next = end.offsets().last() + 1;
-        partition.until = Math.max(partition.until, end.until());
+        partition.until = Math.max(partition.until, end.untilMicros());
     }
 
     /** Returns what ended a wait; null if nothing did. */
@@ -102,11 +102,11 @@ final class GroupStalls {
     long behindUntil(TopicPartition name, SendTimes.Wait wait) {
         if (!wait.ended()) return OutageStream.NEVER;
         Partition partition = partitions.get(name);
-        long behind = wait.length() < BEHIND ? 0 : endOf(wait).until();
+        long behind = wait.length() < BEHIND ? 0 : endOf(wait).untilMicros();
         for (GroupEvent.Processed records : partition.processed) {
-            if (records.at() < wait.to()) continue;
-            if (records.at() - records.sent() < BEHIND) return behind;
-            behind = records.until();
+            if (records.timeMicros() < wait.to()) continue;
+            if (records.timeMicros() - records.sentMicros() < BEHIND) return behind;
+            behind = records.untilMicros();
         }
         return behind == 0 || partition.isDrained ? behind : OutageStream.NEVER;
     }

@@ -1,6 +1,15 @@
 package scripts.lib.analysis.outage;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.events.Event;
 
@@ -43,7 +52,7 @@ final class LinkChanges {
     }
 
     /** Estimates the number of actions from the gaps between events, without deriving the faults. */
-    int countMoments() {
+    int countActions() {
         return actionCount;
     }
 

@@ -1,6 +1,8 @@
 package scripts.lib.analysis.outage;
 
-import java.util.*;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import scripts.lib.cluster.network.Link;
 
 /**
@@ -11,7 +13,7 @@ import scripts.lib.cluster.network.Link;
  * @param startMicros the time of the action
  * @param endMicros the time when all of the links had changed their state again, or {@link SendTimes#NEVER}
  */
-record LinkFault(SortedSet<Link> links, SortedSet<Integer> isolated, long delayMs, long at, long until) {
+record LinkFault(SortedSet<Link> links, SortedSet<Integer> isolated, long delayMs, long startMicros, long endMicros) {
     /** Returns the nodes whose replicas fall behind, because they fetch over these links. */
     Set<Integer> followers() {
         if (!isolated.isEmpty()) {
@@ -24,13 +26,13 @@ record LinkFault(SortedSet<Link> links, SortedSet<Integer> isolated, long delayM
     }
 
     /** Returns true if the fault affects only one pair of nodes, in one or both directions. */
-    boolean isOne() {
+    boolean isSingleLink() {
         return !toString().contains(",");
     }
 
     /** Formats the links in scenario syntax, such as {@code 1-3, 2->1}. */
     @Override
     public String toString() {
-        return Link.names(links);
+        return Link.format(links);
     }
 }

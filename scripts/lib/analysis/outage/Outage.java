@@ -257,7 +257,7 @@ public record Outage(
 
         public String in(Messages words) {
             if (links().isPresent()) {
-                String key = first().links().isOne() ? "link." + mode() : "links." + mode();
+                String key = first().links().isSingleLink() ? "link." + mode() : "links." + mode();
                 return words.text(key, links().get(), delayMs());
             }
             String nodes = nodes().stream().map(String::valueOf).collect(Collectors.joining(", "));

@@ -115,7 +115,7 @@ final class OutageMoments {
     }
 
     private Optional<Long> findRestored(OutageStream.Fault fault) {
-        if (fault.links() != null) return Optional.of(fault.links().until()).filter(until -> until != NEVER);
+        if (fault.links() != null) return Optional.of(fault.links().endMicros()).filter(until -> until != NEVER);
         long until = brokenAgain(fault);
         return restores.stream()
                 .filter(restored -> restored.node() == fault.node())

@@ -2,8 +2,6 @@ package scripts.lib.analysis.outage;
 
 import static java.util.Map.entry;
 
-import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.core.events.FaultEvent;
 import java.io.*;
 import java.time.Instant;
 import java.util.*;
@@ -15,6 +13,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.events.FaultEvent;
+import scripts.lib.core.events.RestoredEvent;
 
 /** Takes events in any order and keeps of each the few bytes that outages need. Times are microseconds. */
 public final class OutageStream {
@@ -26,9 +26,10 @@ public final class OutageStream {
     record Fault(int node, String mode, long at, LinkFault links) {
         /** The node is the one that was cut off, or else one that the links begin at. */
         static Fault of(LinkFault links) {
-            if (links.isolated().size() == 1) return new Fault(links.isolated().first(), "cut-off", links.at(), links);
+            if (links.isolated().size() == 1)
+                return new Fault(links.isolated().first(), "cut-off", links.startMicros(), links);
             String mode = links.delayMs() > 0 ? "slow" : "cut";
-            return new Fault(links.links().first().from(), mode, links.at(), links);
+            return new Fault(links.links().first().from(), mode, links.startMicros(), links);
         }
 
         boolean endsProcess() {
@@ -166,10 +167,10 @@ public final class OutageStream {
     /** Takes the events of a JSON Lines file, or of stdin ({@code -}). Returns the lines that are damaged. */
     public List<EventReader.Damage> read(String file) {
         List<EventReader.Damage> damaged = new ArrayList<>();
-        try (InputStream in = file.equals("-") ? TextFile.plain(System.in) : TextFile.open(new File(file))) {
+        try (InputStream in = file.equals("-") ? TextFile.decode(System.in) : TextFile.open(new File(file))) {
             new EventReader(this::add, damaged::add).readAll(in);
         } catch (IOException e) {
-            throw new Cli.Exit(2, "Cannot read " + file + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(2, "Cannot read " + file + ": " + TextFile.describeError(e) + ".");
         }
         return damaged;
     }
@@ -269,7 +270,7 @@ public final class OutageStream {
 
     /** Returns how many faults there are, as far as one can know before all events are there. */
     public int countFaults() {
-        return faults.size() + links.countMoments();
+        return faults.size() + links.countActions();
     }
 
     List<Fault> faults() {

@@ -57,7 +57,7 @@ public final class OutageTable {
             text.append(text(consumers(), width)).append('\n');
         }
         remarks()
-                .forEach(remark -> text.append(TerminalWidth.fold(Cli.printable(remark), width))
+                .forEach(remark -> text.append(TerminalWidth.wrap(Cli.printable(remark), width))
                         .append('\n'));
         return text.toString();
     }

@@ -9,4 +9,4 @@ import java.time.Instant;
  * @param binSeconds the width of each bin
  * @param records the record count of each bin; the run may have ended partway through the last bin
  */
-public record AckRate(Instant from, long seconds, long[] records) {}
+public record AckRate(Instant from, long binSeconds, long[] records) {}

@@ -1,6 +1,12 @@
 package scripts.lib.analysis.report;
 
-import static scripts.lib.analysis.report.Verdicts.Check.*;
+import static scripts.lib.analysis.report.Verdicts.Check.CONSUMERS;
+import static scripts.lib.analysis.report.Verdicts.Check.DELIVERY;
+import static scripts.lib.analysis.report.Verdicts.Check.LOAD;
+import static scripts.lib.analysis.report.Verdicts.Check.PROCESSING;
+import static scripts.lib.analysis.report.Verdicts.Check.REPLICAS;
+import static scripts.lib.analysis.report.Verdicts.Check.TOPIC;
+import static scripts.lib.analysis.report.Verdicts.Check.WORD;
 import static scripts.lib.analysis.report.Verdicts.count;
 
 import java.util.ArrayList;
@@ -41,10 +47,10 @@ final class CheckResults {
 
     /** Returns the number of acknowledged records that the producers and the load test lost in total. */
     long lostRecords() {
-        return lostOfProducers() + lostLoadRecords();
+        return lostProducerRecords() + lostLoadRecords();
     }
 
-    long lostOfProducers() {
+    long lostProducerRecords() {
         return count(deliveryVerdicts, "lost");
     }
 
@@ -62,14 +68,15 @@ final class CheckResults {
     }
 
     String describeNoLoss() {
-        return translator.say("Nothing was lost. All {0} acknowledged records are in the log.", acknowledgedRecords());
+        return translator.translate(
+                "Nothing was lost. All {0} acknowledged records are in the log.", acknowledgedRecords());
     }
 
     /** Returns a sentence for each failure, starting with the most serious one. */
     List<String> failures() {
         List<String> failures = new ArrayList<>();
         if (hasDataLoss()) {
-            failures.add(translator.say("{0} acknowledged {0|record is|records are} lost.", lostRecords()));
+            failures.add(translator.translate("{0} acknowledged {0|record is|records are} lost.", lostRecords()));
         }
 
         failures.addAll(consumerResults.failures(hasDataLoss()));
@@ -78,10 +85,10 @@ final class CheckResults {
             failures.add(describeReportedRecordsFailure(verdict));
         }
         for (String topic : topicsWithOutcome("fail")) {
-            failures.add(translator.say("Topic {0} failed its check: see check-topic.", topic));
+            failures.add(translator.translate("Topic {0} failed its check: see check-topic.", topic));
         }
         if (hasReplicaOutcome("fail")) {
-            failures.add(translator.say(
+            failures.add(translator.translate(
                     "Replicas differ: only {0} of {1} are known to be the same.",
                     identicalReplicas(), totalReplicas()));
         }
@@ -93,14 +100,14 @@ final class CheckResults {
         String producerAcks = RunSetting.producerAcks(run, verdictFile);
         String loadAcks = verdictFile.map(VerdictFile::loadAcks).orElse("");
         Stream<Diagnosis> diagnoses = Stream.concat(
-                diagnoseLoss(deliveryVerdicts, lostOfProducers(), producerAcks),
+                diagnoseLoss(deliveryVerdicts, lostProducerRecords(), producerAcks),
                 diagnoseLoss(loadVerdicts, lostLoadRecords(), loadAcks));
 
         Messages messages = Messages.of(translator.language, Diagnosis.MESSAGES);
         List<String> explanations = new ArrayList<>();
         for (Diagnosis diagnosis : Diagnosis.sum(diagnoses)) {
             boolean explainsAll = diagnosis.records() == lostRecords();
-            explanations.add(explainsAll ? diagnosis.sentencesOfThose(messages) : diagnosis.sentences(messages));
+            explanations.add(explainsAll ? diagnosis.describeWithoutCount(messages) : diagnosis.describe(messages));
         }
         return explanations;
     }
@@ -108,12 +115,12 @@ final class CheckResults {
     /** Verdicts from earlier releases contain no diagnosis, so it is derived from the acks setting and power cuts. */
     private Stream<Diagnosis> diagnoseLoss(List<Event> verdicts, long lost, String acks) {
         if (verdicts.stream().noneMatch(verdict -> verdict.has("reasons"))) {
-            return Diagnosis.ofLoss(lost, acks, run.powerCuts.mayAllHaveLostPower()).stream();
+            return Diagnosis.diagnoseLoss(lost, acks, run.powerCuts.mayAllHaveLostPower()).stream();
         }
         return verdicts.stream()
                 .flatMap(verdict -> verdict.objects("reasons").stream())
-                .flatMap(fields -> Diagnosis.of(fields).stream())
-                .filter(Diagnosis::isOfLoss);
+                .flatMap(fields -> Diagnosis.parse(fields).stream())
+                .filter(Diagnosis::explainsLoss);
     }
 
     private List<String> deliveryFailures() {
@@ -131,7 +138,7 @@ final class CheckResults {
         boolean hasFailed =
                 !failedVerdicts.isEmpty() || !run.verdicts.with("fail", LOAD).isEmpty();
         if (hasFailed && failures.isEmpty() && !hasDataLoss()) {
-            failures.add(translator.say("The delivery failed its check: see check-delivery."));
+            failures.add(translator.translate("The delivery failed its check: see check-delivery."));
         }
         return failures;
     }
@@ -140,16 +147,17 @@ final class CheckResults {
     private Optional<String> describeAnomaly(Anomaly anomaly, long count) {
         return switch (anomaly) {
             case DUPLICATE ->
-                Optional.of(
-                        translator.say("{0} extra {0|copy of a record is|copies of records are} in the log.", count));
-            case REORDERED -> Optional.of(translator.say("{0} {0|record is|records are} out of order.", count));
+                Optional.of(translator.translate(
+                        "{0} extra {0|copy of a record is|copies of records are} in the log.", count));
+            case REORDERED -> Optional.of(translator.translate("{0} {0|record is|records are} out of order.", count));
             case INCONSISTENT ->
-                Optional.of(translator.say(
+                Optional.of(translator.translate(
                         "{0} {0|record is not at its acknowledged offset|records are not at their acknowledged"
                                 + " offsets}.",
                         count));
-            case ABORTED_READ -> Optional.of(translator.say("{0} failed {0|record is|records are} in the log.", count));
-            case PHANTOM -> Optional.of(translator.say("{0} {0|record was|records were} sent by nobody.", count));
+            case ABORTED_READ ->
+                Optional.of(translator.translate("{0} failed {0|record is|records are} in the log.", count));
+            case PHANTOM -> Optional.of(translator.translate("{0} {0|record was|records were} sent by nobody.", count));
             default -> Optional.empty();
         };
     }
@@ -164,11 +172,11 @@ final class CheckResults {
     /** Describes a mismatch between the log and the records that the user's program reported. */
     private String describeReportedRecordsFailure(Event verdict) {
         if (verdict.has("group")) {
-            return translator.say(
+            return translator.translate(
                     "The group committed {0} {0|record|records} that the program does not say to be processed.",
                     verdict.whole("committedNotProcessed", 0));
         }
-        return translator.say(
+        return translator.translate(
                 "{0} {0|record|records} that the program says to be stored {0|is|are} not in the log.",
                 verdict.whole("saidNotStored", 0));
     }
@@ -177,25 +185,25 @@ final class CheckResults {
     List<String> caveats() {
         List<String> caveats = new ArrayList<>();
         if (deliveryVerdicts.isEmpty() && run.acks.count() > 0) {
-            caveats.add(translator.say("The delivery was not checked."));
+            caveats.add(translator.translate("The delivery was not checked."));
         }
         if (isDeliveryChecked()) {
             caveats.addAll(deliveryCaveats());
         }
 
         if (run.verdicts.of(PROCESSING, CONSUMERS).isEmpty() && run.consumers.hasGroups()) {
-            caveats.add(translator.say("The processing was not checked."));
+            caveats.add(translator.translate("The processing was not checked."));
         }
         caveats.addAll(consumerResults.caveats());
 
         for (String topic : topicsWithOutcome("incomplete")) {
-            caveats.add(translator.say("Not all of topic {0} is proved: see check-topic.", topic));
+            caveats.add(translator.translate("Not all of topic {0} is proved: see check-topic.", topic));
         }
         if (hasReplicaOutcome("incomplete")) {
             caveats.add(describeIncompleteReplicaCheck());
         }
         for (Event verdict : run.verdicts.with("incomplete", WORD)) {
-            caveats.add(translator.say("Not everything that the program says could be compared with the log."));
+            caveats.add(translator.translate("Not everything that the program says could be compared with the log."));
             caveats.addAll(ReportTranslator.joinReasons(verdict.list("incomplete").stream()));
         }
         return caveats;
@@ -204,16 +212,16 @@ final class CheckResults {
     private String describeIncompleteReplicaCheck() {
         long identical = identicalReplicas();
         if (identical == 0) {
-            return translator.say("No replicas could be compared.");
+            return translator.translate("No replicas could be compared.");
         }
-        return translator.say(
+        return translator.translate(
                 "Not all replicas could be compared: {0} of {1} are known to be the same.", identical, totalReplicas());
     }
 
     /** Unchecked records are reported even if the check failed for a different reason. */
     private List<String> deliveryCaveats() {
         if (acknowledgedRecords() == 0) {
-            return List.of(translator.say("Nothing was acknowledged, so nothing is proved."));
+            return List.of(translator.translate("Nothing was acknowledged, so nothing is proved."));
         }
 
         List<Event> inconclusive = Stream.concat(deliveryVerdicts.stream(), loadVerdicts.stream())
@@ -226,12 +234,12 @@ final class CheckResults {
         List<String> caveats = new ArrayList<>();
         long unchecked = uncheckedRecords(inconclusive);
         if (unchecked > 0) {
-            caveats.add(translator.say(
+            caveats.add(translator.translate(
                     "{0} of {1} acknowledged records could not be checked.", unchecked, acknowledgedRecords()));
         } else if (count(inconclusive, "acknowledged") > 0) {
-            caveats.add(translator.say("Not every acknowledged record could be checked."));
+            caveats.add(translator.translate("Not every acknowledged record could be checked."));
         } else {
-            return List.of(translator.say("Some clients had nothing acknowledged: of them, nothing is proved."));
+            return List.of(translator.translate("Some clients had nothing acknowledged: of them, nothing is proved."));
         }
 
         Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
@@ -253,10 +261,10 @@ final class CheckResults {
     List<StatusLine> statusLines() {
         List<StatusLine> lines = new ArrayList<>();
         if (!deliveryVerdicts.isEmpty()) {
-            lines.add(recordCountLine("", deliveryVerdicts, lostOfProducers()));
+            lines.add(recordCountLine("", deliveryVerdicts, lostProducerRecords()));
         }
         if (!loadVerdicts.isEmpty()) {
-            lines.add(recordCountLine(translator.say("load") + ": ", loadVerdicts, lostLoadRecords()));
+            lines.add(recordCountLine(translator.translate("load") + ": ", loadVerdicts, lostLoadRecords()));
         }
         for (String sentence : passedChecks()) {
             lines.add(new StatusLine(Severity.PASS, sentence));
@@ -268,13 +276,14 @@ final class CheckResults {
         long acknowledged = count(verdicts, "acknowledged");
         String topics = describeTopics(verdicts);
         if (lost > 0) {
-            String text = translator.say("{0} of {1} records lost in {2}", lost, acknowledged, topics);
+            String text = translator.translate("{0} of {1} records lost in {2}", lost, acknowledged, topics);
             return new StatusLine(Severity.FAIL, prefix + text);
         }
 
         long unchecked = uncheckedRecords(verdicts);
         Severity severity = unchecked > 0 || acknowledged == 0 ? Severity.INCOMPLETE : Severity.PASS;
-        String text = translator.say("{0} of {1} records found in {2}", acknowledged - unchecked, acknowledged, topics);
+        String text =
+                translator.translate("{0} of {1} records found in {2}", acknowledged - unchecked, acknowledged, topics);
         return new StatusLine(severity, prefix + text);
     }
 
@@ -284,19 +293,19 @@ final class CheckResults {
         long permittedDuplicates = count(deliveryVerdicts, Anomaly.DUPLICATE.field())
                 - count(run.verdicts.with("fail", DELIVERY), Anomaly.DUPLICATE.field());
         if (permittedDuplicates > 0) {
-            sentences.add(translator.say(
+            sentences.add(translator.translate(
                     "{0} extra {0|copy of a record is|copies of records are} in the log, as the producer permits.",
                     permittedDuplicates));
         }
 
         for (String topic : topicsWithOutcome("pass")) {
-            sentences.add(translator.say("check-topic found nothing wrong in topic {0}.", topic));
+            sentences.add(translator.translate("check-topic found nothing wrong in topic {0}.", topic));
         }
         if (!run.verdicts.with("pass", WORD).isEmpty()) {
-            sentences.add(translator.say("What the program says of its records is so."));
+            sentences.add(translator.translate("What the program says of its records is so."));
         }
         if (hasReplicaOutcome("pass")) {
-            sentences.add(translator.say("All {0} compared replicas are the same.", totalReplicas()));
+            sentences.add(translator.translate("All {0} compared replicas are the same.", totalReplicas()));
         }
         return sentences;
     }
@@ -309,10 +318,10 @@ final class CheckResults {
                 .sorted()
                 .toList();
         if (topics.isEmpty()) {
-            return translator.say("the log");
+            return translator.translate("the log");
         }
         return topics.size() > MAX_LISTED_TOPICS
-                ? translator.say("{0} topics", topics.size())
+                ? translator.translate("{0} topics", topics.size())
                 : translator.list(topics);
     }
 

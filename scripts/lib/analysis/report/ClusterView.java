@@ -1,6 +1,5 @@
 package scripts.lib.analysis.report;
 
-import scripts.lib.core.events.LeaderEvent;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.LeaderEvent;
 
 /**
  * What the page shows of the running cluster: what watch-isr sees, and beside it each node's process or container and
@@ -66,7 +66,10 @@ public final class ClusterView {
     private static Map<String, Object> leaderChange(String topic, TopicPartitionInfo partition) {
         List<Integer> isr = partition.isr().stream().map(Node::id).toList();
         List<Integer> replicas = partition.replicas().stream().map(Node::id).toList();
-        return Cli.newEvent("dashboard", new LeaderEvent(topic, partition.partition(), leader(partition), LeaderEvent.UNKNOWN_EPOCH, isr, replicas));
+        return Cli.newEvent(
+                "dashboard",
+                new LeaderEvent(
+                        topic, partition.partition(), leader(partition), LeaderEvent.UNKNOWN_EPOCH, isr, replicas));
     }
 
     /** Returns the cluster as the page gets it. */

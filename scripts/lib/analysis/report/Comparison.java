@@ -15,14 +15,14 @@ final class Comparison {
     Comparison(List<RunSummary> runs, ReportTranslator translator) {
         this.runs = runs;
         this.translator = translator;
-        unknownValue = translator.say("not known");
+        unknownValue = translator.translate("not known");
     }
 
     /** Returns a sentence that lists the settings that differ. The size of the load test counts as a setting. */
-    String ofSettings() {
+    String describeSettings() {
         Set<String> names = settingNames();
         if (names.isEmpty()) {
-            return translator.say("What these runs were done with is not in their events.");
+            return translator.translate("What these runs were done with is not in their events.");
         }
 
         List<String> differences = names.stream()
@@ -30,14 +30,14 @@ final class Comparison {
                 .map(name -> name + " (" + String.join("; ", settingValues(name)) + ")")
                 .toList();
         if (!differences.isEmpty()) {
-            return translator.say("These runs differ in {0}.", translator.list(differences));
+            return translator.translate("These runs differ in {0}.", translator.list(differences));
         }
 
         boolean areAllKnown =
                 names.stream().noneMatch(name -> settingValues(name).contains(unknownValue));
         return areAllKnown
-                ? translator.say("These runs have the same settings and the same load.")
-                : translator.say("As far as is known, these runs have the same settings and the same load.");
+                ? translator.translate("These runs have the same settings and the same load.")
+                : translator.translate("As far as is known, these runs have the same settings and the same load.");
     }
 
     private boolean differsBetweenRuns(String settingName) {
@@ -69,8 +69,7 @@ final class Comparison {
 
     /** Compares the key figures of the completed runs, and names the aborted runs that were excluded. */
     List<String> describeResults() {
-        List<RunSummary> completed =
-                runs.stream().filter(run -> !run.brokeOff()).toList();
+        List<RunSummary> completed = runs.stream().filter(run -> !run.aborted()).toList();
         List<String> sentences = new ArrayList<>();
         if (completed.size() > 1) {
             Set<String> labels = completed.stream()
@@ -82,15 +81,15 @@ final class Comparison {
             }
         }
 
-        sentences.addAll(brokenOff());
+        sentences.addAll(describeAbortedRuns());
         return sentences;
     }
 
     /** Returns a sentence for each run that was aborted. */
-    List<String> brokenOff() {
+    List<String> describeAbortedRuns() {
         return runs.stream()
-                .filter(RunSummary::brokeOff)
-                .map(run -> translator.say("{0} broke off: its figures are no match for the others.", run.name()))
+                .filter(RunSummary::aborted)
+                .map(run -> translator.translate("{0} broke off: its figures are no match for the others.", run.name()))
                 .toList();
     }
 
@@ -98,7 +97,7 @@ final class Comparison {
         return completed.stream()
                 .flatMap(run -> run.figures().stream()
                         .filter(figure -> figure.label().equals(label))
-                        .map(figure -> translator.say("{0} in {1}", figure.value(), run.name())))
+                        .map(figure -> translator.translate("{0} in {1}", figure.value(), run.name())))
                 .collect(Collectors.joining(", "));
     }
 }

@@ -51,11 +51,11 @@ final class ConsumerGroups {
 
         /** Returns the times in which not every partition had an owner, the last one until the end if it has none. */
         private Stream<LongestGaps.Gap> rebalances(long end) {
-            Stream<LongestGaps.Gap> ended = history.ownerless().stream()
-                    .filter(time -> !time.isStart())
-                    .map(time -> new LongestGaps.Gap(time.from(), time.to()));
+            Stream<LongestGaps.Gap> ended = history.unassignedPeriods().stream()
+                    .filter(time -> !time.isStartup())
+                    .map(time -> new LongestGaps.Gap(time.fromMicros(), time.toMicros()));
             return Stream.concat(
-                    ended, history.ownerlessSince().stream().map(since -> new LongestGaps.Gap(since, end)));
+                    ended, history.unassignedSinceMicros().stream().map(since -> new LongestGaps.Gap(since, end)));
         }
     }
 
@@ -67,10 +67,10 @@ final class ConsumerGroups {
         if (partition < PARTITIONS) {
             GroupEvent.of(event)
                     .flatMap(group.history::accept)
-                    .filter(wait -> wait.length() >= DRAWN_STALL_US)
+                    .filter(wait -> wait.durationMicros() >= DRAWN_STALL_US)
                     .ifPresent(wait -> group.stalls
                             .computeIfAbsent(partition, p -> new LongestGaps(DRAWN_STALLS))
-                            .add(wait.from(), wait.to()));
+                            .add(wait.fromMicros(), wait.toMicros()));
         }
         processed.count(event.time(), count);
         records += count;
@@ -152,7 +152,7 @@ final class ConsumerGroups {
     }
 
     private static long numberOf(GroupHistory.Owner owner, Map<String, Integer> places) {
-        if (owner.member() == null) return owner.isNeeded() ? NOBODY : STOPPED;
+        if (owner.member() == null) return owner.isGroupActive() ? NOBODY : STOPPED;
         return places.getOrDefault(owner.member(), places.size() - 1);
     }
 
@@ -168,7 +168,7 @@ final class ConsumerGroups {
         long us = groups.values().stream()
                 .map(group -> group.history.longestWait())
                 .filter(Objects::nonNull)
-                .mapToLong(GroupHistory.Wait::length)
+                .mapToLong(GroupHistory.Wait::durationMicros)
                 .max()
                 .orElse(0);
         return Math.round(us / 1e3) / 1e3;
@@ -177,7 +177,7 @@ final class ConsumerGroups {
     /** Returns until when records of every partition were processed that ever had any. */
     long processedUntil() {
         return groups.values().stream()
-                .flatMap(group -> group.history.processedUntil())
+                .flatMap(group -> group.history.lastProcessedMicros())
                 .min(Comparator.naturalOrder())
                 .orElse(0L);
     }
@@ -196,7 +196,7 @@ final class ConsumerGroups {
                     .sorted()
                     .toList()) {
                 StateChanges<Long> changes = new StateChanges<>(owner -> owner, DRAWN_OWNERS);
-                owners.get(p).forEach(owner -> changes.add(owner.from(), number.applyAsLong(owner)));
+                owners.get(p).forEach(owner -> changes.add(owner.fromMicros(), number.applyAsLong(owner)));
                 Map<String, Object> page = new HashMap<>(Map.of("group", name, "topic", group.topic, "p", p));
                 page.put("x", StateChanges.times(changes.inOrder(), seconds));
                 page.put("owner", StateChanges.values(changes.inOrder(), owner -> owner));

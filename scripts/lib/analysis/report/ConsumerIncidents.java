@@ -67,13 +67,13 @@ final class ConsumerIncidents {
 
         boolean isKill = first.state().equals("killed");
         String members = translator.list(batch.stream().map(Fault::member).toList());
-        String name = isKill ? translator.say("kill {0}", members) : translator.say("pause {0}", members);
+        String name = isKill ? translator.translate("kill {0}", members) : translator.translate("pause {0}", members);
         String state = isKill
-                ? translator.say("when {0} {0|consumer was|consumers were} killed", faultedMembers)
-                : translator.say("when {0} {0|consumer was|consumers were} paused", faultedMembers);
+                ? translator.translate("when {0} {0|consumer was|consumers were} killed", faultedMembers)
+                : translator.translate("when {0} {0|consumer was|consumers were} paused", faultedMembers);
         String noWaitRemark = first.time() > run.consumers.processedUntil()
-                ? translator.say("not every partition had records processed after it")
-                : translator.say("no record waited for a second");
+                ? translator.translate("not every partition had records processed after it")
+                : translator.translate("no record waited for a second");
         return new Incident(number, name, state, faultSeconds, wait, noWaitRemark);
     }
 
@@ -102,13 +102,13 @@ final class ConsumerIncidents {
         boolean outlastsNextFault = stall.to() - nextFaultUs > SIMULTANEOUS_US;
         long endUs = outlastsNextFault ? nextFaultUs : stall.to();
         String description = outlastsNextFault
-                ? translator.say("until the next fault")
-                : translator.say("until its records were processed");
+                ? translator.translate("until the next fault")
+                : translator.translate("until its records were processed");
         Phase afterFault = new Phase("owner", (endUs - stall.from()) / 1e6 - secondsBeforeFault, description);
 
         if (secondsBeforeFault == 0) {
             return List.of(afterFault);
         }
-        return List.of(new Phase("before", secondsBeforeFault, translator.say("before the fault")), afterFault);
+        return List.of(new Phase("before", secondsBeforeFault, translator.translate("before the fault")), afterFault);
     }
 }

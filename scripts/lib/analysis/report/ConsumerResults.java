@@ -1,8 +1,13 @@
 package scripts.lib.analysis.report;
 
-import static scripts.lib.analysis.report.Verdicts.Check.*;
+import static scripts.lib.analysis.report.Verdicts.Check.CONSUMERS;
+import static scripts.lib.analysis.report.Verdicts.Check.PROCESSING;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -40,11 +45,11 @@ final class ConsumerResults {
         List<String> failures = Stream.of(PROCESSING, CONSUMERS)
                 .map(check -> describeAnomalies(verdicts.with("fail", check), hasDataLoss))
                 .filter(anomalies -> !anomalies.isEmpty())
-                .map(anomalies -> translator.say("The consumers {0}.", translator.list(anomalies)))
+                .map(anomalies -> translator.translate("The consumers {0}.", translator.list(anomalies)))
                 .distinct()
                 .toList();
         if (failures.isEmpty() && !hasDataLoss) {
-            return List.of(translator.say("The consumers failed their check."));
+            return List.of(translator.translate("The consumers failed their check."));
         }
         return failures;
     }
@@ -83,18 +88,18 @@ final class ConsumerResults {
     /** Converts an anomaly's label, as the checks print it, into a phrase that can follow "The consumers". */
     private String describeAnomaly(String label, long count) {
         return switch (label) {
-            case "skipped" -> translator.say("skipped {0} {0|record|records}", count);
-            case "processed twice" -> translator.say("processed {0} {0|record|records} twice", count);
-            case "out of order" -> translator.say("processed {0} {0|record|records} out of order", count);
-            case "committed early" -> translator.say("committed {0} {0|record|records} before processing", count);
-            case "backwards" -> translator.say("committed backwards {0} {0|time|times}", count);
+            case "skipped" -> translator.translate("skipped {0} {0|record|records}", count);
+            case "processed twice" -> translator.translate("processed {0} {0|record|records} twice", count);
+            case "out of order" -> translator.translate("processed {0} {0|record|records} out of order", count);
+            case "committed early" -> translator.translate("committed {0} {0|record|records} before processing", count);
+            case "backwards" -> translator.translate("committed backwards {0} {0|time|times}", count);
             case "phantoms" ->
-                translator.say("processed {0} {0|record that is|records that are} not in the log", count);
-            case "without output" -> translator.say("left {0} {0|record|records} without output", count);
-            case "output twice" -> translator.say("wrote the output of {0} {0|record|records} twice", count);
-            case "aborted outputs" -> translator.say("left {0} aborted {0|output|outputs}", count);
-            case "ahead of the log" -> translator.say("committed {0} {0|offset|offsets} beyond the log", count);
-            default -> translator.say("have {0} {1}", count, label);
+                translator.translate("processed {0} {0|record that is|records that are} not in the log", count);
+            case "without output" -> translator.translate("left {0} {0|record|records} without output", count);
+            case "output twice" -> translator.translate("wrote the output of {0} {0|record|records} twice", count);
+            case "aborted outputs" -> translator.translate("left {0} aborted {0|output|outputs}", count);
+            case "ahead of the log" -> translator.translate("committed {0} {0|offset|offsets} beyond the log", count);
+            default -> translator.translate("have {0} {1}", count, label);
         };
     }
 
@@ -107,7 +112,7 @@ final class ConsumerResults {
 
         Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
         List<String> caveats = new ArrayList<>();
-        caveats.add(translator.say("Not all that the consumers did could be judged."));
+        caveats.add(translator.translate("Not all that the consumers did could be judged."));
         caveats.addAll(ReportTranslator.joinReasons(reasons));
         return caveats;
     }
@@ -137,10 +142,10 @@ final class ConsumerResults {
                 .distinct()
                 .toList();
         if (modesWithAnomalies.isEmpty()) {
-            return translator.say("The consumers skipped none, and processed none twice.");
+            return translator.translate("The consumers skipped none, and processed none twice.");
         }
 
-        return translator.say(
+        return translator.translate(
                 "The consumers skipped {0}, and processed {1} twice, as {2} {3|permits|permit}.",
                 countOrNone(Verdicts.count(processingVerdicts, "skipped")),
                 countOrNone(Verdicts.count(processingVerdicts, "processedTwice")),
@@ -151,13 +156,13 @@ final class ConsumerResults {
     private String describeDelivery(List<Event> witnessVerdicts) {
         long redelivered = Verdicts.count(witnessVerdicts, ConsumerAnomaly.TWICE.field());
         String firstClause = redelivered == 0
-                ? translator.say("No record was delivered to the consumers twice")
-                : translator.say(
+                ? translator.translate("No record was delivered to the consumers twice")
+                : translator.translate(
                         "{0} {0|record was|records were} delivered to the consumers more than once", redelivered);
-        return firstClause + translator.say(", and they committed none that was not delivered.");
+        return firstClause + translator.translate(", and they committed none that was not delivered.");
     }
 
     private String countOrNone(long count) {
-        return count == 0 ? translator.say("none") : translator.number(count);
+        return count == 0 ? translator.translate("none") : translator.number(count);
     }
 }

@@ -24,21 +24,21 @@ final class FaultSummary {
     String describeStateAfter(Outage.Fault fault) {
         String mode = FaultCosts.modeOf(fault);
         if (mode.startsWith("cut")) {
-            return translator.say("when links between nodes were cut");
+            return translator.translate("when links between nodes were cut");
         }
         if (mode.equals("slow")) {
-            return translator.say("when links between nodes were slow by {0} ms", fault.delayMs());
+            return translator.translate("when links between nodes were slow by {0} ms", fault.delayMs());
         }
 
         long faulted = countFaultedNodesAt(Event.micros(fault.completed()) + SIMULTANEOUS_US);
         if (!(run.setup.get("nodes") instanceof Number total)) {
-            return translator.say("when {0} {0|node was|nodes were} broken", faulted);
+            return translator.translate("when {0} {0|node was|nodes were} broken", faulted);
         }
 
         boolean isUnresponsive = mode.equals("pause") || mode.equals("disconnect");
         return isUnresponsive
-                ? translator.say("when {0} of {1} {1|node|nodes} did not answer", faulted, total)
-                : translator.say("when {0} of {1} {1|node|nodes} {0|was|were} down", faulted, total);
+                ? translator.translate("when {0} of {1} {1|node|nodes} did not answer", faulted, total)
+                : translator.translate("when {0} of {1} {1|node|nodes} {0|was|were} down", faulted, total);
     }
 
     /** Counts the nodes that had a fault and had not been restored by the given time. */
@@ -83,11 +83,11 @@ final class FaultSummary {
 
         String label;
         if (killed == 0) {
-            label = translator.say("{0|consumer|consumers} paused", total);
+            label = translator.translate("{0|consumer|consumers} paused", total);
         } else if (killed == total) {
-            label = translator.say("{0|consumer|consumers} killed", total);
+            label = translator.translate("{0|consumer|consumers} killed", total);
         } else {
-            label = translator.say("{0|consumer|consumers} killed or paused", total);
+            label = translator.translate("{0|consumer|consumers} killed or paused", total);
         }
         return translator.number(total) + " " + label;
     }
@@ -95,13 +95,14 @@ final class FaultSummary {
     private String describeLinkFaults(List<Outage> outages) {
         int total = outages.size();
         if (total > 1) {
-            return translator.number(total) + " " + translator.say("{0|fault|faults} of links between nodes", total);
+            return translator.number(total) + " "
+                    + translator.translate("{0|fault|faults} of links between nodes", total);
         }
 
         String label = switch (FaultCosts.modeOf(outages.get(0).fault())) {
-            case "cut off" -> translator.say("node cut off from the others");
-            case "cut" -> translator.say("cut of links between nodes");
-            default -> translator.say("slow link between nodes");
+            case "cut off" -> translator.translate("node cut off from the others");
+            case "cut" -> translator.translate("cut of links between nodes");
+            default -> translator.translate("slow link between nodes");
         };
         return total + " " + label;
     }
@@ -115,7 +116,7 @@ final class FaultSummary {
                 && !outages.isEmpty()
                 && outages.stream().allMatch(outage -> outage.moments().inSync() != null);
         return isInSync
-                ? new StatusLine(Severity.PASS, text + translator.say(" in sync"))
+                ? new StatusLine(Severity.PASS, text + translator.translate(" in sync"))
                 : new StatusLine(Severity.NONE, text);
     }
 
@@ -125,14 +126,14 @@ final class FaultSummary {
                 run.faults.stream().allMatch(fault -> run.controllersOnly.contains((int) fault.node()));
         if (faults > nodes) {
             String label = areAllControllers
-                    ? translator.say("{0|fault|faults} of {1} {1|controller|controllers}", faults, nodes)
-                    : translator.say("{0|fault|faults} of {1} {1|node|nodes}", faults, nodes);
+                    ? translator.translate("{0|fault|faults} of {1} {1|controller|controllers}", faults, nodes)
+                    : translator.translate("{0|fault|faults} of {1} {1|node|nodes}", faults, nodes);
             return translator.number(faults) + " " + label;
         }
 
         String noun = areAllControllers
-                ? translator.say("{0|controller|controllers}", nodes)
-                : translator.say("{0|node|nodes}", nodes);
+                ? translator.translate("{0|controller|controllers}", nodes)
+                : translator.translate("{0|node|nodes}", nodes);
         return translator.number(nodes) + " " + describeFaultMode(nodes, noun);
     }
 
@@ -142,25 +143,25 @@ final class FaultSummary {
                 run.faults.stream().map(RunModel.Mark::mode).distinct().toList();
         String mode = modes.size() == 1 ? modes.get(0) : "several";
         return switch (mode) {
-            case "kill" -> translator.say("{1} killed", nodes, noun);
-            case "stop" -> translator.say("{1} stopped", nodes, noun);
-            case "pause" -> translator.say("{1} paused", nodes, noun);
-            case "disconnect" -> translator.say("{1} disconnected", nodes, noun);
-            case RunModel.POWER_CUT -> translator.say("{1} without power", nodes, noun);
-            default -> translator.say("{1} broken", nodes, noun);
+            case "kill" -> translator.translate("{1} killed", nodes, noun);
+            case "stop" -> translator.translate("{1} stopped", nodes, noun);
+            case "pause" -> translator.translate("{1} paused", nodes, noun);
+            case "disconnect" -> translator.translate("{1} disconnected", nodes, noun);
+            case RunModel.POWER_CUT -> translator.translate("{1} without power", nodes, noun);
+            default -> translator.translate("{1} broken", nodes, noun);
         };
     }
 
     private String describeRecovery(long faulted, long restored) {
         if (restored == 0) {
-            return translator.say(", not back", faulted);
+            return translator.translate(", not back", faulted);
         }
         if (restored < faulted) {
-            return translator.say(", {0} of them back", restored);
+            return translator.translate(", {0} of them back", restored);
         }
         if (faulted == 1) {
-            return translator.say(", back");
+            return translator.translate(", back");
         }
-        return faulted == 2 ? translator.say(", both back") : translator.say(", all back");
+        return faulted == 2 ? translator.translate(", both back") : translator.translate(", all back");
     }
 }

@@ -25,12 +25,12 @@ record GivenAnswer(String question, String answer, boolean isCorrect, String sol
             list.add(answer.renderItem(translator));
         }
         return Html.of("section")
-                .add(Html.of("h2", translator.say("The mystery")))
+                .add(Html.of("h2", translator.translate("The mystery")))
                 .add(list);
     }
 
     private Html renderItem(ReportTranslator translator) {
-        String correction = isCorrect ? "" : translator.say("It is: {0}.", solution);
+        String correction = isCorrect ? "" : translator.translate("It is: {0}.", solution);
         String explanation = ReportTranslator.paragraph(List.of(correction, reason));
 
         return Html.of("li")
@@ -43,8 +43,8 @@ record GivenAnswer(String question, String answer, boolean isCorrect, String sol
 
     private String describeOutcome(ReportTranslator translator) {
         if (answer.isEmpty()) {
-            return translator.say("not answered");
+            return translator.translate("not answered");
         }
-        return isCorrect ? translator.say("right") : translator.say("wrong");
+        return isCorrect ? translator.translate("right") : translator.translate("wrong");
     }
 }

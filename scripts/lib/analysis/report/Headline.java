@@ -63,7 +63,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         if (!caveats.isEmpty()) {
             List<String> explanation = new ArrayList<>(allButFirst(caveats));
             if (results.isDeliveryChecked()) {
-                explanation.add(translator.say("No record was found lost."));
+                explanation.add(translator.translate("No record was found lost."));
             }
             return new Headline(Severity.INCOMPLETE, caveats.get(0), explanation, results.statusLines());
         }
@@ -93,7 +93,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
     private static Headline withoutVerdict(RunModel run, ReportTranslator translator) {
         OptionalInt unfinishedStep = firstUnfinishedStep(run);
         if (unfinishedStep.isEmpty()) {
-            String sentence = translator.say("Nothing was checked: no verdict is in the events.");
+            String sentence = translator.translate("Nothing was checked: no verdict is in the events.");
             return new Headline(Severity.NONE, sentence, List.of(), List.of());
         }
 
@@ -120,13 +120,13 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
 
     private static String describeAbort(RunModel run, int stepIndex, ReportTranslator translator) {
         return run.isChecked()
-                ? translator.say("The run broke off in step {0}: not everything was checked.", stepIndex + 1)
-                : translator.say("The run broke off in step {0}: nothing was checked.", stepIndex + 1);
+                ? translator.translate("The run broke off in step {0}: not everything was checked.", stepIndex + 1)
+                : translator.translate("The run broke off in step {0}: nothing was checked.", stepIndex + 1);
     }
 
     private static String describeStep(RunModel run, int stepIndex, ReportTranslator translator) {
         String name = run.steps.get(stepIndex).name();
-        return translator.say("Step {0}: {1}.", stepIndex + 1, name);
+        return translator.translate("Step {0}: {1}.", stepIndex + 1, name);
     }
 
     private static Severity severityOf(VerdictFile verdictFile) {

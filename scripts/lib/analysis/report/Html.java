@@ -9,10 +9,10 @@ import java.util.stream.Collectors;
 /** Builds an HTML element. All text and attribute values are escaped, so they may come from untrusted input. */
 public final class Html {
     /** If a name contained one of these bidirectional control characters, it could reverse the text that follows. */
-    static final String DIRECTIONS = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
+    static final String BIDI_CONTROLS = "\u061c\u200e\u200f\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069";
 
     /** Matches bidirectional control characters, and unpaired surrogates, which can't be encoded as UTF-8. */
-    private static final Pattern UNSAFE_CHARACTER = Pattern.compile("[\\p{Cs}" + DIRECTIONS + "]");
+    private static final Pattern UNSAFE_CHARACTER = Pattern.compile("[\\p{Cs}" + BIDI_CONTROLS + "]");
 
     private final String tag;
     private final Map<String, String> attributes = new LinkedHashMap<>();

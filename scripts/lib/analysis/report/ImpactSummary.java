@@ -26,16 +26,16 @@ final class ImpactSummary {
         }
 
         List<Incident> writeStalls =
-                stalls.stream().filter(stall -> !stall.isOfConsumers()).toList();
+                stalls.stream().filter(stall -> !stall.isConsumerStall()).toList();
         List<Incident> consumerStalls =
-                stalls.stream().filter(Incident::isOfConsumers).toList();
+                stalls.stream().filter(Incident::isConsumerStall).toList();
 
         List<String> sentences = new ArrayList<>();
         if (!writeStalls.isEmpty()) {
-            sentences.add(translator.say("Writes waited {0}.", describeStalls(writeStalls)));
+            sentences.add(translator.translate("Writes waited {0}.", describeStalls(writeStalls)));
         }
         if (!consumerStalls.isEmpty()) {
-            sentences.add(translator.say("Records waited for a consumer {0}.", describeStalls(consumerStalls)));
+            sentences.add(translator.translate("Records waited for a consumer {0}.", describeStalls(consumerStalls)));
         }
         return sentences;
     }
@@ -56,19 +56,20 @@ final class ImpactSummary {
             return describeStall(stalls.get(0));
         }
         if (stalls.size() == 2) {
-            return translator.say("twice: {0}, and {1}", describeStall(stalls.get(0)), describeStall(stalls.get(1)));
+            return translator.translate(
+                    "twice: {0}, and {1}", describeStall(stalls.get(0)), describeStall(stalls.get(1)));
         }
 
         Incident longest = stalls.stream()
                 .max(Comparator.comparingDouble(Incident::seconds))
                 .orElseThrow();
-        return translator.say("{0} {0|time|times}: {1}", stalls.size(), describeStall(longest));
+        return translator.translate("{0} {0|time|times}: {1}", stalls.size(), describeStall(longest));
     }
 
     private String describeStall(Incident stall) {
         String duration = translator.duration(stall.seconds());
         return stall.isOver()
-                ? translator.say("up to {0} {1}", duration, stall.state())
-                : translator.say("{0} and more {1}", duration, stall.state());
+                ? translator.translate("up to {0} {1}", duration, stall.state())
+                : translator.translate("{0} and more {1}", duration, stall.state());
     }
 }

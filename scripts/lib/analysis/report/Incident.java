@@ -14,7 +14,8 @@ import java.util.List;
  * @param longestWait the wait of the partition that waited longest; it has no phases if no client waited
  * @param noWaitRemark the text that replaces the bar if no client waited
  */
-public record Incident(int number, String what, String state, double at, Wait longest, String noWaitRemark) {
+public record Incident(
+        int number, String title, String state, double atSeconds, Wait longestWait, String noWaitRemark) {
     /** The number of an incident for a stall that no fault explains. */
     static final int NO_FAULT = 0;
 
@@ -35,22 +36,22 @@ public record Incident(int number, String what, String state, double at, Wait lo
      *
      * @param fromSeconds the start of the wait, measured from the start of the run
      */
-    record Wait(double from, List<Phase> phases) {
+    record Wait(double fromSeconds, List<Phase> phases) {
         double seconds() {
             return phases.stream().mapToDouble(Phase::seconds).sum();
         }
     }
 
     /** Returns the short name of a kind of phase, for legends and chart labels. */
-    static String nameOf(String kind, ReportTranslator translator) {
+    static String phaseName(String kind, ReportTranslator translator) {
         return switch (kind) {
-            case "before" -> translator.say("before the fault");
-            case "quorum" -> translator.say("no quorum");
-            case "elect" -> translator.say("election");
-            case "lead" -> translator.say("new leaders");
-            case "ack" -> translator.say("first acknowledgement");
-            case "owner" -> translator.say("records wait for a consumer");
-            default -> translator.say("not over");
+            case "before" -> translator.translate("before the fault");
+            case "quorum" -> translator.translate("no quorum");
+            case "elect" -> translator.translate("election");
+            case "lead" -> translator.translate("new leaders");
+            case "ack" -> translator.translate("first acknowledgement");
+            case "owner" -> translator.translate("records wait for a consumer");
+            default -> translator.translate("not over");
         };
     }
 
@@ -68,24 +69,24 @@ public record Incident(int number, String what, String state, double at, Wait lo
     }
 
     public List<Phase> phases() {
-        return longest().phases();
+        return longestWait().phases();
     }
 
     /** Returns the duration of the longest wait. */
     public double seconds() {
-        return longest().seconds();
+        return longestWait().seconds();
     }
 
     public boolean isOver() {
-        return !has("open");
+        return !hasPhase("open");
     }
 
     /** Returns true if records waited for a consumer rather than for an acknowledgement. */
-    public boolean isOfConsumers() {
-        return has("owner");
+    public boolean isConsumerStall() {
+        return hasPhase("owner");
     }
 
-    public boolean has(String kind) {
+    public boolean hasPhase(String kind) {
         return phases().stream().anyMatch(phase -> phase.kind().equals(kind));
     }
 }

@@ -24,9 +24,9 @@ final class IncidentBars {
     }
 
     Html render(RunSummary run) {
-        Html heading = Html.of(headingTag, translator.say("Where the time went") + " ");
+        Html heading = Html.of(headingTag, translator.translate("Where the time went") + " ");
         if (fullWidthSeconds > 0) {
-            heading.add(Html.of("small", translator.say("of the partition that waited longest")));
+            heading.add(Html.of("small", translator.translate("of the partition that waited longest")));
         }
 
         List<Incident> shown = Incident.worst(run.incidents());
@@ -43,9 +43,9 @@ final class IncidentBars {
     }
 
     private Html renderIncident(Incident incident) {
-        Html timelineLink = Html.of("a", incident.what())
+        Html timelineLink = Html.of("a", incident.title())
                 .with("href", "#timeline")
-                .with("data-at", incident.at())
+                .with("data-at", incident.atSeconds())
                 .with("data-seconds", incident.seconds());
         Html caption = Html.of("p")
                 .add(Html.of("b", incident.isFault() ? String.valueOf(incident.number()) : "?"))
@@ -59,7 +59,7 @@ final class IncidentBars {
         }
 
         String duration = translator.duration(incident.seconds());
-        String total = incident.isOver() ? duration : translator.say("{0} and more", duration);
+        String total = incident.isOver() ? duration : translator.translate("{0} and more", duration);
         caption.add(Html.of("span", total).with("class", "of"));
 
         Html bar = Html.of("ul")
@@ -95,7 +95,8 @@ final class IncidentBars {
 
         for (String kind : Incident.PHASE_KINDS) {
             if (shownKinds.contains(kind)) {
-                Html entry = Html.of("span", Incident.nameOf(kind, translator)).with("class", kind);
+                Html entry =
+                        Html.of("span", Incident.phaseName(kind, translator)).with("class", kind);
                 legend.add(entry).text(" ");
             }
         }
@@ -103,7 +104,7 @@ final class IncidentBars {
     }
 
     private String describeOmitted(List<Incident> all, List<Incident> shown) {
-        String selection = translator.say(
+        String selection = translator.translate(
                 "These are the {0} of {1} faults that kept clients waiting for longest.",
                 shown.stream().filter(Incident::isFault).count(),
                 all.stream().filter(Incident::isFault).count());
@@ -114,8 +115,9 @@ final class IncidentBars {
                 .max()
                 .orElse(0);
         String omitted = longestOmittedSeconds == 0
-                ? translator.say("No other did.")
-                : translator.say("Each of the others took {0} at most.", translator.duration(longestOmittedSeconds));
+                ? translator.translate("No other did.")
+                : translator.translate(
+                        "Each of the others took {0} at most.", translator.duration(longestOmittedSeconds));
         return selection + " " + omitted;
     }
 

@@ -42,7 +42,7 @@ final class Incidents {
         run.costs.unexplained().ifPresent(this::addUnexplainedStall);
         incidents.addAll(new ConsumerIncidents(run, translator).build(outages.size() + 1));
 
-        incidents.sort(Comparator.comparingDouble(Incident::at));
+        incidents.sort(Comparator.comparingDouble(Incident::atSeconds));
         return incidents;
     }
 
@@ -70,8 +70,8 @@ final class Incidents {
         }
 
         String description = outage.hasRemark(Outage.Note.NO_QUORUM)
-                ? translator.say("without a quorum, and not over")
-                : translator.say("and no write is acknowledged yet");
+                ? translator.translate("without a quorum, and not over")
+                : translator.translate("and no write is acknowledged yet");
         return new Wait(lastAckSeconds.get(), List.of(new Phase("open", stallSeconds, description)));
     }
 
@@ -92,21 +92,21 @@ final class Incidents {
     private String describePhase(Gap.Phase phase, Outage outage) {
         String mode = FaultCosts.modeOf(outage.fault());
         return switch (phase) {
-            case BEFORE -> translator.say("before the fault");
+            case BEFORE -> translator.translate("before the fault");
             case QUORUM ->
                 mode.startsWith("cut")
-                        ? translator.say("without a quorum, until the links were healed")
-                        : translator.say("without a quorum, until a node was back");
-            case ELECT -> translator.say("to elect a controller");
+                        ? translator.translate("without a quorum, until the links were healed")
+                        : translator.translate("without a quorum, until a node was back");
+            case ELECT -> translator.translate("to elect a controller");
             case LEAD -> describeWaitForLeaders(outage.moments(), mode);
             case ACK ->
                 outage.isWorstALaterWait()
-                        ? translator.say("once more, after writes had gone on again")
-                        : translator.say("until the first acknowledgement");
+                        ? translator.translate("once more, after writes had gone on again")
+                        : translator.translate("until the first acknowledgement");
             default ->
                 outage.hasRemark(Outage.Note.NO_QUORUM)
-                        ? translator.say("without a quorum, and not over")
-                        : translator.say("and not over");
+                        ? translator.translate("without a quorum, and not over")
+                        : translator.translate("and not over");
         };
     }
 
@@ -117,28 +117,28 @@ final class Incidents {
                 && moments.restored().isBefore(moments.firstAck());
         if (wasRestoredFirst) {
             return mode.equals("cut")
-                    ? translator.say("until the links were healed")
-                    : translator.say("until partitions had leaders again");
+                    ? translator.translate("until the links were healed")
+                    : translator.translate("until partitions had leaders again");
         }
 
         return switch (mode) {
-            case "cut" -> translator.say("until the replicas behind the cut had left the ISRs");
-            case "kill", RunModel.POWER_CUT -> translator.say("until the dead broker was fenced");
-            case "pause", "disconnect", "cut off" -> translator.say("until the silent broker was fenced");
-            default -> translator.say("until partitions had other leaders");
+            case "cut" -> translator.translate("until the replicas behind the cut had left the ISRs");
+            case "kill", RunModel.POWER_CUT -> translator.translate("until the dead broker was fenced");
+            case "pause", "disconnect", "cut off" -> translator.translate("until the silent broker was fenced");
+            default -> translator.translate("until partitions had other leaders");
         };
     }
 
     private String noWaitRemark(Outage outage, double faultSeconds) {
         if (lastAckSeconds.isEmpty()) {
-            return translator.say("no producer was there to notice");
+            return translator.translate("no producer was there to notice");
         }
         if (lastAckSeconds.get() < faultSeconds) {
-            return translator.say("no write was acknowledged after it");
+            return translator.translate("no write was acknowledged after it");
         }
         return outage.hasRemark("note.only-back")
-                ? translator.say("no write had to wait before it was back")
-                : translator.say("no write had to wait");
+                ? translator.translate("no write had to wait before it was back")
+                : translator.translate("no write had to wait");
     }
 
     /** Adds the stall only if it is longer than every stall that a fault caused, because the verdict then cites it. */
@@ -151,11 +151,11 @@ final class Incidents {
 
         double startSeconds = run.seconds(Event.micros(stall.from()));
         Phase phase = stall.ended()
-                ? new Phase("ack", seconds, translator.say("until the first acknowledgement"))
-                : new Phase("open", seconds, translator.say("and not over"));
+                ? new Phase("ack", seconds, translator.translate("until the first acknowledgement"))
+                : new Phase("open", seconds, translator.translate("and not over"));
         Wait wait = new Wait(startSeconds, List.of(phase));
 
-        String state = translator.say("for no known reason");
+        String state = translator.translate("for no known reason");
         incidents.add(new Incident(Incident.NO_FAULT, stall.name() + ", " + state, state, startSeconds, wait, ""));
     }
 }

@@ -15,19 +15,19 @@ record KeyFigure(String value, String label) {
         CheckResults results = new CheckResults(run, translator);
         if (results.isDeliveryChecked()) {
             long lost = results.lostRecords();
-            figures.add(new KeyFigure(translator.number(lost), translator.say("{0|record|records} lost", lost)));
+            figures.add(new KeyFigure(translator.number(lost), translator.translate("{0|record|records} lost", lost)));
         } else if (acknowledged > 0) {
-            String label = translator.say("{0|record|records} acknowledged", acknowledged);
+            String label = translator.translate("{0|record|records} acknowledged", acknowledged);
             figures.add(new KeyFigure(translator.number(acknowledged), label));
         }
 
         if (run.faults.isEmpty() && !run.consumers.faults().isEmpty()) {
             double stallSeconds = run.consumers.longestStall();
-            String value = stallSeconds == 0 ? translator.say("not known") : translator.duration(stallSeconds);
-            figures.add(new KeyFigure(value, translator.say("longest time that records waited for a consumer")));
+            String value = stallSeconds == 0 ? translator.translate("not known") : translator.duration(stallSeconds);
+            figures.add(new KeyFigure(value, translator.translate("longest time that records waited for a consumer")));
         } else if (acknowledged > 0) {
             String value = formatLongestWriteStall(run, translator);
-            figures.add(new KeyFigure(value, translator.say("longest time without any acknowledgement")));
+            figures.add(new KeyFigure(value, translator.translate("longest time without any acknowledgement")));
         }
         return figures;
     }
@@ -43,6 +43,6 @@ record KeyFigure(String value, String label) {
         long longestUs = Math.max(longestCompletedUs, run.producers.silence(run.to));
 
         boolean isReported = longestCompletedUs >= MIN_COMPLETED_STALL_US || longestUs >= run.leastGap() * 1e6;
-        return isReported ? translator.duration(longestUs / 1e6) : translator.say("under {0} s", run.leastGap());
+        return isReported ? translator.duration(longestUs / 1e6) : translator.translate("under {0} s", run.leastGap());
     }
 }

@@ -59,7 +59,7 @@ public final class LatencyFile {
     /** Reads a file; a given unit, which may be null, holds where the file does not say its own. */
     public static LatencyFile read(Path file, String givenUnit) throws IOException {
         LatencyFile latencies = new LatencyFile();
-        try (BufferedReader text = TextFile.lines(file.toFile())) {
+        try (BufferedReader text = TextFile.newReader(file.toFile())) {
             for (String line; (line = text.readLine()) != null && latencies.goesOn(); ) latencies.line(line);
         }
         if (latencies.state != State.FOREIGN && !latencies.raw.isEmpty()) latencies.convert(givenUnit);

@@ -1,6 +1,13 @@
 package scripts.lib.analysis.report;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
 import scripts.lib.core.events.Event;
 
@@ -46,7 +53,7 @@ final class LinkTimelines {
     private final Map<Link, StateChanges<State>> changesByLink =
             new TreeMap<>(Comparator.comparingInt(Link::from).thenComparingInt(Link::to));
 
-    void changed(Event event) {
+    void onEvent(Event event) {
         Link link = new Link(event.id("from"), event.id("to"));
         LinkStatus status = LinkStatus.valueOf(event.text("state").toUpperCase(Locale.ROOT));
         if (changesByLink.size() == MAX_LINKS && !changesByLink.containsKey(link)) {
@@ -59,7 +66,7 @@ final class LinkTimelines {
     }
 
     /** Returns one row for each pair of nodes, or one row for each direction if the directions differ. */
-    List<Map<String, Object>> forPage(LongToDoubleFunction toRunSeconds) {
+    List<Map<String, Object>> toReportJson(LongToDoubleFunction toRunSeconds) {
         Map<Link, Row> rows = new LinkedHashMap<>();
         changesByLink.forEach((link, changes) -> rows.put(link, toRow(changes.inOrder(), toRunSeconds)));
 

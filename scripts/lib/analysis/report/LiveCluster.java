@@ -27,7 +27,7 @@ public final class LiveCluster {
     }
 
     /** Publishes a snapshot from {@code watch-isr}. An unchanged state is republished at most once a second. */
-    public synchronized void show(WatchIsr.Snapshot snapshot) {
+    public synchronized void publish(WatchIsr.Snapshot snapshot) {
         Map<String, Object> state = view.forPage(snapshot);
         if (state.equals(publishedState) && System.nanoTime() - publishedNanos < REPUBLISH_INTERVAL_NANOS) {
             return;
@@ -41,17 +41,17 @@ public final class LiveCluster {
     }
 
     /** Removes the cluster from the dashboard, because its last known state would soon be out of date. */
-    public synchronized void end() {
+    public synchronized void clear() {
         run.cluster(null);
     }
 
     /** Adds an event to the run for each partition whose leader has changed. */
-    public void showLeaders(WatchIsr.Snapshot snapshot) {
+    public void recordLeaderChanges(WatchIsr.Snapshot snapshot) {
         view.leaderChanges(snapshot).forEach(run);
     }
 
     /** Updates the list of processes or containers that run the nodes. */
-    public void nodes(String runtime, List<KillNode.Target> nodes) {
+    public void updateNodes(String runtime, List<KillNode.Target> nodes) {
         view.nodes(runtime, nodes);
     }
 

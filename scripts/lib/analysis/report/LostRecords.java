@@ -49,7 +49,7 @@ final class LostRecords {
     }
 
     /** Returns the count and the known times for the chart, or null if no record was lost or no time is known. */
-    Map<String, Object> forPage(long lostCount, LongToDoubleFunction toRunSeconds) {
+    Map<String, Object> toReportJson(long lostCount, LongToDoubleFunction toRunSeconds) {
         if (lostCount == 0 || timesUs.isEmpty()) {
             return null;
         }

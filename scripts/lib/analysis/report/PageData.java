@@ -51,7 +51,7 @@ public final class PageData {
         run.consumers.putInto(page, summedUp, run.to, run::seconds);
         controllersAndReplicas();
         page.put("nodes", nodes());
-        page.put("links", run.links.forPage(run::seconds));
+        page.put("links", run.links.toReportJson(run::seconds));
         gapsAndPartitions();
         marksAndSteps();
         page.put("windows", run.windows.forPage(summedUp, run::seconds));
@@ -63,13 +63,15 @@ public final class PageData {
             summedUp.add(ReportTranslator.Text.of("what faults cost is worked out from the first events only"));
         }
         page.put("cluster", source.cluster());
-        page.put("summed", summedUp.stream().map(words::say).toList());
+        page.put("summed", summedUp.stream().map(words::translate).toList());
         RunSummary summary = RunSummary.of(source.name(), run, source.end(), words);
-        page.put("brokeOff", summary.brokeOff());
+        page.put("brokeOff", summary.aborted());
         page.put("deeds", TimelineMarkers.of(run, summary.incidents(), words));
         page.put(
                 "worst",
-                Incident.worst(summary.incidents()).stream().map(Incident::at).toList());
+                Incident.worst(summary.incidents()).stream()
+                        .map(Incident::atSeconds)
+                        .toList());
         page.put(
                 "waits",
                 summary.incidents().stream()
@@ -82,18 +84,18 @@ public final class PageData {
     /** Returns a wait with the moments at which its phases begin and end. */
     private Map<String, Object> wait(Incident wait) {
         List<Map<String, Object>> phases = new ArrayList<>();
-        double from = wait.longest().from();
+        double from = wait.longestWait().fromSeconds();
         for (Incident.Phase phase : wait.phases()) {
             double to = from + phase.seconds();
             phases.add(Map.of(
                     "kind", phase.kind(),
-                    "name", Incident.nameOf(phase.kind(), words),
+                    "name", Incident.phaseName(phase.kind(), words),
                     "time", words.duration(phase.seconds()),
                     "x", new double[] {from, to}));
             from = to;
         }
         String time = words.duration(wait.seconds());
-        return Map.of("isOfConsumers", wait.isOfConsumers(), "time", time, "phases", phases);
+        return Map.of("isOfConsumers", wait.isConsumerStall(), "time", time, "phases", phases);
     }
 
     private void overview() {
@@ -114,8 +116,8 @@ public final class PageData {
         List<Event> groups = run.verdicts.of(PROCESSING, CONSUMERS);
         page.put("verdict", run.verdicts.sum(DELIVERY));
         page.put("load", run.verdicts.sum(LOAD));
-        long lost = new CheckResults(run, words).lostOfProducers();
-        page.put("lostRecords", run.losses.forPage(lost, run::seconds));
+        long lost = new CheckResults(run, words).lostProducerRecords();
+        page.put("lostRecords", run.losses.toReportJson(lost, run::seconds));
         page.put("processing", groups.isEmpty() ? null : groups.get(0).fields());
         if (groups.size() > 1) {
             summedUp.add(

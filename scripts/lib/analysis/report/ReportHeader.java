@@ -40,7 +40,7 @@ final class ReportHeader {
 
     private Html renderComparison() {
         Comparison comparison = new Comparison(runs, translator);
-        Html summary = Html.of("div").with("class", "verdict").add(Html.of("h1", comparison.ofSettings()));
+        Html summary = Html.of("div").with("class", "verdict").add(Html.of("h1", comparison.describeSettings()));
         for (String sentence : comparison.describeResults()) {
             summary.add(Html.of("p", sentence));
         }

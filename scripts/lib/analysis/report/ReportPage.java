@@ -60,7 +60,7 @@ public final class ReportPage {
     /** A part of the page, or a text of it that is written in its language. */
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$[A-Z]+|\\[\\[(.+?)]]");
     /** Among them half a character, which a file cannot have. */
-    private static final Pattern UNSAFE = Pattern.compile("[<>&\u2028\u2029\\p{Cs}" + Html.DIRECTIONS + "]");
+    private static final Pattern UNSAFE = Pattern.compile("[<>&\u2028\u2029\\p{Cs}" + Html.BIDI_CONTROLS + "]");
 
     private ReportPage() {}
 
@@ -128,7 +128,7 @@ public final class ReportPage {
                 runs.stream().map(run -> run.forPage(words).summary()).toList();
         if (runs.size() == 1) return summaries.get(0).headline().sentence();
         Comparison comparison = new Comparison(summaries, words);
-        return String.join(" ", comparison.ofSettings(), String.join(" ", comparison.brokenOff()))
+        return String.join(" ", comparison.describeSettings(), String.join(" ", comparison.describeAbortedRuns()))
                 .strip();
     }
 
@@ -163,7 +163,7 @@ public final class ReportPage {
                 .replaceAll(match -> Matcher.quoteReplacement(
                         match.group(1) == null
                                 ? kind.getOrDefault(match.group(), parts.getOrDefault(match.group(), match.group()))
-                                : words.say(match.group(1))));
+                                : words.translate(match.group(1))));
     }
 
     private static String script() throws IOException {
@@ -199,7 +199,7 @@ public final class ReportPage {
     }
 
     private static String escaped(char unsafe) {
-        int shown = Html.DIRECTIONS.indexOf(unsafe) < 0 ? unsafe : '\ufffd';
+        int shown = Html.BIDI_CONTROLS.indexOf(unsafe) < 0 ? unsafe : '\ufffd';
         return String.format(Locale.ROOT, "\\\\u%04x", shown);
     }
 

@@ -1,12 +1,8 @@
 package scripts.lib.analysis.report;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -195,14 +191,14 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
                     reader().readAll(in);
                 }
             } catch (IOException e) {
-                throw new Cli.Exit(2, "Cannot read " + file + ": " + TextFile.reason(e) + ".");
+                throw new Cli.Exit(2, "Cannot read " + file + ": " + TextFile.describeError(e) + ".");
             }
         }
         readLatencies();
     }
 
     public void readStdin() throws IOException {
-        reader().readAll(TextFile.plain(stdin));
+        reader().readAll(TextFile.decode(stdin));
     }
 
     /** Reads what the files have more than the last time. */

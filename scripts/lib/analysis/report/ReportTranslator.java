@@ -42,7 +42,7 @@ public final class ReportTranslator {
 
         @Override
         public String toString() {
-            return ENGLISH.say(this);
+            return ENGLISH.translate(this);
         }
     }
 
@@ -71,12 +71,12 @@ public final class ReportTranslator {
         return new ReportTranslator("ru", new Locale("ru"), translations);
     }
 
-    String say(Text text) {
-        return say(text.english, text.arguments.toArray());
+    String translate(Text text) {
+        return translate(text.english, text.arguments.toArray());
     }
 
     /** Translates a text and fills in its placeholders. Pass a literal, because a test finds the keys in the source. */
-    String say(String english, Object... arguments) {
+    String translate(String english, Object... arguments) {
         String template = translations.getOrDefault(english, english).toString();
         return PLACEHOLDER.matcher(template).replaceAll(placeholder -> {
             Object argument = arguments[Integer.parseInt(placeholder.group(1))];
@@ -90,7 +90,7 @@ public final class ReportTranslator {
 
     private String formatArgument(Object argument) {
         if (argument instanceof Text text) {
-            return say(text);
+            return translate(text);
         }
         if (argument instanceof Number) {
             return NumberFormat.getNumberInstance(locale).format(argument);
@@ -126,17 +126,17 @@ public final class ReportTranslator {
     /** Formats a duration in suitable units, such as "0.59 s", "25.7 s" or "1 min 29 s". */
     String duration(double seconds) {
         if (seconds < ROUNDS_TO_ONE_SECOND) {
-            return say("{0} s", String.format(locale, "%.2f", seconds));
+            return translate("{0} s", String.format(locale, "%.2f", seconds));
         }
         if (seconds < ROUNDS_TO_ONE_MINUTE) {
-            return say("{0} s", String.format(locale, "%.1f", seconds));
+            return translate("{0} s", String.format(locale, "%.1f", seconds));
         }
 
         long roundedSeconds = Math.round(seconds);
         long minutes = roundedSeconds / 60;
         return minutes < 60
-                ? say("{0} min {1} s", minutes, roundedSeconds % 60)
-                : say("{0} h {1} min", minutes / 60, minutes % 60);
+                ? translate("{0} min {1} s", minutes, roundedSeconds % 60)
+                : translate("{0} h {1} min", minutes / 60, minutes % 60);
     }
 
     /** Formats a list as "a", "a and b", or "a, b and c". */
@@ -146,7 +146,7 @@ public final class ReportTranslator {
         }
 
         int lastIndex = items.size() - 1;
-        return say("{0} and {1}", String.join(", ", items.subList(0, lastIndex)), items.get(lastIndex));
+        return translate("{0} and {1}", String.join(", ", items.subList(0, lastIndex)), items.get(lastIndex));
     }
 
     /** Joins the distinct reasons for an inconclusive check into one sentence. Without reasons, the list is empty. */

@@ -3,15 +3,13 @@ package scripts.lib.analysis.report;
 import static java.util.Map.entry;
 import static scripts.lib.analysis.report.Verdicts.Check.*;
 
-import java.util.Objects;
-import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.core.events.FaultEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +17,8 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.events.FaultEvent;
+import scripts.lib.core.events.RestoredEvent;
 
 /**
  * What a page can show of a run, gathered event by event: counts, sums and maxima by time, states, the longest gaps. It
@@ -88,7 +88,7 @@ final class RunModel {
             entry("offline", this::offline),
             entry("topic", this::topic),
             entry("node", this::nodeState),
-            entry("link", links::changed),
+            entry("link", links::onEvent),
             entry("fault", event -> fault(FaultEvent.from(event))),
             entry("restored", event -> restored(RestoredEvent.from(event))),
             entry("power-cut", this::powerCut),

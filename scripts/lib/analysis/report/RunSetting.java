@@ -28,14 +28,20 @@ record RunSetting(String name, String value, String description) {
         String minIsr = setup.text("minInSync", "");
 
         return Stream.of(
-                        new RunSetting(translator.say("scenario"), scenario, translator.say("scenario {0}", scenario)),
-                        new RunSetting(translator.say("nodes"), nodes, nodes),
+                        new RunSetting(
+                                translator.translate("scenario"),
+                                scenario,
+                                translator.translate("scenario {0}", scenario)),
+                        new RunSetting(translator.translate("nodes"), nodes, nodes),
                         new RunSetting("Kafka", kafkaVersion, "Kafka " + kafkaVersion),
-                        new RunSetting(translator.say("timeouts"), timeouts, translator.say("{0} timeouts", timeouts)),
+                        new RunSetting(
+                                translator.translate("timeouts"),
+                                timeouts,
+                                translator.translate("{0} timeouts", timeouts)),
                         new RunSetting("acks", acks, "acks=" + acks),
                         new RunSetting("min ISR", minIsr, "min ISR " + minIsr),
-                        new RunSetting(translator.say("load"), describeLoad(run, translator), ""),
-                        new RunSetting(translator.say("rate"), describeRate(setup, translator), ""))
+                        new RunSetting(translator.translate("load"), describeLoad(run, translator), ""),
+                        new RunSetting(translator.translate("rate"), describeRate(setup, translator), ""))
                 .filter(setting -> !setting.value.isEmpty())
                 .toList();
     }
@@ -53,15 +59,15 @@ record RunSetting(String name, String value, String description) {
             return "";
         }
         if (controllers == 0) {
-            return translator.say("{0} {0|node|nodes}", nodes);
+            return translator.translate("{0} {0|node|nodes}", nodes);
         }
 
         long brokers = nodes - controllers;
-        return translator.say("{0} {0|broker|brokers} and {1} {1|controller|controllers}", brokers, controllers);
+        return translator.translate("{0} {0|broker|brokers} and {1} {1|controller|controllers}", brokers, controllers);
     }
 
     private static String describeRate(Event setup, ReportTranslator translator) {
-        return setup.value("rate") instanceof Number rate ? translator.say("{0}/s", rate) : "";
+        return setup.value("rate") instanceof Number rate ? translator.translate("{0}/s", rate) : "";
     }
 
     private static String describeLoad(RunModel run, ReportTranslator translator) {
@@ -74,6 +80,6 @@ record RunSetting(String name, String value, String description) {
 
         List<Event> verdicts = run.verdicts.of(Verdicts.Check.LOAD);
         long records = verdicts.isEmpty() ? sent : Verdicts.count(verdicts, "acknowledged");
-        return records == 0 ? "" : translator.say("{0} {0|record|records}", records);
+        return records == 0 ? "" : translator.translate("{0} {0|record|records}", records);
     }
 }

@@ -17,7 +17,7 @@ record RunSummary(
         String name,
         String time,
         String origin,
-        boolean brokeOff,
+        boolean aborted,
         List<RunSetting> settings,
         Headline headline,
         List<KeyFigure> figures,
@@ -63,7 +63,7 @@ record RunSummary(
 
         if (run.busyMs > 0) {
             String duration = translator.duration(run.busyMs / 1000);
-            String text = translator.say("no free core for {0}: what was measured then took longer", duration);
+            String text = translator.translate("no free core for {0}: what was measured then took longer", duration);
             lines.add(new StatusLine(Severity.INCOMPLETE, text));
         }
         return lines;
@@ -74,7 +74,7 @@ record RunSummary(
             return "";
         }
 
-        String runAndMachine = translator.say("run {0} on {1}", setup.text("run"), setup.text("machine", "?"));
+        String runAndMachine = translator.translate("run {0} on {1}", setup.text("run"), setup.text("machine", "?"));
         return setup.has("student") ? setup.text("student") + ": " + runAndMachine : runAndMachine;
     }
 

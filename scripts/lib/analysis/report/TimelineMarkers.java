@@ -44,7 +44,7 @@ final class TimelineMarkers {
     }
 
     private void addFault(Incident fault) {
-        markers.add(new Marker(fault.at(), fault.what(), false));
+        markers.add(new Marker(fault.atSeconds(), fault.title(), false));
     }
 
     private void addRecovery(long timeUs, String text) {
@@ -75,8 +75,8 @@ final class TimelineMarkers {
                 .map(String::valueOf)
                 .collect(Collectors.joining(", "));
         return restorations.stream().allMatch(this::followsPause)
-                ? translator.say("resume {0|node|nodes} {1}", restorations.size(), nodeIds)
-                : translator.say("start {0|node|nodes} {1}", restorations.size(), nodeIds);
+                ? translator.translate("resume {0|node|nodes} {1}", restorations.size(), nodeIds)
+                : translator.translate("start {0|node|nodes} {1}", restorations.size(), nodeIds);
     }
 
     /** Returns true if the node's latest fault before the restoration was a pause. */
@@ -94,6 +94,6 @@ final class TimelineMarkers {
         }
 
         long healedUs = Event.micros(outage.moments().restored());
-        outage.fault().links().ifPresent(links -> addRecovery(healedUs, translator.say("heal {0}", links)));
+        outage.fault().links().ifPresent(links -> addRecovery(healedUs, translator.translate("heal {0}", links)));
     }
 }

@@ -27,13 +27,13 @@ public enum AnomalyCause {
     final String key;
 
     /** The anomaly that this cause explains. */
-    final Anomaly of;
+    final Anomaly anomaly;
 
     private final ToLongFunction<Evidence> maxExplained;
 
     AnomalyCause(String key, Anomaly anomaly, ToLongFunction<Evidence> maxExplained) {
         this.key = key;
-        this.of = anomaly;
+        this.anomaly = anomaly;
         this.maxExplained = maxExplained;
     }
 

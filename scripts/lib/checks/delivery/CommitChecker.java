@@ -1,7 +1,13 @@
 package scripts.lib.checks.delivery;
 
 import java.time.Instant;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -62,7 +68,7 @@ final class CommitChecker extends LogCheck {
     /** Emits a verdict for each group and topic whose consumers connected through a witness proxy. */
     static List<ConsumerVerdict> check(Cli.Common common, ConsumerLedger ledger) throws Exception {
         List<ConsumerVerdict> verdicts = new ArrayList<>();
-        for (GroupCommits commits : ledger.committed()) {
+        for (GroupCommits commits : ledger.commits()) {
             CommitChecker checker = new CommitChecker(commits, ledger);
             if (checker.hasNothingToCheck()) {
                 continue;

@@ -14,8 +14,8 @@ import scripts.lib.core.util.OffsetRanges;
 public record CommittedOffsets(String group, String topic, Map<Integer, OffsetRanges> partitions) {
     /** Reads the confirmed commits of all groups from witness ledgers, for the topics that match the filter. */
     public static List<CommittedOffsets> read(List<File> ledgers, TopicFilter topics) throws IOException {
-        return ConsumerLedger.read(ledgers).committed().stream()
-                .filter(commits -> topics.include(commits.topic) && !commits.confirmed.isEmpty())
+        return ConsumerLedger.read(ledgers).commits().stream()
+                .filter(commits -> topics.includes(commits.topic) && !commits.confirmed.isEmpty())
                 .map(commits -> new CommittedOffsets(commits.group, commits.topic, commits.confirmed))
                 .toList();
     }

@@ -2,7 +2,15 @@ package scripts.lib.checks.delivery;
 
 import java.io.File;
 import java.io.IOException;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
 
@@ -125,7 +133,7 @@ final class ConsumerLedger {
     }
 
     /** Returns the ledger's own list, so a caller can remove entries to exclude them from the check. */
-    List<GroupCommits> committed() {
+    List<GroupCommits> commits() {
         return allCommits;
     }
 

@@ -1,6 +1,8 @@
 package scripts.lib.checks.delivery;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;

@@ -34,7 +34,7 @@ public final class DeliveryCheck {
             byTopic.computeIfAbsent(LedgerReader.headOf(ledger).topic, topic -> new ArrayList<>())
                     .add(ledger);
         topics.requireKnown(byTopic.keySet());
-        byTopic.keySet().removeIf(topic -> !topics.include(topic));
+        byTopic.keySet().removeIf(topic -> !topics.includes(topic));
         boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(ledgers.get(0), eventsFrom);
         if (byTopic.size() == 1)
             return List.of(check(common, byTopic.values().iterator().next(), eventsFrom, isAfterPowerCut));
@@ -64,10 +64,10 @@ public final class DeliveryCheck {
         Map<List<String>, DeliveryChecker> written = written(common, ledgers, eventsFrom);
         Set<String> known = new TreeSet<>();
         written.values().forEach(checker -> known.add(checker.topic));
-        consumers.committed().forEach(committed -> known.add(committed.topic));
+        consumers.commits().forEach(committed -> known.add(committed.topic));
         topics.requireKnown(known);
-        written.values().removeIf(checker -> !topics.include(checker.topic));
-        consumers.committed().removeIf(committed -> !topics.include(committed.topic));
+        written.values().removeIf(checker -> !topics.includes(checker.topic));
+        consumers.commits().removeIf(committed -> !topics.includes(committed.topic));
         boolean isAfterPowerCut = PowerCuts.mayAllHaveLostPower(ledgers.get(0), eventsFrom);
         List<Verdict<?>> verdicts = new ArrayList<>(judge(common, written.values(), isAfterPowerCut));
         boolean isInterrupted =
@@ -149,7 +149,7 @@ public final class DeliveryCheck {
         Map<String, LoadChecker> checkers = new LinkedHashMap<>();
         for (File ledger : ledgers) LoadLedger.read(ledger, checkers);
         topics.requireKnown(checkers.keySet());
-        checkers.keySet().removeIf(topic -> !topics.include(topic));
+        checkers.keySet().removeIf(topic -> !topics.includes(topic));
         List<LoadVerdict> verdicts = new ArrayList<>();
         for (LoadChecker checker : checkers.values()) {
             if (checkers.size() == 1) TopicReader.read(common, checker);

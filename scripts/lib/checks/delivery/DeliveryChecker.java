@@ -128,7 +128,8 @@ public final class DeliveryChecker extends LogCheck {
             WitnessedRecords records = producer.ledger.witnessed;
             if (records == null) continue;
             Acknowledgements acknowledgements = producer.ledger.acknowledgements(r.partition());
-            int seq = records.acknowledged(r.partition(), acknowledgements, r.offset(), records.checksum(key, value));
+            int seq =
+                    records.findAcknowledged(r.partition(), acknowledgements, r.offset(), records.checksum(key, value));
             if (seq >= 0) return producer.ledger.keyOf(seq);
         }
         // Of equal records, one that a broker refused is here only if no other can be.
@@ -145,14 +146,14 @@ public final class DeliveryChecker extends LogCheck {
             WitnessedRecords records = producer.ledger.witnessed;
             // What is older is of an earlier run, which may have written the same.
             if (records == null || r.timestamp() < producer.ledger.began) continue;
-            int seq = records.mayBeHere(r.partition(), records.checksum(key, value), wasRefused);
+            int seq = records.findUnacknowledged(r.partition(), records.checksum(key, value), wasRefused);
             if (seq < 0 || sender != null && producer.isFound(seq)) continue;
             sender = producer;
             sequence = seq;
             if (!producer.isFound(seq)) break;
         }
         if (sender == null) return Optional.empty();
-        sender.ledger.witnessed.isHere(r.partition(), sequence, wasRefused);
+        sender.ledger.witnessed.markMatched(r.partition(), sequence, wasRefused);
         return Optional.of(sender.ledger.keyOf(sequence));
     }
 

@@ -89,7 +89,7 @@ final class DeliveryFindings {
         // Where a client may have written copies, another record at the offset of one is no loss of the others.
         boolean isOfCopy = anomaly == Anomaly.INCONSISTENT && ledger.mayHaveCopies();
         if (anomaly.fails(ledger.idempotent && isNumbered) && !isOfCopy) failed.add(anomaly);
-        if (anomaly == Anomaly.LOST && time >= 0) losses = losses.and(time);
+        if (anomaly == Anomaly.LOST && time >= 0) losses = losses.including(time);
         add(anomaly, () -> ledger.prefix + seq, seq, partition, offset);
     }
 

@@ -2,7 +2,13 @@ package scripts.lib.checks.delivery;
 
 import java.io.File;
 import java.io.IOException;
-import java.util.*;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.JUnitReport.TestCase;
 
@@ -15,24 +21,24 @@ public final class DeliveryTestCases {
     private DeliveryTestCases() {}
 
     /** Returns the test cases for all producers and groups in the ledgers whose topics match the filter. */
-    public static List<TestCase> of(String check, List<File> ledgers, TopicFilter topics) throws IOException {
+    public static List<TestCase> forLedgers(String check, List<File> ledgers, TopicFilter topics) throws IOException {
         Set<TestCase> testCases = new LinkedHashSet<>();
         for (File ledger : ledgers) {
             if (LoadLedger.isLoadLedger(ledger)) {
                 loadTopics(ledger).stream()
-                        .filter(topics::include)
-                        .forEach(topic -> testCases.addAll(ofLoad(check, topic)));
+                        .filter(topics::includes)
+                        .forEach(topic -> testCases.addAll(forLoad(check, topic)));
             } else {
                 producerTopics(ledger).stream()
-                        .filter(topics::include)
-                        .forEach(topic -> testCases.addAll(ofProducer(check, topic)));
+                        .filter(topics::includes)
+                        .forEach(topic -> testCases.addAll(forProducer(check, topic)));
             }
         }
 
         if (DeliveryCheck.isWitnessed(ledgers.get(0))) {
             ConsumerLedger consumers = ConsumerLedger.read(ledgers);
-            consumers.committed().stream()
-                    .filter(commits -> topics.include(commits.topic))
+            consumers.commits().stream()
+                    .filter(commits -> topics.includes(commits.topic))
                     .filter(commits -> !new CommitChecker(commits, consumers).hasNothingToCheck())
                     .forEach(commits -> testCases.addAll(forGroup(check, commits.topic, commits.group)));
         }
@@ -40,19 +46,19 @@ public final class DeliveryTestCases {
     }
 
     /** Returns the test cases for the records that producers wrote to a topic. */
-    public static List<TestCase> ofProducer(String check, String topic) {
-        return JUnitReport.questions(JUnitReport.subject(check, topic), EnumSet.allOf(Anomaly.class));
+    public static List<TestCase> forProducer(String check, String topic) {
+        return JUnitReport.testCases(JUnitReport.classNameFor(check, topic), EnumSet.allOf(Anomaly.class));
     }
 
     /** Returns the test cases for the records that a load test wrote to a topic. */
-    public static List<TestCase> ofLoad(String check, String topic) {
-        return JUnitReport.questions(JUnitReport.subject(check, topic), LOAD_ANOMALIES);
+    public static List<TestCase> forLoad(String check, String topic) {
+        return JUnitReport.testCases(JUnitReport.classNameFor(check, topic), LOAD_ANOMALIES);
     }
 
     /** Returns the test cases for a group's commits in a topic. */
     public static List<TestCase> forGroup(String check, String topic, String group) {
-        String className = JUnitReport.subject(check, topic) + "." + group;
-        return JUnitReport.questions(className, EnumSet.allOf(ConsumerAnomaly.class));
+        String className = JUnitReport.classNameFor(check, topic) + "." + group;
+        return JUnitReport.testCases(className, EnumSet.allOf(ConsumerAnomaly.class));
     }
 
     private static Set<String> loadTopics(File ledger) throws IOException {

@@ -67,10 +67,10 @@ public record DeliveryVerdict(
                 .with("faults", faultFields())
                 .with("examples", outcome.findings().examples());
         if (losses.areKnown()) {
-            fields.with("lostFrom", Instant.ofEpochMilli(losses.from()).toString());
-            fields.with("lostTo", Instant.ofEpochMilli(losses.to()).toString());
+            fields.with("lostFrom", Instant.ofEpochMilli(losses.firstMs()).toString());
+            fields.with("lostTo", Instant.ofEpochMilli(losses.lastMs()).toString());
         }
-        boolean areKnown = !scope.clients.all().isEmpty();
+        boolean areKnown = !scope.clients.settings().isEmpty();
         if (areKnown) {
             fields.with("deleted", log.deleted).with("equal", log.equal);
             fields.with("clients", scope.clients.fields()).with("notes", notes());
@@ -89,20 +89,20 @@ public record DeliveryVerdict(
 
     /** Returns why records are lost, or there twice, as far as the evidence decides it. */
     public List<Diagnosis> reasons() {
-        return scope.clients.reasons();
+        return scope.clients.diagnoses();
     }
 
     /** Returns the reasons for what fails the check: copies may be permitted. */
     public List<Diagnosis> reasonsOfFailure() {
         return reasons().stream()
-                .filter(reason -> outcome.failed().contains(reason.cause().of))
+                .filter(reason -> outcome.failed().contains(reason.cause().anomaly))
                 .toList();
     }
 
     /** Returns what fails nothing, and a team should know: what may be lost another time, or was sent in vain. */
     public List<String> warnings(Messages words) {
         List<String> warnings = new ArrayList<>(scope.clients.warnings(words));
-        if (outcome.result() == Verdict.Result.PASS && scope.clients.writeWithAcks1())
+        if (outcome.result() == Verdict.Result.PASS && scope.clients.anyUsesAcks1())
             warnings.add(words.text("warning.leader-alone"));
         return warnings;
     }
@@ -116,11 +116,11 @@ public record DeliveryVerdict(
     private List<String> notes() {
         Messages words = Diagnosis.ENGLISH;
         List<String> notes = new ArrayList<>();
-        scope.clients.inWords().ifPresent(notes::add);
-        reasons().forEach(reason -> notes.add(reason.sentences(words)));
+        scope.clients.describe().ifPresent(notes::add);
+        reasons().forEach(reason -> notes.add(reason.describe(words)));
         notes.addAll(warnings(words));
         scope.clients
-                .madeTopic()
+                .autoCreatedTopic()
                 .ifPresent(topic -> notes.add("Topic " + topic + " was not there when the program asked for it, which"
                         + " makes a topic with the cluster's defaults."));
         return notes;
@@ -132,9 +132,9 @@ public record DeliveryVerdict(
         boolean isOfLoss = kind == Anomaly.INCONSISTENT && count(kind) == log.overwritten;
         Anomaly explained = isOfLoss ? Anomaly.LOST : kind;
         List<Diagnosis> reasons = reasons().stream()
-                .filter(reason -> reason.cause().of == explained)
+                .filter(reason -> reason.cause().anomaly == explained)
                 .toList();
-        return Diagnosis.sentences(reasons, Diagnosis.ENGLISH);
+        return Diagnosis.describe(reasons, Diagnosis.ENGLISH);
     }
 
     @Override

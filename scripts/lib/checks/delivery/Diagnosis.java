@@ -2,7 +2,11 @@
 
 package scripts.lib.checks.delivery;
 
-import java.util.*;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Messages;
@@ -22,13 +26,13 @@ public record Diagnosis(AnomalyCause cause, long records) {
         for (Evidence producer : producers) {
             Map<Anomaly, Long> unexplained = new HashMap<>(producer.anomalyCounts());
             for (AnomalyCause cause : AnomalyCause.values()) {
-                long remaining = unexplained.getOrDefault(cause.of, 0L);
+                long remaining = unexplained.getOrDefault(cause.anomaly, 0L);
                 long explained = Math.min(remaining, cause.maxExplainedRecords(producer));
                 if (explained == 0) {
                     continue;
                 }
                 recordsByCause.merge(cause, explained, Long::sum);
-                unexplained.put(cause.of, remaining - explained);
+                unexplained.put(cause.anomaly, remaining - explained);
             }
         }
         return toDiagnoses(recordsByCause);
@@ -40,7 +44,7 @@ public record Diagnosis(AnomalyCause cause, long records) {
      * @param acks the producer's acks setting, or null if it is unknown
      * @param mayAllHaveLostPower whether at least min.insync.replicas nodes were without power at the same time
      */
-    public static List<Diagnosis> ofLoss(long lost, String acks, boolean mayAllHaveLostPower) {
+    public static List<Diagnosis> diagnoseLoss(long lost, String acks, boolean mayAllHaveLostPower) {
         Map<Anomaly, Long> anomalyCounts = Map.of(Anomaly.LOST, lost);
         Evidence producer =
                 new Evidence(acks, null, anomalyCounts, Evidence.Unacknowledged.NONE, 0, mayAllHaveLostPower);
@@ -48,7 +52,7 @@ public record Diagnosis(AnomalyCause cause, long records) {
     }
 
     /** Parses one entry that {@link #fields} wrote. Returns empty for an unknown cause from a later release. */
-    public static Optional<Diagnosis> of(Event fields) {
+    public static Optional<Diagnosis> parse(Event fields) {
         return Stream.of(AnomalyCause.values())
                 .filter(cause -> cause.key.equals(fields.value("cause")))
                 .map(cause -> new Diagnosis(cause, fields.whole("records", 0)))
@@ -63,8 +67,8 @@ public record Diagnosis(AnomalyCause cause, long records) {
     }
 
     /** Returns true if the diagnosis explains lost records, and false if it explains duplicates. */
-    public boolean isOfLoss() {
-        return cause.of == Anomaly.LOST;
+    public boolean explainsLoss() {
+        return cause.anomaly == Anomaly.LOST;
     }
 
     /** Returns the cause and the number of records as text. */
@@ -77,19 +81,17 @@ public record Diagnosis(AnomalyCause cause, long records) {
     }
 
     /** Returns the explanation followed by the advice. */
-    public String sentences(Messages messages) {
+    public String describe(Messages messages) {
         return explanation(messages) + " " + advice(messages);
     }
 
     /** Returns the cause and the advice, for callers that have just stated the number of lost records. */
-    public String sentencesOfThose(Messages messages) {
+    public String describeWithoutCount(Messages messages) {
         return messages.text("those." + cause.key) + " " + advice(messages);
     }
 
-    public static String sentences(List<Diagnosis> diagnoses, Messages messages) {
-        return diagnoses.stream()
-                .map(diagnosis -> diagnosis.sentences(messages))
-                .collect(Collectors.joining(" "));
+    public static String describe(List<Diagnosis> diagnoses, Messages messages) {
+        return diagnoses.stream().map(diagnosis -> diagnosis.describe(messages)).collect(Collectors.joining(" "));
     }
 
     /** Returns the JSON fields of each diagnosis. */
@@ -100,7 +102,7 @@ public record Diagnosis(AnomalyCause cause, long records) {
     private EventFields fields(Messages messages) {
         return new EventFields()
                 .with("cause", cause.key)
-                .with("of", cause.of.field())
+                .with("of", cause.anomaly.field())
                 .with("records", records)
                 .with("reason", explanation(messages))
                 .with("advice", advice(messages));

@@ -1,7 +1,5 @@
 package scripts.lib.checks.delivery;
 
-import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.core.events.FaultEvent;
 import java.io.*;
 import java.time.Instant;
 import java.util.*;
@@ -11,6 +9,8 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.core.events.FaultEvent;
+import scripts.lib.core.events.RestoredEvent;
 
 /**
  * A fault of the run's events, in milliseconds since 1970.
@@ -95,7 +95,7 @@ record FaultWindow(int node, String mode, long at, long until) {
             try (InputStream in = TextFile.open(file)) {
                 new EventReader(reader::accept, damage -> reader.damaged++).readAll(in);
             } catch (IOException e) {
-                String why = Cli.printable(TextFile.reason(e));
+                String why = Cli.printable(TextFile.describeError(e));
                 throw new Cli.Exit(2, "Cannot read --events-from " + Cli.printable(file) + ": " + why + ".");
             }
             if (reader.damaged > 0) damaged.accept(reader.damaged);
@@ -116,7 +116,11 @@ record FaultWindow(int node, String mode, long at, long until) {
             switch (event.type()) {
                 case "fault" -> {
                     FaultEvent fault = FaultEvent.from(event);
-                    begins(new FaultWindow(fault.node(), String.valueOf(fault.mode()), fault.at().toEpochMilli(), Long.MAX_VALUE));
+                    begins(new FaultWindow(
+                            fault.node(),
+                            String.valueOf(fault.mode()),
+                            fault.at().toEpochMilli(),
+                            Long.MAX_VALUE));
                 }
                 case "restored" -> {
                     RestoredEvent restored = RestoredEvent.from(event);

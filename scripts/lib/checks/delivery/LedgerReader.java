@@ -54,8 +54,7 @@ public final class LedgerReader {
         private void end(Map<String, Object> line) {
             sent = number(line, "sent");
             if (line.get("topicId") instanceof String id) ledger.topicId = id;
-            if (ledger.witnessed != null)
-                ledger.witnessed.unansweredAtEnd = Math.max(0, number(line, "unansweredAtEnd"));
+            if (ledger.witnessed != null) ledger.witnessed.pendingAtExit = Math.max(0, number(line, "unansweredAtEnd"));
         }
     }
 
@@ -178,9 +177,10 @@ public final class LedgerReader {
         if (entry.containsKey("end")) {
             producer.end(entry);
         } else if (producer.ledger.witnessed != null) {
-            Optional<WitnessedLine> line = WitnessedLine.of(entry);
+            Optional<WitnessedLine> line = WitnessedLine.parse(entry);
             line.ifPresent(outcomes -> outcomes.addTo(producer.ledger));
-            producer.outcomes += line.map(outcomes -> outcomes.records().length).orElse(0);
+            producer.outcomes +=
+                    line.map(outcomes -> outcomes.checksums().length).orElse(0);
             if (line.isEmpty()) damaged++;
         } else if (outcome(entry, producer.ledger)) {
             producer.outcomes++;
@@ -280,7 +280,7 @@ public final class LedgerReader {
     private static void delete(Map<String, Object> line, ProducerLedger ledger) {
         boolean isSame = ledger.topicId == null || ledger.topicId.equals(line.getOrDefault("topicId", ledger.topicId));
         if (ledger.topic.equals(line.get("topic")) && isSame)
-            ledger.witnessed.delete((int) number(line, "partition"), number(line, "deleted"));
+            ledger.witnessed.recordDeletion((int) number(line, "partition"), number(line, "deleted"));
     }
 
     /** Returns what a ledger lacks; null: nothing. */

@@ -260,7 +260,7 @@ public final class LoadChecker extends LogCheck {
                 topic,
                 List.copyOf(runs),
                 new LoadVerdict.Counts(acknowledged, found, failed, unresolved, read, gaps),
-                Diagnosis.ofLoss(lost, acks, mayAllHaveLostPower));
+                Diagnosis.diagnoseLoss(lost, acks, mayAllHaveLostPower));
     }
 
     private String gapsInWords() {

@@ -24,7 +24,7 @@ public final class LoadLedger {
 
     /** Adds what a file says to the checks of its topics. Ledgers may have been joined in it, as by cat. */
     public static void read(File file, Map<String, LoadChecker> checkers) throws IOException {
-        try (BufferedReader in = TextFile.lines(LedgerReader.open(file))) {
+        try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
             String head = in.readLine();
             while (head != null && head.isBlank()) head = in.readLine();
             LoadLedger ledger = begin(file, head == null ? Map.of() : LedgerReader.parse(head), checkers);

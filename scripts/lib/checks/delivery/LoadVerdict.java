@@ -46,7 +46,7 @@ public record LoadVerdict(
 
     @Override
     public String explanation(Anomaly kind) {
-        return Diagnosis.sentences(reasons, Diagnosis.ENGLISH);
+        return Diagnosis.describe(reasons, Diagnosis.ENGLISH);
     }
 
     @Override

@@ -229,7 +229,7 @@ final class ProducerCheck {
         Anomaly what = isElsewhere(seq) ? Anomaly.INCONSISTENT : anomaly;
         if (what == Anomaly.LOST && atOther.get(seq)) {
             overwritten++;
-            if (ledger.witnessed != null && ledger.witnessed.withReusedNumber.get(seq)) withReusedNumber++;
+            if (ledger.witnessed != null && ledger.witnessed.withReusedSequence.get(seq)) withReusedNumber++;
         }
         found(what, seq, partition, ack.offset());
     }
@@ -237,7 +237,7 @@ final class ProducerCheck {
     /** Returns how many records were answered with an error at last, and are not in the log. */
     long refusedAndAbsent() {
         if (ledger.witnessed == null) return 0;
-        BitSet refused = (BitSet) ledger.witnessed.refusedLast.clone();
+        BitSet refused = (BitSet) ledger.witnessed.endedWithAmbiguousError.clone();
         refused.andNot(ledger.acknowledged);
         refused.andNot(read);
         return refused.cardinality();

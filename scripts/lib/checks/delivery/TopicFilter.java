@@ -1,6 +1,9 @@
 package scripts.lib.checks.delivery;
 
-import java.util.*;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 
@@ -15,11 +18,11 @@ public final class TopicFilter {
     Set<String> topics = new LinkedHashSet<>();
 
     /** Returns the topics that the user specified. An empty set selects all topics. */
-    public Set<String> named() {
+    public Set<String> explicitTopics() {
         return topics;
     }
 
-    boolean include(String topic) {
+    boolean includes(String topic) {
         return topics.isEmpty() || topics.contains(topic);
     }
 
@@ -39,7 +42,7 @@ public final class TopicFilter {
     }
 
     /** Returns the option as command-line text with a trailing space, or an empty string if it wasn't given. */
-    public String typed() {
+    public String toArguments() {
         return topics.isEmpty() ? "" : "--topic " + String.join(",", topics) + " ";
     }
 }

@@ -1,6 +1,10 @@
 package scripts.lib.checks.delivery;
 
-import java.util.*;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Messages;
@@ -12,7 +16,7 @@ import scripts.lib.core.events.EventFields;
  *
  * @param autoCreatedTopic the topic's name, if a client's Metadata request created the topic
  */
-record WitnessedClients(List<Evidence> producers, Optional<String> madeTopic) {
+record WitnessedClients(List<Evidence> producers, Optional<String> autoCreatedTopic) {
     static WitnessedClients of(String topic, List<ProducerCheck> producers) {
         boolean wasAutoCreated = producers.stream().anyMatch(producer -> producer.ledger.isTopicMadeByAsking);
         return new WitnessedClients(
@@ -23,7 +27,7 @@ record WitnessedClients(List<Evidence> producers, Optional<String> madeTopic) {
     private static Evidence collectEvidence(ProducerCheck producer) {
         ProducerLedger.Counts counts = producer.counts();
         WitnessedRecords witnessed = producer.ledger.witnessed;
-        long pendingAtExit = witnessed == null ? 0 : witnessed.unansweredAtEnd;
+        long pendingAtExit = witnessed == null ? 0 : witnessed.pendingAtExit;
         long aborted = witnessed == null ? 0 : producer.ledger.onlyFailed(witnessed.aborted);
         long rejected = counts.failed() - aborted + producer.refusedAndAbsent();
 
@@ -39,22 +43,22 @@ record WitnessedClients(List<Evidence> producers, Optional<String> madeTopic) {
     /** Returns a copy that records a simultaneous power cut of at least min.insync.replicas nodes. */
     WitnessedClients afterPowerCut() {
         return new WitnessedClients(
-                producers.stream().map(Evidence::afterPowerCut).toList(), madeTopic);
+                producers.stream().map(Evidence::afterPowerCut).toList(), autoCreatedTopic);
     }
 
-    List<Diagnosis> reasons() {
+    List<Diagnosis> diagnoses() {
         return Diagnosis.diagnose(producers);
     }
 
     /** Returns the known client settings, without duplicates. */
-    List<ClientSettings> all() {
+    List<ClientSettings> settings() {
         return distinctSettings(producers.stream()).toList();
     }
 
     /** Returns the weakest acks setting among the clients that lost records, or among all clients if none did. */
     Optional<String> acks() {
         Stream<Evidence> producersWithLoss = producers.stream().filter(producer -> producer.has(Anomaly.LOST));
-        return weakestAcks(distinctSettings(producersWithLoss)).or(() -> weakestAcks(all().stream()));
+        return weakestAcks(distinctSettings(producersWithLoss)).or(() -> weakestAcks(settings().stream()));
     }
 
     /** Returns warnings about unacknowledged records. They don't fail the check, but the user may still need them. */
@@ -79,17 +83,17 @@ record WitnessedClients(List<Evidence> producers, Optional<String> madeTopic) {
                 .toList();
     }
 
-    boolean writeWithAcks1() {
-        return all().stream().anyMatch(client -> client.acks().equals("1"));
+    boolean anyUsesAcks1() {
+        return settings().stream().anyMatch(client -> client.acks().equals("1"));
     }
 
     List<EventFields> fields() {
-        return all().stream().map(ClientSettings::fields).toList();
+        return settings().stream().map(ClientSettings::fields).toList();
     }
 
     /** Describes the clients' settings in one sentence. Returns empty if no settings are known. */
-    Optional<String> inWords() {
-        List<ClientSettings> clients = all();
+    Optional<String> describe() {
+        List<ClientSettings> clients = settings();
         if (clients.isEmpty()) {
             return Optional.empty();
         }

@@ -1,7 +1,9 @@
 package scripts.lib.checks.delivery;
 
 import java.nio.ByteBuffer;
-import java.util.*;
+import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * One line of a witness ledger, which gives the outcome of records with consecutive sequence numbers.
@@ -19,7 +21,7 @@ record WitnessedLine(
         long timeMicros,
         Outcome outcome,
         boolean hasReusedSequence,
-        long[] records) {
+        long[] checksums) {
     private static final long NO_OFFSET = -1;
     private static final long MICROS_PER_MS = 1000;
 
@@ -46,7 +48,7 @@ record WitnessedLine(
     }
 
     /** Parses the fields of a line. Returns empty if the line is malformed. */
-    static Optional<WitnessedLine> of(Map<String, Object> line) {
+    static Optional<WitnessedLine> parse(Map<String, Object> line) {
         if (!hasRequiredFields(line)) {
             return Optional.empty();
         }
@@ -87,13 +89,13 @@ record WitnessedLine(
         boolean isAcknowledged = firstOffset >= 0;
         boolean hasFailed = outcome == Outcome.REJECTED || outcome == Outcome.ABORTED;
 
-        for (int i = 0; i < records.length; i++) {
+        for (int i = 0; i < checksums.length; i++) {
             int seq = firstSeq + i;
-            witnessed.add(seq, records[i]);
+            witnessed.add(seq, checksums[i]);
             if (hasReusedSequence) {
-                witnessed.withReusedNumber.set(seq);
+                witnessed.withReusedSequence.set(seq);
             }
-            witnessed.refusedLast.set(seq, outcome == Outcome.AMBIGUOUS_ERROR);
+            witnessed.endedWithAmbiguousError.set(seq, outcome == Outcome.AMBIGUOUS_ERROR);
             if (outcome == Outcome.ABORTED) {
                 witnessed.aborted.set(seq);
             }

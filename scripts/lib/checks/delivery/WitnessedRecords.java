@@ -1,6 +1,11 @@
 package scripts.lib.checks.delivery;
 
-import java.util.*;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
 import scripts.lib.core.util.Checksum;
 
 /**
@@ -29,16 +34,16 @@ final class WitnessedRecords {
     private final Map<Long, Set<Integer>> rejected = new HashMap<>();
 
     /** The records in batches whose producer sequence the client had already used for other records. */
-    final BitSet withReusedNumber = new BitSet();
+    final BitSet withReusedSequence = new BitSet();
 
     /** The records whose transaction was aborted, either by the program or because another producer fenced it. */
     final BitSet aborted = new BitSet();
 
     /** The records whose last response was an error that leaves open whether the broker wrote them. */
-    final BitSet refusedLast = new BitSet();
+    final BitSet endedWithAmbiguousError = new BitSet();
 
     /** The number of records that were still waiting for a response when the client disconnected. */
-    long unansweredAtEnd;
+    long pendingAtExit;
 
     /** The offset before which a client deleted the records with a DeleteRecords request, by partition. */
     private final Map<Integer, Long> deletedBefore = new HashMap<>();
@@ -53,8 +58,8 @@ final class WitnessedRecords {
     /** Combines the checksums of a record's key and value in the same way as the ledger does. */
     long checksum(long keyChecksum, long valueChecksum) {
         return usesLegacyChecksums
-                ? Checksum.inHalves(keyChecksum, valueChecksum)
-                : Checksum.of(keyChecksum, valueChecksum);
+                ? Checksum.combineLegacy(keyChecksum, valueChecksum)
+                : Checksum.combine(keyChecksum, valueChecksum);
     }
 
     long checksumOf(int seq) {
@@ -79,7 +84,7 @@ final class WitnessedRecords {
     }
 
     /** Records that a client deleted the partition's records before the offset. */
-    void delete(int partition, long beforeOffset) {
+    void recordDeletion(int partition, long beforeOffset) {
         deletedBefore.merge(partition, beforeOffset, Math::max);
     }
 
@@ -96,7 +101,7 @@ final class WitnessedRecords {
      * Returns the number of the record that was acknowledged at this offset with this checksum, or -1. Within a
      * partition, calls must come in offset order.
      */
-    int acknowledged(int partition, Acknowledgements acknowledgements, long offset, long checksum) {
+    int findAcknowledged(int partition, Acknowledgements acknowledgements, long offset, long checksum) {
         Acknowledgements.Cursor ack = cursors.computeIfAbsent(partition, p -> acknowledgements.cursor());
         while (ack.offset() < offset) {
             ack.advance();
@@ -117,13 +122,13 @@ final class WitnessedRecords {
      * @param wasRejected true to search the rejected records, which shouldn't be in the log; false to search the
      *     indeterminate records, which may be in the log more than once
      */
-    int mayBeHere(int partition, long checksum, boolean wasRejected) {
+    int findUnacknowledged(int partition, long checksum, boolean wasRejected) {
         Set<Integer> candidates = candidates(partition, checksum, wasRejected);
         return candidates == null ? NO_MATCH : candidates.iterator().next();
     }
 
     /** Moves a matched record behind all equal records, so that the next copy in the log matches a different one. */
-    void isHere(int partition, int seq, boolean wasRejected) {
+    void markMatched(int partition, int seq, boolean wasRejected) {
         Set<Integer> candidates = candidates(partition, checksumsBySeq[seq], wasRejected);
         candidates.remove(seq);
         candidates.add(seq);

@@ -1,7 +1,11 @@
 package scripts.lib.checks.log;
 
-import java.util.*;
-import org.apache.kafka.clients.admin.*;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;

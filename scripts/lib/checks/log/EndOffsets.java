@@ -1,6 +1,9 @@
 package scripts.lib.checks.log;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -11,7 +14,7 @@ import scripts.lib.core.cli.Cli;
 
 /** A snapshot of the end offsets of all non-internal topics. It omits partitions whose leader didn't respond. */
 public record EndOffsets(Map<TopicPartition, Long> offsets) {
-    public static EndOffsets now(Cli.Common common) throws Exception {
+    public static EndOffsets fetch(Cli.Common common) throws Exception {
         try (Admin admin = common.admin()) {
             Set<String> names = admin.listTopics().names().get();
             Map<String, TopicDescription> topics =

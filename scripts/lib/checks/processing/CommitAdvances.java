@@ -1,6 +1,7 @@
 package scripts.lib.checks.processing;
 
-import java.util.*;
+import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * The commits that advanced a partition's offset beyond all earlier commits. A group may commit after every record, so
@@ -35,7 +36,7 @@ final class CommitAdvances {
     }
 
     /** Returns the ledger line of the first commit past the offset. */
-    Optional<ProcessedRange.Line> past(long offset) {
+    Optional<ProcessedRange.Line> firstCommitPast(long offset) {
         int searchResult = Arrays.binarySearch(offsets, 0, count, offset + 1);
         int index = searchResult < 0 ? -searchResult - 1 : searchResult;
         if (index == count) {

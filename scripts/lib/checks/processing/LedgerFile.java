@@ -25,10 +25,10 @@ final class LedgerFile implements Closeable {
     LedgerFile(File file) throws IOException {
         this.file = file;
         try {
-            in = TextFile.lines(file);
+            in = TextFile.newReader(file);
             advance();
         } catch (IOException e) {
-            throw new Cli.Exit(2, "Cannot read the ledger: " + file + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(2, "Cannot read the ledger: " + file + ": " + TextFile.describeError(e) + ".");
         }
         TextFile.requireUtf8(file, "" + next);
         if (next == null || !isHead()) {

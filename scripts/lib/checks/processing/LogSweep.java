@@ -95,7 +95,7 @@ final class LogSweep {
         }
 
         boolean isInLog() {
-            return records == span.records() && hash == span.hash();
+            return records == span.recordCount() && hash == span.hash();
         }
 
         PartitionHistory.Finding finding(ProcessingAnomaly anomaly, long records) {
@@ -162,7 +162,7 @@ final class LogSweep {
     private void passed(Passage passage, boolean isCut) {
         if (!passage.isInLog() && passage.span.first() >= logStart) {
             passage.isBroken = true;
-            long missing = passage.span.records() - passage.records - passage.replaced;
+            long missing = passage.span.recordCount() - passage.records - passage.replaced;
             passage.cut = isCut ? missing : 0;
             // What has no record took its offset, and the epoch of that is not known before a record follows.
             passage.isUnproven = isAtEnd && !isCut && !isCompacted && missing > 0 && passage.span.last() > lastOffset;
@@ -220,7 +220,7 @@ final class LogSweep {
             if (records > 0) {
                 findings.add(passage.finding(ProcessingAnomaly.LOST_SINCE, records));
             } else if (!passage.isSuperseded && !passage.isUnproven) {
-                findings.add(passage.finding(ProcessingAnomaly.PHANTOM, passage.span.records()));
+                findings.add(passage.finding(ProcessingAnomaly.PHANTOM, passage.span.recordCount()));
             }
         }
         return findings;

@@ -141,7 +141,7 @@ final class PartitionHistory {
     }
 
     private void found(ProcessingAnomaly anomaly, ProcessedRange.Span span, long before, String members) {
-        findings.add(new Finding(anomaly, span.first(), before, latestEpoch, span.records(), members));
+        findings.add(new Finding(anomaly, span.first(), before, latestEpoch, span.recordCount(), members));
     }
 
     void committed(Commit commit) {
@@ -188,7 +188,7 @@ final class PartitionHistory {
     boolean isCommittedBefore(long offset, ProcessedRange range) {
         if (offset < newer.getOrDefault(range.line().number(), -1L)) return false;
         return Optional.ofNullable(advances.floorEntry(offset))
-                .flatMap(since -> since.getValue().past(offset))
+                .flatMap(since -> since.getValue().firstCommitPast(offset))
                 .filter(line -> line.isBefore(range.line()) && isOrderKnown(line, range.line()))
                 .isPresent();
     }

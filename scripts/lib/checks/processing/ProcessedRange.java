@@ -20,7 +20,7 @@ record ProcessedRange(String member, Line line, Span span, String batch) {
      * @param hash a hash of the records' keys and timestamps
      */
     record Span(long first, long last, int epoch, long hash) {
-        long records() {
+        long recordCount() {
             return last - first + 1;
         }
 

@@ -1,6 +1,11 @@
 package scripts.lib.checks.processing;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.PriorityQueue;
 import java.util.function.Predicate;
 
 /**
@@ -23,7 +28,7 @@ final class ProcessedRanges {
 
         boolean canAppend(ProcessedRange range) {
             ProcessedRange.Span span = range.span();
-            return span.records() == 1
+            return span.recordCount() == 1
                     && span.first() == first.span().last() + tailLength + 1
                     && span.epoch() == first.span().epoch()
                     && range.member().equals(first.member())

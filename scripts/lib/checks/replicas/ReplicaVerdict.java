@@ -69,8 +69,8 @@ public final class ReplicaVerdict {
 
     /** Adds whether all replicas are the same. */
     public void addTo(JUnitReport junit) {
-        if (result() == Verdict.Result.INCOMPLETE) junit.unknown(QUESTION, sentence());
-        else junit.answer(QUESTION, isDamaged() ? sentence() : null);
+        if (result() == Verdict.Result.INCOMPLETE) junit.addError(QUESTION, sentence());
+        else junit.addResult(QUESTION, isDamaged() ? sentence() : null);
     }
 
     /** Returns what is printed: each difference, and the verdict. */

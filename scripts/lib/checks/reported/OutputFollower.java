@@ -1,6 +1,9 @@
 package scripts.lib.checks.reported;
 
-import java.io.*;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +34,7 @@ public final class OutputFollower {
     }
 
     /** Follows the lines that are appended to the log file from now on. The file doesn't have to exist yet. */
-    public void follow(Path log) throws IOException {
+    public void followLog(Path log) throws IOException {
         long startPosition = Files.exists(log) ? Files.size(log) : 0;
         startReader(new GrowingFileStream(log, startPosition), OutputStream.nullOutputStream());
     }
@@ -58,7 +61,7 @@ public final class OutputFollower {
      *
      * @param timeoutMs limits the wait for each stream, because a leftover child process may keep printing forever
      */
-    public void end(long timeoutMs) throws InterruptedException {
+    public void finish(long timeoutMs) throws InterruptedException {
         hasProgramExited = true;
         for (Thread reader : readers) {
             reader.join(timeoutMs);
@@ -66,7 +69,7 @@ public final class OutputFollower {
     }
 
     /** Records that several processes write to the output. Any one of them may have buffered lines and lost them. */
-    public void noteSeveralWriters() {
+    public void recordSeveralWriters() {
         hasSeveralWriters = true;
     }
 
@@ -81,7 +84,7 @@ public final class OutputFollower {
     }
 
     /** Returns true if more than one process may print. A parent, such as a shell, is assumed only to wait. */
-    public static boolean areSeveral(Stream<ProcessHandle> processes) {
+    public static boolean maySeveralPrint(Stream<ProcessHandle> processes) {
         long leafProcesses = processes
                 .filter(process -> process.children().findAny().isEmpty())
                 .count();
@@ -104,7 +107,7 @@ public final class OutputFollower {
 
             if (System.nanoTime() - lastCountNanos > PROCESS_COUNT_INTERVAL_NANOS) {
                 lastCountNanos = System.nanoTime();
-                hasSeveralWriters |= areSeveral(program.descendants());
+                hasSeveralWriters |= maySeveralPrint(program.descendants());
             }
             return bytesRead;
         }

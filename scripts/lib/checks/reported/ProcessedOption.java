@@ -20,7 +20,7 @@ public final class ProcessedOption {
     }
 
     /** Creates a new collector for the reported IDs. Returns empty if the option wasn't given. */
-    public Optional<ReportedRecords> said() {
+    public Optional<ReportedRecords> newCollector() {
         return Optional.ofNullable(pattern).map(given -> new ReportedRecords("--processed", given));
     }
 }

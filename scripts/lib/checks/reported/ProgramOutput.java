@@ -1,9 +1,13 @@
 package scripts.lib.checks.reported;
 
-import java.io.*;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.Arrays;
+import java.util.List;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 
@@ -61,10 +65,10 @@ public final class ProgramOutput {
 
     /** Reads a finished log file, or stdin if the file's name is "-". */
     public static void readLog(File log, ReportedRecords reported) {
-        try (InputStream in = log.getPath().equals("-") ? TextFile.plain(System.in) : TextFile.open(log)) {
+        try (InputStream in = log.getPath().equals("-") ? TextFile.decode(System.in) : TextFile.open(log)) {
             readRecorded(in, reported);
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(log) + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(log) + ": " + TextFile.describeError(e) + ".");
         }
     }
 

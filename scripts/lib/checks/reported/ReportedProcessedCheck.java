@@ -1,6 +1,11 @@
 package scripts.lib.checks.reported;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TolerantTopicReader;
@@ -26,7 +31,7 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
      *
      * @param whyLinesMayBeLost why the program's output may be incomplete, or null if it is known to be complete
      */
-    public static List<ReportedVerdict> of(
+    public static List<ReportedVerdict> run(
             Cli.Common common,
             ReportedRecords reported,
             RecordId recordId,

@@ -1,6 +1,8 @@
 package scripts.lib.checks.reported;
 
-import java.util.*;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.Cli;
@@ -101,7 +103,7 @@ public final class ReportedRecords {
     }
 
     /** Returns the time of each ID's first report in epoch milliseconds, in the order of those reports. */
-    public synchronized Map<String, Long> times() {
+    public synchronized Map<String, Long> firstReportTimesMs() {
         Map<String, Long> timesById = new LinkedHashMap<>();
         recordsById.values().forEach(record -> timesById.put(record.id, record.firstReportedAtMs));
         return timesById;

@@ -1,8 +1,12 @@
 package scripts.lib.checks.reported;
 
-import java.io.*;
+import java.io.File;
+import java.io.OutputStream;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,13 +43,13 @@ public final class ReportedRecordsOptions {
         if (storedOptions.stored != null) {
             stored = new ReportedRecords("--stored", storedOptions.stored);
         }
-        processed = processedOption.said().orElse(null);
+        processed = processedOption.newCollector().orElse(null);
 
-        storedOptions.requireUsable(isAsked());
-        if (log != null && !isAsked()) {
+        storedOptions.requireUsable(isRequested());
+        if (log != null && !isRequested()) {
             throw new Cli.Exit(Cli.USAGE, "--log is where the lines of --stored or --processed are: add one of them.");
         }
-        if (log == null && isAsked() && !canCaptureOutput) {
+        if (log == null && isRequested() && !canCaptureOutput) {
             throw new Cli.Exit(Cli.USAGE, "--listen needs --log FILE: where the program writes those lines.");
         }
 
@@ -54,39 +58,39 @@ public final class ReportedRecordsOptions {
     }
 
     /** Returns true if --stored or --processed was given. */
-    public boolean isAsked() {
+    public boolean isRequested() {
         return stored != null || processed != null;
     }
 
     /** Records the current end of all topics and of the program's log file. Call this before the program starts. */
-    public void begin(Cli.Common common) throws Exception {
+    public void start(Cli.Common common) throws Exception {
         if (stored != null) {
-            endOffsetsAtStart = EndOffsets.now(common);
+            endOffsetsAtStart = EndOffsets.fetch(common);
         }
         if (log != null) {
-            follower.follow(log);
+            follower.followLog(log);
         }
     }
 
     /** Returns true if the reports come from the program's stdout and stderr instead of a log file. */
-    public boolean hearsOutput() {
-        return isAsked() && log == null;
+    public boolean readsOutput() {
+        return isRequested() && log == null;
     }
 
     /** Pipes the program's output to this process, and stops Python from buffering output that isn't a terminal. */
-    public void prepare(ProcessBuilder program) {
+    public void captureOutput(ProcessBuilder program) {
         program.redirectOutput(ProcessBuilder.Redirect.PIPE).redirectError(ProcessBuilder.Redirect.PIPE);
         program.environment().putIfAbsent("PYTHONUNBUFFERED", "1");
     }
 
     /** Follows the program's stdout and stderr, and copies them to the given streams. */
-    public void hear(Process program, OutputStream out, OutputStream err) {
+    public void followOutput(Process program, OutputStream out, OutputStream err) {
         follower.followOutput(program, out, err);
     }
 
     /** Reads the remaining output after the program has exited. */
-    public void end(Cli.Common common) throws InterruptedException {
-        follower.end(common.timeout.toMillis());
+    public void finish(Cli.Common common) throws InterruptedException {
+        follower.finish(common.timeout.toMillis());
     }
 
     public boolean hasReportedStoredRecords() {
@@ -100,17 +104,17 @@ public final class ReportedRecordsOptions {
      */
     public List<ReportedVerdict> check(Cli.Common common, Set<String> writtenTopics, File ledger, TopicFilter filter)
             throws Exception {
-        RecordId recordId = storedOptions.id();
+        RecordId recordId = storedOptions.recordId();
         List<ReportedVerdict> verdicts = new ArrayList<>();
         if (stored != null) {
             Set<String> topics = topicsToSearch(common, writtenTopics, filter);
-            verdicts.add(ReportedStoredCheck.of(common, stored, recordId, topics, endOffsetsAtStart.offsets()));
+            verdicts.add(ReportedStoredCheck.run(common, stored, recordId, topics, endOffsetsAtStart.offsets()));
         }
 
         if (processed != null) {
             List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger), filter);
             verdicts.addAll(
-                    ReportedProcessedCheck.of(common, processed, recordId, commits, follower.whyLinesMayBeLost()));
+                    ReportedProcessedCheck.run(common, processed, recordId, commits, follower.whyLinesMayBeLost()));
         }
         return verdicts;
     }
@@ -121,9 +125,9 @@ public final class ReportedRecordsOptions {
         if (!writtenTopics.isEmpty()) {
             return writtenTopics;
         }
-        if (!filter.named().isEmpty()) {
-            return filter.named();
+        if (!filter.explicitTopics().isEmpty()) {
+            return filter.explicitTopics();
         }
-        return EndOffsets.now(common).topicsGrownSince(endOffsetsAtStart);
+        return EndOffsets.fetch(common).topicsGrownSince(endOffsetsAtStart);
     }
 }

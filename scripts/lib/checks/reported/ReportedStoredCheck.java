@@ -1,6 +1,11 @@
 package scripts.lib.checks.reported;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.log.TolerantTopicReader;
@@ -18,7 +23,7 @@ import scripts.lib.core.cli.Cli;
  */
 public final class ReportedStoredCheck {
     /** Receives every record in the log that has an ID. Within a partition, the records arrive in offset order. */
-    public interface Reading {
+    public interface RecordIdListener {
         void record(int partition, String id);
     }
 
@@ -26,7 +31,7 @@ public final class ReportedStoredCheck {
     private final RecordId recordId;
     private final Map<TopicPartition, Long> startOffsets;
     private final ReportedRecordsCheck.Reader reader;
-    private final Reading listener;
+    private final RecordIdListener listener;
     private final Findings<ReportedAnomaly> findings =
             new Findings<>(EnumSet.of(ReportedAnomaly.NOT_STORED, ReportedAnomaly.MORE_OFTEN));
     private final Set<String> incompleteReasons = new LinkedHashSet<>();
@@ -49,7 +54,7 @@ public final class ReportedStoredCheck {
             RecordId recordId,
             Map<TopicPartition, Long> startOffsets,
             ReportedRecordsCheck.Reader reader,
-            Reading listener) {
+            RecordIdListener listener) {
         this.reported = reported;
         this.recordId = recordId;
         this.startOffsets = startOffsets;
@@ -62,7 +67,7 @@ public final class ReportedStoredCheck {
      *
      * @param startOffsets the end offsets before the program started; other partitions are read from the beginning
      */
-    public static ReportedVerdict of(
+    public static ReportedVerdict run(
             Cli.Common common,
             ReportedRecords reported,
             RecordId recordId,
@@ -76,8 +81,8 @@ public final class ReportedStoredCheck {
     }
 
     /** Checks a topic that was empty at the start and that only the program wrote to. It doesn't emit the verdict. */
-    public static ReportedVerdict of(
-            Cli.Common common, ReportedRecords reported, RecordId recordId, String topic, Reading listener)
+    public static ReportedVerdict run(
+            Cli.Common common, ReportedRecords reported, RecordId recordId, String topic, RecordIdListener listener)
             throws Exception {
         ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
         return new ReportedStoredCheck(reported, recordId, Map.of(), reader, listener).check(Set.of(topic));

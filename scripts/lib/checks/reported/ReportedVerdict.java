@@ -1,6 +1,7 @@
 package scripts.lib.checks.reported;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -11,7 +12,7 @@ import scripts.lib.core.events.EventFields;
  * @param group the group that committed the records, or null for a check of stored records
  * @param reportedCount the number of distinct IDs that the program reported
  */
-public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String topic, String group, long said)
+public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String topic, String group, long reportedCount)
         implements Verdict<ReportedAnomaly> {
     @Override
     public EventFields fields() {
@@ -19,7 +20,7 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         if (group != null) {
             fields.with("group", group);
         }
-        return fields.with("said", said)
+        return fields.with("said", reportedCount)
                 .withCounts(outcome.findings().counts(), ReportedAnomaly::field)
                 .with("incomplete", incomplete())
                 .with("examples", outcome.findings().examples());
@@ -49,7 +50,7 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         long missing = count(ReportedAnomaly.NOT_STORED);
         long extraCopies = count(ReportedAnomaly.MORE_OFTEN);
 
-        String summary = "records said to be stored: " + said;
+        String summary = "records said to be stored: " + reportedCount;
         if (missing > 0) {
             summary += "; not in " + topics + ": " + missing;
         } else if (outcome.result() == Result.PASS) {
@@ -62,7 +63,7 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         long missing = count(ReportedAnomaly.NOT_PROCESSED);
         long extraReports = count(ReportedAnomaly.PROCESSED_TWICE);
 
-        String summary = "records of " + topic + " said to be processed: " + said;
+        String summary = "records of " + topic + " said to be processed: " + reportedCount;
         if (missing > 0) {
             summary += "; others that group " + group + " committed: " + missing;
         } else if (outcome.result() == Result.PASS) {

@@ -42,7 +42,7 @@ public final class StoredOptions {
         }
     }
 
-    public RecordId id() {
+    public RecordId recordId() {
         return new RecordId(idInValue);
     }
 }

@@ -27,7 +27,8 @@ public record TopicVerdict(
     public static List<JUnitReport.TestCase> questions(String check, Collection<String> topics) {
         return topics.stream()
                 .flatMap(topic ->
-                        JUnitReport.questions(JUnitReport.subject(check, topic), EnumSet.allOf(Finding.class)).stream())
+                        JUnitReport.testCases(JUnitReport.classNameFor(check, topic), EnumSet.allOf(Finding.class))
+                                .stream())
                 .toList();
     }
 

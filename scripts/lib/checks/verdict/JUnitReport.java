@@ -1,11 +1,20 @@
 package scripts.lib.checks.verdict;
 
-import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
-import javax.xml.stream.*;
+import javax.xml.stream.XMLOutputFactory;
+import javax.xml.stream.XMLStreamException;
+import javax.xml.stream.XMLStreamWriter;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
@@ -80,7 +89,7 @@ public final class JUnitReport {
     }
 
     /** Returns one test case for each kind of anomaly, and one for the completeness of the check. */
-    public static List<TestCase> questions(String className, Collection<? extends Findings.Kind> kinds) {
+    public static List<TestCase> testCases(String className, Collection<? extends Findings.Kind> kinds) {
         List<TestCase> cases = new ArrayList<>();
         for (Findings.Kind kind : kinds) {
             cases.add(new TestCase(className, kind.words()));
@@ -90,18 +99,18 @@ public final class JUnitReport {
     }
 
     /** Returns the JUnit class name for a check of a topic. CI servers show the check as the package. */
-    public static String subject(String check, String topic) {
+    public static String classNameFor(String check, String topic) {
         return check + "." + topic;
     }
 
     /** Runs a check and writes its verdicts. If the check throws, writes the error and rethrows it. */
-    public <V extends Verdict<?>> List<V> of(String check, Callable<List<V>> task) throws Exception {
-        return of(check, task, verdicts -> {
+    public <V extends Verdict<?>> List<V> run(String check, Callable<List<V>> task) throws Exception {
+        return run(check, task, verdicts -> {
             for (Verdict<?> verdict : verdicts) {
                 add(check, verdict);
             }
             if (verdicts.stream().anyMatch(verdict -> verdict.outcome().interrupted())) {
-                answerRest("interrupted");
+                markRemainingAsErrors("interrupted");
             }
         });
     }
@@ -111,16 +120,16 @@ public final class JUnitReport {
      *
      * @param resultHandler adds the check's result to this report
      */
-    public <T> T of(String check, Callable<T> task, Consumer<T> resultHandler) throws Exception {
+    public <T> T run(String check, Callable<T> task, Consumer<T> resultHandler) throws Exception {
         requireUsable();
 
         T result;
         try {
             result = task.call();
         } catch (Exception e) {
-            answerRest(Cli.reason(e));
+            markRemainingAsErrors(Cli.reason(e));
             if (results.isEmpty()) {
-                unknown(check, COMPLETENESS_TEST, Cli.reason(e));
+                addError(check, COMPLETENESS_TEST, Cli.reason(e));
             }
             write(check);
             throw e;
@@ -132,7 +141,7 @@ public final class JUnitReport {
     }
 
     /** Reports an error for every expected test case that has no result yet. */
-    public void answerRest(String reason) {
+    public void markRemainingAsErrors(String reason) {
         if (file == null) {
             return;
         }
@@ -151,7 +160,7 @@ public final class JUnitReport {
         Map<String, Object> fields = verdict.fields().asMap();
         String topic = String.valueOf(fields.getOrDefault("topic", ""));
         String groupSuffix = fields.containsKey("group") ? "." + fields.get("group") : "";
-        addAs(subject(check, topic) + groupSuffix, verdict);
+        addAs(classNameFor(check, topic) + groupSuffix, verdict);
     }
 
     /** Adds one result for each kind of anomaly, and one for the completeness of the check. */
@@ -170,17 +179,17 @@ public final class JUnitReport {
     }
 
     /** Adds a test case, which passes if the failure message is null and fails otherwise. */
-    public void answer(TestCase testCase, String failureMessage) {
+    public void addResult(TestCase testCase, String failureMessage) {
         mergeResult(testCase, failureMessage == null ? Status.PASSED : Status.FAILURE, failureMessage);
     }
 
     /** Adds a test case whose result couldn't be determined. */
-    public void unknown(TestCase testCase, String reason) {
+    public void addError(TestCase testCase, String reason) {
         mergeResult(testCase, Status.ERROR, reason);
     }
 
-    public void unknown(String className, String name, String reason) {
-        unknown(new TestCase(className, name), reason);
+    public void addError(String className, String name, String reason) {
+        addError(new TestCase(className, name), reason);
     }
 
     private void mergeResult(TestCase testCase, Status status, String message) {

@@ -1,6 +1,8 @@
 package scripts.lib.clients.group;
 
-import java.util.*;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
 
@@ -10,10 +12,10 @@ public sealed interface GroupEvent {
     Map<String, State> STATES = Map.of("start", State.START, "end", State.END, "killed", State.KILLED);
 
     /** Returns the event's timestamp. The member may have reported it later. */
-    long at();
+    long timeMicros();
 
     /** Returns the timestamp of the event's report. */
-    long reported();
+    long reportedMicros();
 
     /**
      * A member processed consecutive records from one partition.
@@ -21,14 +23,14 @@ public sealed interface GroupEvent {
      * @param sentMicros the timestamp of the first record
      * @param timeMicros the processing time of the first record
      */
-    record Processed(TopicPartition partition, Offsets offsets, long sent, long at, long reported)
+    record Processed(TopicPartition partition, Offsets offsets, long sentMicros, long timeMicros, long reportedMicros)
             implements GroupEvent {
         /** A member reports records about 50 ms after the first one. A much later report means that it was paused. */
         private static final long MAX_REPORT_DELAY_MICROS = 100_000;
 
         /** Estimates when the member finished processing the records. */
-        public long until() {
-            return Math.max(at, Math.min(reported, at + MAX_REPORT_DELAY_MICROS));
+        public long untilMicros() {
+            return Math.max(timeMicros, Math.min(reportedMicros, timeMicros + MAX_REPORT_DELAY_MICROS));
         }
     }
 
@@ -47,10 +49,10 @@ public sealed interface GroupEvent {
      *
      * @param partitions all partitions that the member owns after the change
      */
-    record Change(String member, State state, Set<Integer> partitions, long reported) implements GroupEvent {
+    record Change(String member, State state, Set<Integer> partitions, long reportedMicros) implements GroupEvent {
         @Override
-        public long at() {
-            return reported;
+        public long timeMicros() {
+            return reportedMicros;
         }
     }
 
@@ -62,10 +64,10 @@ public sealed interface GroupEvent {
     }
 
     /** A slow commit, or a later commit while the member still awaits a response after a slow one. */
-    record Commit(String member, long startMicros, boolean hasResponse, long reported) implements GroupEvent {
+    record Commit(String member, long startMicros, boolean hasResponse, long reportedMicros) implements GroupEvent {
         @Override
-        public long at() {
-            return reported;
+        public long timeMicros() {
+            return reportedMicros;
         }
     }
 

@@ -1,6 +1,17 @@
 package scripts.lib.clients.group;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -25,7 +36,7 @@ public final class GroupHistory {
      * @param member the owning member, or null if the partition is unassigned
      * @param isGroupActive whether the group was running. A stopped group isn't expected to own partitions.
      */
-    public record Owner(long from, String member, boolean isNeeded) {
+    public record Owner(long fromMicros, String member, boolean isGroupActive) {
         private static Owner unassigned(long fromMicros) {
             return new Owner(fromMicros, null, true);
         }
@@ -40,9 +51,9 @@ public final class GroupHistory {
      *
      * @param isStartup whether the group was waiting for its first complete assignment
      */
-    public record UnassignedPeriod(long from, long to, boolean isStart) {
-        public long length() {
-            return to - from;
+    public record UnassignedPeriod(long fromMicros, long toMicros, boolean isStartup) {
+        public long durationMicros() {
+            return toMicros - fromMicros;
         }
     }
 
@@ -53,18 +64,18 @@ public final class GroupHistory {
      * @param previousProcessedMicros when the previous records were processed, or 0 if there were none
      * @param endedBy the records that ended the wait by being processed for the first time
      */
-    public record Wait(long from, long previous, GroupEvent.Processed end) {
-        public long to() {
-            return end.at();
+    public record Wait(long fromMicros, long previousProcessedMicros, GroupEvent.Processed endedBy) {
+        public long toMicros() {
+            return endedBy.timeMicros();
         }
 
-        public long length() {
-            return to() - from;
+        public long durationMicros() {
+            return toMicros() - fromMicros;
         }
     }
 
     /** A period in which a member waited for the response to an offset commit. */
-    public record LateCommit(String member, long from, long to, boolean isAnswered) {}
+    public record LateCommit(String member, long fromMicros, long toMicros, boolean hasResponse) {}
 
     /** The group's progress in one partition. */
     private static final class Progress {
@@ -80,7 +91,7 @@ public final class GroupHistory {
         private void advance(GroupEvent.Processed processed) {
             nextOffset = processed.offsets().last() + 1;
             epoch = processed.offsets().epoch();
-            processedUntilMicros = Math.max(processedUntilMicros, processed.until());
+            processedUntilMicros = Math.max(processedUntilMicros, processed.untilMicros());
         }
 
         private void resetOffsets() {
@@ -145,7 +156,7 @@ public final class GroupHistory {
     }
 
     /** Returns, for each partition, when the group last processed new records. */
-    public synchronized Stream<Long> processedUntil() {
+    public synchronized Stream<Long> lastProcessedMicros() {
         List<Long> snapshot = progressByPartition.values().stream()
                 .map(progress -> progress.processedUntilMicros)
                 .toList();
@@ -160,33 +171,33 @@ public final class GroupHistory {
     }
 
     /** Returns the periods with unassigned partitions, except for a period that hasn't ended yet. */
-    public synchronized List<UnassignedPeriod> ownerless() {
+    public synchronized List<UnassignedPeriod> unassignedPeriods() {
         return List.copyOf(unassignedPeriods);
     }
 
     /** Returns the start of the current unassigned period. The result is empty if the group is starting or stopped. */
-    public synchronized Optional<Long> ownerlessSince() {
+    public synchronized Optional<Long> unassignedSinceMicros() {
         return isStarting || unassignedSinceMicros == UNSET ? Optional.empty() : Optional.of(unassignedSinceMicros);
     }
 
     /** Returns the end time of the last rebalance that ended in the given interval, or null if there is none. */
-    public synchronized Long completed(long afterMicros, long untilMicros) {
+    public synchronized Long lastRebalanceEndMicros(long afterMicros, long untilMicros) {
         Long endMicros = rebalanceEndsMicros.floor(untilMicros);
         return endMicros == null || endMicros <= afterMicros ? null : endMicros;
     }
 
     /** Returns when the group became fully assigned after its latest start, or 0 if the time is unknown. */
-    public synchronized long complete() {
+    public synchronized long fullyAssignedMicros() {
         return fullyAssignedMicros == UNSET ? 0 : fullyAssignedMicros;
     }
 
     /** Returns when the last member left, or null if the group didn't stop cleanly or is still running. */
-    public synchronized Long over() {
+    public synchronized Long stopMicros() {
         return stopMicros;
     }
 
     /** Returns true if each partition has exactly one owner and as many members as possible own a partition. */
-    synchronized boolean isShared(int memberCount) {
+    synchronized boolean isBalanced(int memberCount) {
         List<Integer> assigned =
                 partitionsByMember.values().stream().flatMap(Set::stream).toList();
         boolean hasOneOwnerEach =
@@ -195,14 +206,14 @@ public final class GroupHistory {
     }
 
     /** Returns the running members that don't own a partition. */
-    public synchronized Collection<String> idle() {
+    public synchronized Collection<String> idleMembers() {
         Set<String> idle = new TreeSet<>(runningMembers);
         idle.removeAll(partitionsByMember.keySet());
         return idle;
     }
 
     /** Describes the current assignment, as in {@code m-1: 0 1 2, m-2: 3 4}. */
-    synchronized String ownersNow() {
+    synchronized String describeAssignment() {
         StringJoiner description = new StringJoiner(", ");
         partitionsByMember.forEach((member, partitions) -> {
             String numbers = partitions.stream().sorted().map(String::valueOf).collect(Collectors.joining(" "));
@@ -230,13 +241,14 @@ public final class GroupHistory {
             return Optional.empty();
         }
         if (fullyAssignedMicros == UNSET) {
-            fullyAssignedMicros = processed.at();
+            fullyAssignedMicros = processed.timeMicros();
         }
 
         long groupReadyMicros = Math.max(progress.processedUntilMicros, fullyAssignedMicros);
-        long waitingSinceMicros = Math.max(processed.sent(), groupReadyMicros);
-        Wait wait = new Wait(Math.min(processed.at(), waitingSinceMicros), progress.processedUntilMicros, processed);
-        if (longestWait == null || wait.length() > longestWait.length()) {
+        long waitingSinceMicros = Math.max(processed.sentMicros(), groupReadyMicros);
+        Wait wait = new Wait(
+                Math.min(processed.timeMicros(), waitingSinceMicros), progress.processedUntilMicros, processed);
+        if (longestWait == null || wait.durationMicros() > longestWait.durationMicros()) {
             longestWait = wait;
         }
 
@@ -248,7 +260,7 @@ public final class GroupHistory {
     private void onCommit(GroupEvent.Commit commit) {
         long sinceMicros = pendingCommitStartsMicros.computeIfAbsent(commit.member(), member -> commit.startMicros());
         if (commit.hasResponse()) {
-            completedCommits.add(new LateCommit(commit.member(), sinceMicros, commit.at(), true));
+            completedCommits.add(new LateCommit(commit.member(), sinceMicros, commit.timeMicros(), true));
             pendingCommitStartsMicros.remove(commit.member());
         }
     }
@@ -273,7 +285,7 @@ public final class GroupHistory {
         updateAssignment(change);
 
         if (change.state() == GroupEvent.State.END && runningMembers.isEmpty()) {
-            onGroupStop(change.at());
+            onGroupStop(change.timeMicros());
         }
     }
 
@@ -287,7 +299,7 @@ public final class GroupHistory {
             return;
         }
 
-        startMicros = change.at();
+        startMicros = change.timeMicros();
         unassignedSinceMicros = startMicros;
         ownersByPartition.values().forEach(owners -> owners.add(Owner.unassigned(startMicros)));
     }
@@ -306,7 +318,7 @@ public final class GroupHistory {
             List<Owner> owners = ownersByPartition.get(partition);
             if (!change.partitions().contains(partition)
                     && member.equals(latest(owners).member())) {
-                owners.add(Owner.unassigned(change.at()));
+                owners.add(Owner.unassigned(change.timeMicros()));
             }
         }
 
@@ -315,9 +327,9 @@ public final class GroupHistory {
         gained.forEach(partition -> assign(partition, change));
 
         if (!gained.isEmpty() && isFullyAssigned()) {
-            rebalanceEndsMicros.add(change.at());
+            rebalanceEndsMicros.add(change.timeMicros());
         }
-        updateUnassignedPeriod(change.at());
+        updateUnassignedPeriod(change.timeMicros());
     }
 
     private void assign(int partition, GroupEvent.Change change) {
@@ -325,10 +337,10 @@ public final class GroupHistory {
         if (owners.isEmpty() && startMicros != UNSET) {
             owners.add(Owner.unassigned(startMicros));
         }
-        owners.add(new Owner(change.at(), change.member(), true));
+        owners.add(new Owner(change.timeMicros(), change.member(), true));
 
         if (partitionsAssignedSinceStart.add(partition)) {
-            fullyAssignedMicros = change.at();
+            fullyAssignedMicros = change.timeMicros();
         }
     }
 
@@ -362,9 +374,9 @@ public final class GroupHistory {
         for (List<Owner> owners : ownersByPartition.values()) {
             Owner latest = latest(owners);
             long stoppedSinceMicros = nowMicros;
-            if (latest.isUnassigned() && nowMicros - latest.from() < SHUTDOWN_WINDOW_MICROS) {
+            if (latest.isUnassigned() && nowMicros - latest.fromMicros() < SHUTDOWN_WINDOW_MICROS) {
                 owners.remove(owners.size() - 1);
-                stoppedSinceMicros = latest.from();
+                stoppedSinceMicros = latest.fromMicros();
             }
             owners.add(new Owner(stoppedSinceMicros, null, false));
         }

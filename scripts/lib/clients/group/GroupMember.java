@@ -1,7 +1,5 @@
 package scripts.lib.clients.group;
 
-import scripts.lib.core.cli.EventRecords;
-import scripts.lib.core.events.MemberEvent;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
@@ -14,7 +12,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import scripts.lib.core.cli.EventRecords;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.MemberEvent;
 
 /**
  * A member of a consumer group, written as applications are: it polls, and its {@link Processing} processes and commits

@@ -97,7 +97,7 @@ public final class MemberLedger implements Closeable {
     }
 
     private static boolean isOfSameGroup(File file, Map<String, Object> head) throws IOException {
-        try (BufferedReader in = TextFile.lines(file)) {
+        try (BufferedReader in = TextFile.newReader(file)) {
             Map<String, Object> first = JSON.std.mapFrom(in.readLine());
             return Stream.of("group", "topic", "mode", "protocol", "isolation", "outputTopic")
                     .allMatch(name -> Objects.equals(first.get(name), head.get(name)));

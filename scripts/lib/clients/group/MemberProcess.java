@@ -2,7 +2,6 @@
 
 package scripts.lib.clients.group;
 
-import scripts.lib.core.events.MemberEvent;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +11,7 @@ import java.util.concurrent.*;
 import java.util.function.Consumer;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Jvm;
+import scripts.lib.core.events.MemberEvent;
 
 /**
  * A member in a JVM of its own, so that it can be killed or frozen as an application's process is. It writes its events
@@ -41,8 +41,8 @@ public final class MemberProcess implements RunningMember {
         this.failed = failed;
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx256m"));
-        command.addAll(Jvm.LIGHT);
-        command.addAll(Jvm.sharedArchive());
+        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
+        command.addAll(Jvm.sharedArchiveOptions());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "scripts.ResilientConsumer"));
         command.addAll(arguments);
         ProcessBuilder builder = new ProcessBuilder(command);

@@ -1,9 +1,14 @@
 package scripts.lib.clients.group;
 
 import java.time.Duration;
-import java.util.*;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -39,7 +44,7 @@ public final class OffsetReset {
      * Resets a group and returns its name. If the preferred name is still in use after the timeout, this uses the first
      * free name among NAME-2, NAME-3, and so on.
      */
-    public String begin(String preferredName) throws Exception {
+    public String resetToEnd(String preferredName) throws Exception {
         long deadlineNanos = System.nanoTime() + leaveTimeout.toNanos();
         String group = preferredName;
         int nextSuffix = 2;

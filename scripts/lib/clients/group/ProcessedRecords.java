@@ -1,6 +1,7 @@
 package scripts.lib.clients.group;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.util.OffsetRanges;
 
@@ -22,9 +23,9 @@ final class ProcessedRecords {
         count += offsets.last() - offsets.first() + 1;
 
         if (firstProcessedMicros == 0) {
-            firstProcessedMicros = records.at();
+            firstProcessedMicros = records.timeMicros();
         }
-        lastReportedMicros = records.reported();
+        lastReportedMicros = records.reportedMicros();
     }
 
     /** Returns the number of processed records, including duplicates. */
@@ -32,12 +33,12 @@ final class ProcessedRecords {
         return count;
     }
 
-    synchronized long distinct() {
+    synchronized long distinctCount() {
         return offsetsByEpoch.values().stream().mapToLong(OffsetRanges::count).sum();
     }
 
     /** Returns the time between the first processed record and the last. */
-    synchronized long micros() {
+    synchronized long durationMicros() {
         return lastReportedMicros - firstProcessedMicros;
     }
 }

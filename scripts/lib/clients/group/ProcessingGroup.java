@@ -86,7 +86,7 @@ public final class ProcessingGroup {
             }
             if (failure instanceof Exception e) throw e;
             if (failure != null) throw new ExecutionException(failure);
-            return new Summary(processed.count(), processed.distinct(), history, lag());
+            return new Summary(processed.count(), processed.distinctCount(), history, lag());
         }
     }
 
@@ -107,7 +107,7 @@ public final class ProcessingGroup {
 
     /** Returns whether every partition has an owner, and every member a partition as far as there are enough. */
     public boolean isShared() {
-        return history != null && history.isShared(options.members);
+        return history != null && history.isBalanced(options.members);
     }
 
     /** Returns the number of partitions, once the members have started. */
@@ -288,10 +288,10 @@ public final class ProcessingGroup {
         history.accept(known.get());
         if (known.get() instanceof GroupEvent.Processed records) processed.add(records);
         if (common.json) return;
-        List<GroupHistory.UnassignedPeriod> now = history.ownerless();
+        List<GroupHistory.UnassignedPeriod> now = history.unassignedPeriods();
         if (now.size() > rebalances) {
-            double length = now.get(now.size() - 1).length() / 1e6;
-            common.out.printf(Locale.ROOT, "Rebalance: %.1f s, then %s%n", length, history.ownersNow());
+            double length = now.get(now.size() - 1).durationMicros() / 1e6;
+            common.out.printf(Locale.ROOT, "Rebalance: %.1f s, then %s%n", length, history.describeAssignment());
         }
         rebalances = now.size();
         if (event.type().equals("processed") && System.nanoTime() - printedNanos > PRINT_NANOS) {
@@ -324,17 +324,17 @@ public final class ProcessingGroup {
 
     /** Prints the summary to stderr: stdout has the records. */
     private void render(Summary s) {
-        double took = processed.micros() / 1e6;
+        double took = processed.durationMicros() / 1e6;
         common.say("Processed %d records in %.2f s, %d of them distinct.", s.records, took, s.distinct);
-        String times = s.history.ownerless().stream()
-                .map(r -> String.format(Locale.ROOT, "%.1f s", r.length() / 1e6))
+        String times = s.history.unassignedPeriods().stream()
+                .map(r -> String.format(Locale.ROOT, "%.1f s", r.durationMicros() / 1e6))
                 .collect(Collectors.joining(", "));
         common.say("Not every partition had an owner: %s.", times.isEmpty() ? "from start to end" : "for " + times);
         GroupHistory.Wait stall = s.history.longestWait();
         if (stall != null) {
-            int partition = stall.end().partition().partition();
-            Instant from = Event.instant(stall.from());
-            common.say("Longest stall: %.2f s, partition %d, from %s.", stall.length() / 1e6, partition, from);
+            int partition = stall.endedBy().partition().partition();
+            Instant from = Event.instant(stall.fromMicros());
+            common.say("Longest stall: %.2f s, partition %d, from %s.", stall.durationMicros() / 1e6, partition, from);
         }
         common.say("Lag: %s.", s.lag < 0 ? "unknown, since the group's coordinator does not answer" : "" + s.lag);
     }

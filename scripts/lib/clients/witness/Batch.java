@@ -2,8 +2,9 @@ package scripts.lib.clients.witness;
 
 import java.util.Arrays;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.record.internal.*;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import scripts.lib.core.util.Checksum;
 
 /**
@@ -37,7 +38,7 @@ record Batch(
                         timestampsMs = Arrays.copyOf(timestampsMs, 2 * count);
                     }
                     timestampsMs[count] = record.timestamp();
-                    checksums[count++] = Checksum.of(Checksum.of(record.key()), Checksum.of(record.value()));
+                    checksums[count++] = Checksum.combine(Checksum.of(record.key()), Checksum.of(record.value()));
                 }
             }
         } catch (KafkaException corrupt) {
@@ -69,6 +70,6 @@ record Batch(
      * this checksum distinguishes a retry from a later record with the same key and value.
      */
     long checksumWithTimestamp(int index) {
-        return Checksum.of(checksums[index], timestampsMs[index]);
+        return Checksum.combine(checksums[index], timestampsMs[index]);
     }
 }

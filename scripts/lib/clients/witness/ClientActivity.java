@@ -1,6 +1,8 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.ApiKeys;
 

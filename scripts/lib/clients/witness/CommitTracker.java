@@ -1,8 +1,17 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.*;
+import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
+import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.clients.witness.WitnessedConsumers.Commit;
@@ -63,7 +72,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
 
     /** Records the commit as pending right away, because another member may fetch it before the response arrives. */
     ResponseHandler onOffsetCommit(Client client, OffsetCommitRequestData request) {
-        NamedPartitions requested = new NamedPartitions();
+        RequestPartitions requested = new RequestPartitions();
         Map<Partition, Long> offsets = new HashMap<>();
         for (var topic : request.topics()) {
             for (var entry : topic.partitions()) {
@@ -78,7 +87,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
     }
 
     private void onCommitResponse(
-            Client client, Commit commit, NamedPartitions requested, OffsetCommitResponseData response) {
+            Client client, Commit commit, RequestPartitions requested, OffsetCommitResponseData response) {
         Set<Partition> stored = new HashSet<>();
         Set<Partition> rejected = new HashSet<>();
         for (var topic : response.topics()) {
@@ -98,7 +107,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
     }
 
     ResponseHandler onTxnOffsetCommit(Client client, TxnOffsetCommitRequestData request) {
-        NamedPartitions requested = new NamedPartitions();
+        RequestPartitions requested = new RequestPartitions();
         Map<Partition, Long> offsets = new HashMap<>();
         for (var topic : request.topics()) {
             for (var entry : topic.partitions()) {
@@ -117,7 +126,8 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         };
     }
 
-    private static Set<Partition> acceptedPartitions(NamedPartitions requested, TxnOffsetCommitResponseData response) {
+    private static Set<Partition> acceptedPartitions(
+            RequestPartitions requested, TxnOffsetCommitResponseData response) {
         Set<Partition> accepted = new HashSet<>();
         for (var topic : response.topics()) {
             for (var result : topic.partitions()) {

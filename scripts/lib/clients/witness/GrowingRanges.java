@@ -1,6 +1,7 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * Merges consecutive offset ranges of one partition, so that the ledger needs few lines. A consumer that reads

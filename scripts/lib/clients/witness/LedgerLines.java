@@ -1,10 +1,16 @@
 package scripts.lib.clients.witness;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.*;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.*;
-import java.util.concurrent.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import scripts.lib.core.events.EventFields;
 
 /** Writes JSON lines to the ledger file. Write errors are deferred to {@link #close}, so clients aren't disturbed. */

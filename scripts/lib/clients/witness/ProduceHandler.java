@@ -1,6 +1,9 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -9,11 +12,11 @@ import scripts.lib.clients.witness.TopicIncarnation.Partition;
 
 /** Records the outcome of each batch in one Produce request. */
 record ProduceHandler(
-        List<InFlightBatch> batches, boolean expectsResponse, NamedPartitions requested, WitnessLedger ledger)
+        List<InFlightBatch> batches, boolean expectsResponse, RequestPartitions requested, WitnessLedger ledger)
         implements ResponseHandler {
     /** Registers the request's batches with the ledger, and returns the handler for the response. */
     static ProduceHandler onProduce(Client client, ProduceRequestData request, Topics topics, WitnessLedger ledger) {
-        NamedPartitions requested = new NamedPartitions();
+        RequestPartitions requested = new RequestPartitions();
         List<InFlightBatch> batches = new ArrayList<>();
         for (var topic : request.topicData()) {
             for (var data : topic.partitionData()) {

@@ -1,15 +1,27 @@
 package scripts.lib.clients.witness;
 
-import java.io.*;
+import java.io.EOFException;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.*;
-import java.util.concurrent.*;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.*;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.RequestHeader;
 import scripts.lib.faults.wire.ErrorResponses;
@@ -103,7 +115,7 @@ final class ProxyConnection {
 
         // When the client closes, the broker connection is only half-closed. An acks=0 producer disconnects right
         // after its last request, and the broker must still be able to read that request.
-        forward(clientSocket, this::onRequest, toBroker::end);
+        forward(clientSocket, this::onRequest, toBroker::shutdownOutput);
 
         // The client can no longer receive responses, even if the broker sends them, so it may retry its records.
         abandonRequests();
@@ -190,7 +202,7 @@ final class ProxyConnection {
         }
 
         if (action != null) {
-            toBroker.send(action.request(frame), action.time());
+            toBroker.send(action.frameForBroker(frame), action.release());
         }
     }
 
@@ -219,7 +231,7 @@ final class ProxyConnection {
 
         // A dropped request is queued even with acks=0. The broker receives a substitute request, and the response to
         // that substitute triggers the disconnect.
-        boolean brokerResponds = request.expectsResponse() || request.action().isLast();
+        boolean brokerResponds = request.expectsResponse() || request.action().endsConnection();
         if (discardsRequests || !brokerResponds) {
             request.abandon();
             pendingPermits.release();
@@ -230,7 +242,7 @@ final class ProxyConnection {
         if (discardsRequests) {
             return null;
         }
-        discardsRequests = request.action().isLast();
+        discardsRequests = request.action().endsConnection();
         return request.action();
     }
 
@@ -243,13 +255,13 @@ final class ProxyConnection {
 
         identifyClient(header, body);
         ResponseHandler handler = dispatcher.dispatch(client, api, version, body.get());
-        errorResponses.note(api, version, body.get());
+        errorResponses.onRequest(api, version, body.get());
 
         boolean expectsResponse = handler == null || handler.expectsResponse();
         RequestAction action = discardsRequests ? RequestAction.NONE : faultAction(api, version, body, expectsResponse);
 
         // An injected Metadata error doesn't describe the real topics, so the ledger must not learn from it.
-        if (action.refusal() != null && api == ApiKeys.METADATA) {
+        if (action.injectedError() != null && api == ApiKeys.METADATA) {
             handler = null;
         }
         return new PendingRequest(api, version, header.correlationId(), handler, action);
@@ -269,15 +281,15 @@ final class ProxyConnection {
 
     /** Returns the action of the first fault that matches the request. */
     private RequestAction faultAction(ApiKeys api, short version, Supplier<Readable> body, boolean expectsResponse) {
-        Predicate<Errors> canReturnError = error -> ErrorResponses.isPossible(error, api, version, body.get());
-        return faults.hitting(new WireRequest(api, client.id(), brokerAddress, expectsResponse, canReturnError))
-                .map(fault -> RequestAction.of(fault, error -> errorResponses.refuse(error, api, version, body.get())))
+        Predicate<Errors> canReturnError = error -> ErrorResponses.canCarryError(error, api, version, body.get());
+        return faults.tryHit(new WireRequest(api, client.id(), brokerAddress, expectsResponse, canReturnError))
+                .map(fault -> RequestAction.of(fault, error -> errorResponses.reject(error, api, version, body.get())))
                 .orElse(RequestAction.NONE);
     }
 
     /** Returns the action for a response or an unparsed frame. Only a {@code silence} fault applies to them. */
     private RequestAction silenceAction() {
-        return faults.silencing(new WireRequest(null, client.id(), brokerAddress, true, error -> false))
+        return faults.trySilence(new WireRequest(null, client.id(), brokerAddress, true, error -> false))
                 .map(fault -> RequestAction.of(fault, error -> null))
                 .orElse(RequestAction.NONE);
     }
@@ -295,7 +307,7 @@ final class ProxyConnection {
         if (request == null || request.correlationId() != frame.getInt(RESPONSE_CORRELATION_ID_POSITION)) {
             switchToPassThrough();
             sendToClient(frame);
-        } else if (request.action().isLast()) {
+        } else if (request.action().endsConnection()) {
             withholdResponse(request);
         } else {
             sendToClient(processResponse(request, frame));
@@ -309,7 +321,7 @@ final class ProxyConnection {
         }
 
         try {
-            CompletableFuture.anyOf(action.time(), closed).get(STALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            CompletableFuture.anyOf(action.release(), closed).get(STALL_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             throw new IOException(e);
         }
@@ -350,7 +362,7 @@ final class ProxyConnection {
             return frame;
         }
 
-        InjectedError injectedError = request.action().refusal();
+        InjectedError injectedError = request.action().injectedError();
         int bodyPosition = responseBodyPosition(request);
         boolean usesBrokerResponse = injectedError == null || injectedError.needsBroker();
         ApiMessage response = request.api().messageType.newResponse();
@@ -364,17 +376,17 @@ final class ProxyConnection {
         }
 
         if (response instanceof MetadataResponseData metadata) {
-            faults.learn(metadata);
+            faults.recordBrokers(metadata);
         }
         if (injectedError != null) {
-            response = injectedError.answer().apply(response);
+            response = injectedError.responseMapper().apply(response);
         }
         if (request.handler() != null) {
             request.handler().onResponse(response);
         }
 
         boolean isRewritten = response instanceof ApiVersionsResponseData versions
-                ? WireApis.limit(versions)
+                ? WireApis.limitVersions(versions)
                 : addressRewriter.rewrite(response);
         if (injectedError == null && !isRewritten) {
             return frame;
@@ -383,12 +395,12 @@ final class ProxyConnection {
         ByteBuffer header = ByteBuffer.allocate(bodyPosition);
         header.putInt(RESPONSE_CORRELATION_ID_POSITION, request.correlationId());
         short version = injectedError == null ? request.version() : injectedError.version();
-        return InjectedError.framed(header, response, version);
+        return InjectedError.toFrame(header, response, version);
     }
 
     private static boolean needsParsedResponse(PendingRequest request) {
         return request.handler() != null
-                || request.action().refusal() != null
+                || request.action().injectedError() != null
                 || request.api() == ApiKeys.API_VERSIONS
                 || (request.api() != null && AddressRewriter.mayContainAddresses(request.api(), request.version()));
     }

@@ -1,6 +1,9 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /** Tracks the open transactions. A producer may run several transactions in a row with the same ID and epoch. */
 final class Transactions {

@@ -1,6 +1,9 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
 
 /**
  * Maps the checksums of unacknowledged records to their ledger sequence numbers, so that a retry gets the same number

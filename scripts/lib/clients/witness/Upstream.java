@@ -1,7 +1,9 @@
 package scripts.lib.clients.witness;
 
 import java.io.IOException;
-import java.net.*;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.Properties;
 import javax.net.ssl.SSLParameters;

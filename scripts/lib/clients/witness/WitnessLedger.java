@@ -1,19 +1,27 @@
 package scripts.lib.clients.witness;
 
-import scripts.lib.core.events.SendErrorEvent;
-import scripts.lib.core.events.AckEvent;
-import scripts.lib.core.events.ProducerEvent;
-import java.io.*;
+import java.io.Closeable;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.AckEvent;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.ProducerEvent;
+import scripts.lib.core.events.SendErrorEvent;
 
 /**
  * Writes the ledger that check-delivery later compares with the log. Producer lines use the same format as the ledger
@@ -101,7 +109,12 @@ public final class WitnessLedger implements Closeable {
         }
         activeProducers.add(producer);
 
-        common.emit(ProducerEvent.started(producer.name, producer.topic.name, client.software(), acksSetting(firstBatch), firstBatch.isIdempotent()));
+        common.emit(ProducerEvent.started(
+                producer.name,
+                producer.topic.name,
+                client.software(),
+                acksSetting(firstBatch),
+                firstBatch.isIdempotent()));
         return producer;
     }
 

@@ -1,9 +1,17 @@
 package scripts.lib.clients.witness;
 
-import java.io.*;
-import java.net.*;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
-import java.util.*;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.wire.ActiveWireFault;
@@ -66,7 +74,7 @@ public final class WitnessProxy implements AutoCloseable {
 
     /** Injects a fault. It stays active until it expires, the caller stops it, or the proxy closes. */
     public ActiveWireFault apply(WireFault fault) {
-        return faults.apply(fault);
+        return faults.inject(fault);
     }
 
     private ServerSocket listen(InetSocketAddress address, BrokerConnector connector) throws IOException {
@@ -192,6 +200,6 @@ public final class WitnessProxy implements AutoCloseable {
             }
         }
 
-        faults.end();
+        faults.stopAll();
     }
 }

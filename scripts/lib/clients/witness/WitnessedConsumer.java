@@ -1,6 +1,11 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 

@@ -1,7 +1,13 @@
 package scripts.lib.clients.witness;
 
 import java.time.Instant;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;

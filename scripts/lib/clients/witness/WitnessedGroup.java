@@ -1,6 +1,12 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 

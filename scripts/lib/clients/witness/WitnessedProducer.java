@@ -2,7 +2,13 @@ package scripts.lib.clients.witness;
 
 import static scripts.lib.clients.witness.UnacknowledgedRecords.NOT_FOUND;
 
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import scripts.lib.clients.witness.Outcome.Kind;
 import scripts.lib.core.events.EventFields;
 

@@ -41,7 +41,7 @@ final class Certificates implements Closeable {
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();
         List<String> command = new ArrayList<>(List.of(keytool));
-        Jvm.LIGHT.forEach(option -> command.add("-J" + option));
+        Jvm.LIGHTWEIGHT_OPTIONS.forEach(option -> command.add("-J" + option));
         command.addAll(List.of("-genkeypair", "-alias", name, "-dname", "CN=" + name, "-keyalg", "EC"));
         command.addAll(List.of("-groupname", "secp256r1", "-storetype", "PKCS12", "-keystore", store.toString()));
         command.addAll(List.of("-storepass:env", "STORE_PASSWORD")); // not for everybody who can list processes

@@ -1,9 +1,9 @@
 package scripts.lib.cluster.embedded;
 
-import scripts.lib.core.events.NodeEvent;
 import java.io.IOException;
 import java.util.*;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.LocalProcess;
 
 /** Ends the embedded cluster: its processes, and its data if that is to go. */
@@ -25,11 +25,12 @@ public final class ClusterEnd {
             LocalProcess.terminate(running);
         }
         boolean interrupted = LocalProcess.awaitEnd(running);
-        cluster.links().end();
+        cluster.links().stop();
         for (LocalNode each : cluster.nodes()) each.forget();
         releaseClients();
         if (!running.isEmpty()) {
-            common.emit(NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "down"));
+            common.emit(
+                    NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "down"));
         }
         if (interrupted) Thread.currentThread().interrupt();
         return running.size();
@@ -47,7 +48,7 @@ public final class ClusterEnd {
     /** Makes way for another cluster: ends all nodes at once, and deletes everything if that one's ports are free. */
     void clear(ClusterShape next) throws Exception {
         endNodes(true);
-        NodePorts.requireFree(next.nodes(), NodePorts.OTHERS_WITHOUT_DATA);
+        NodePorts.requireFree(next.nodes(), NodePorts.DELETE_DATA_ADVICE);
         cluster.delete();
     }
 

@@ -1,14 +1,21 @@
 package scripts.lib.cluster.embedded;
 
-import scripts.lib.core.events.LinkEvent;
 import java.io.IOException;
-import java.net.*;
-import java.nio.file.*;
-import java.util.*;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.LinkEvent;
 import scripts.lib.core.os.OwnFiles;
 
 /**
@@ -31,7 +38,7 @@ public final class ClusterLinks {
     }
 
     /** Throws a usage error if this operating system doesn't support links. */
-    public static void requirePossible() {
+    public static void requireSupported() {
         if (!System.getProperty("os.name").equals("Linux")) {
             throw new Cli.Exit(
                     Cli.USAGE, "--links works on Linux only: other systems have no loopback address for each link.");
@@ -39,20 +46,20 @@ public final class ClusterLinks {
     }
 
     /** Returns true if the cluster was started with {@code --links}. */
-    public boolean exist() {
+    public boolean isEnabled() {
         return Files.isRegularFile(rulesFile, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Heals all links, and starts the forwarder if it isn't running. */
     void start(ClusterShape shape, Cli.Common common) throws Exception {
         OwnFiles.makeFolders(directory);
-        if (!exist()) {
+        if (!isEnabled()) {
             OwnFiles.replace(appliedFile, "");
         }
 
         LinkRules healthy = LinkRules.withoutFaults(portsByNode(shape));
         LinkProcess forwarder = new LinkProcess(directory);
-        if (forwarder.isRunning() && exist()) {
+        if (forwarder.isRunning() && isEnabled()) {
             apply(current -> healthy, common);
         } else {
             OwnFiles.replace(rulesFile, healthy.text());
@@ -61,8 +68,8 @@ public final class ClusterLinks {
     }
 
     /** Adds links for nodes that have joined the cluster. Does nothing if the cluster doesn't use links. */
-    void extend(ClusterShape shape, Cli.Common common) throws Exception {
-        if (exist()) {
+    void addNewNodes(ClusterShape shape, Cli.Common common) throws Exception {
+        if (isEnabled()) {
             apply(rules -> rules.withPorts(portsByNode(shape)), common);
         }
     }
@@ -76,7 +83,7 @@ public final class ClusterLinks {
     }
 
     /** Stops the forwarder. Call this only after the nodes have stopped. */
-    void end() throws IOException {
+    void stop() throws IOException {
         if (!Files.isDirectory(directory)) {
             return;
         }
@@ -87,13 +94,13 @@ public final class ClusterLinks {
     }
 
     void delete() throws IOException {
-        end();
+        stop();
         OwnFiles.delete(directory);
     }
 
     /** Writes a node's hosts file, and returns the JVM options that route its connections through the forwarder. */
-    List<String> options(int nodeId) throws IOException {
-        if (!exist()) {
+    List<String> jvmOptions(int nodeId) throws IOException {
+        if (!isEnabled()) {
             return List.of();
         }
 
@@ -122,13 +129,13 @@ public final class ClusterLinks {
     }
 
     private void apply(UnaryOperator<LinkRules> change, Cli.Common common) throws Exception {
-        LinkRules before = LinkRules.ofCluster(dataDir).orElseThrow();
+        LinkRules before = LinkRules.read(dataDir).orElseThrow();
         LinkRules after = change.apply(before);
         OwnFiles.replace(rulesFile, after.text());
         awaitApplied(after.text(), common);
 
-        SortedSet<Link> links = new TreeSet<>(before.broken());
-        links.addAll(after.broken());
+        SortedSet<Link> links = new TreeSet<>(before.faultedLinks());
+        links.addAll(after.faultedLinks());
         for (Link link : links) {
             LinkEvent event = LinkEvents.of(after, link);
             if (!event.equals(LinkEvents.of(before, link))) {

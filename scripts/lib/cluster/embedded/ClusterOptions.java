@@ -97,7 +97,7 @@ public final class ClusterOptions {
     static final class HeapSize implements ITypeConverter<String> {
         @Override
         public String convert(String text) {
-            long mebibytes = ByteSize.bytes(text) >> 20;
+            long mebibytes = ByteSize.parseBytes(text) >> 20;
             if (mebibytes > 0) return mebibytes + "m";
             throw new TypeConversionException("'" + text + "' is too small for a heap such as 512m");
         }
@@ -161,7 +161,7 @@ public final class ClusterOptions {
                 chosen,
                 Objects.requireNonNullElse(heap, HEAP),
                 Objects.requireNonNullElse(controllerHeap, CONTROLLER_HEAP),
-                cluster.links().exist());
+                cluster.links().isEnabled());
     }
 
     /** Refuses options that ask for another cluster than the one that is there. */

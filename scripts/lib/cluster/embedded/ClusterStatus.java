@@ -1,6 +1,5 @@
 package scripts.lib.cluster.embedded;
 
-import scripts.lib.core.events.NodeEvent;
 import java.io.IOException;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
@@ -8,6 +7,7 @@ import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Endpoint;
 import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.LocalProcess;
 
 /** The table of 'cluster status': each node and its process. */
@@ -22,7 +22,7 @@ public final class ClusterStatus {
 
     /** Prints the table. Returns whether all nodes are up. */
     public boolean print() throws Exception {
-        if (HiddenFaults.of(cluster.dataDir)) {
+        if (HiddenFaults.areHidden(cluster.dataDir)) {
             printHidden();
             return true;
         }
@@ -35,7 +35,7 @@ public final class ClusterStatus {
             rows.add(report(node, process, state));
         }
         if (!common.json) common.out.print(TextTable.of(rows));
-        Optional<LinkRules> links = LinkRules.ofCluster(cluster.dataDir);
+        Optional<LinkRules> links = LinkRules.read(cluster.dataDir);
         if (links.isPresent()) report(links.get());
         if (up == 0) nameOtherCluster();
         return up == cluster.nodes().size();
@@ -43,7 +43,7 @@ public final class ClusterStatus {
 
     /** Prints what does not change with a fault. */
     private void printHidden() {
-        common.say(HiddenFaults.NOTE);
+        common.say(HiddenFaults.NOTICE);
         List<List<String>> rows = new ArrayList<>(List.of(List.of("NODE", "ID", "STATE", "PORT")));
         for (LocalNode node : cluster.nodes()) {
             common.emit(NodeEvent.ofProcess(node.id, node.name, "unknown", null, node.port, null));
@@ -54,8 +54,8 @@ public final class ClusterStatus {
 
     /** Reports the links between nodes that are cut or slow. */
     private void report(LinkRules links) {
-        links.broken().forEach(link -> common.emit(LinkEvents.of(links, link)));
-        if (!common.json) common.out.print(TextTable.of(links.table(), 2));
+        links.faultedLinks().forEach(link -> common.emit(LinkEvents.of(links, link)));
+        if (!common.json) common.out.print(TextTable.of(links.tableRows(), 2));
     }
 
     private static String stateOf(LocalNode running) {

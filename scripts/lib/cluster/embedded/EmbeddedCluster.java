@@ -1,6 +1,5 @@
 package scripts.lib.cluster.embedded;
 
-import scripts.lib.core.events.NodeEvent;
 import java.io.*;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
@@ -10,6 +9,7 @@ import java.util.*;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ParseResult;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.NodeEvent;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
@@ -44,7 +44,7 @@ public final class EmbeddedCluster {
      */
     public Up up() throws Exception {
         long began = System.nanoTime();
-        if (options.links) ClusterLinks.requirePossible();
+        if (options.links) ClusterLinks.requireSupported();
         refresh();
         cluster.makeFolder();
         cluster.requireOurs();
@@ -60,7 +60,8 @@ public final class EmbeddedCluster {
             cluster.requireWhole();
             boolean newData = !cluster.hasData();
             int ranBefore = newData ? startNew(asked) : startOld();
-            common.emit(NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "up"));
+            common.emit(
+                    NodeEvent.ofCluster(cluster.nodes().stream().map(n -> n.id).toList(), "up"));
             Duration took = Duration.ofNanos(System.nanoTime() - began);
             return new Up(ranBefore == cluster.nodes().size(), ranBefore > 0, newData, took);
         } catch (ClosedByInterruptException e) { // Ctrl-C while a file was being written
@@ -78,7 +79,8 @@ public final class EmbeddedCluster {
         boolean mayChoose = options.portBase == null;
         while (true) {
             if (mayChoose)
-                options.portBase = NodePorts.chooseOthers(asked.nodes(), common).orElse(null);
+                options.portBase =
+                        NodePorts.chooseAlternativeBase(asked.nodes(), common).orElse(null);
             ClusterShape shape = options.portBase == null ? asked : options.make();
             Optional<ServerSocket> claim = NodePorts.claim(shape.portBase());
             if (claim.isEmpty() && mayChoose) {
@@ -87,7 +89,7 @@ public final class EmbeddedCluster {
             }
             try (ServerSocket held = claim.orElseThrow(() -> claimed(shape))) {
                 cluster.make(shape, options.expired);
-                return startMissing(NodePorts.OTHERS);
+                return startMissing(NodePorts.NEW_CLUSTER_ADVICE);
             } catch (Exception e) {
                 cluster.deleteData();
                 throw e;
@@ -104,15 +106,15 @@ public final class EmbeddedCluster {
         options.requireSame(cluster.shape());
         Optional<ServerSocket> claim = NodePorts.claim(cluster.shape().portBase());
         try (ServerSocket held = claim.orElseThrow(() -> claimed(cluster.shape()))) {
-            return startMissing(NodePorts.SAME_WITH_DATA);
+            return startMissing(NodePorts.KEEP_DATA_ADVICE);
         }
     }
 
     /** Returns how many nodes ran before. @param remedy what to do where ports are taken */
     private int startMissing(String remedy) throws Exception {
         Map<LocalNode, ProcessHandle> running = resume();
-        if (running.isEmpty()) cluster.links().end(); // of nodes that were all killed
-        else if (cluster.links().exist()) cluster.links().start(cluster.shape(), common);
+        if (running.isEmpty()) cluster.links().stop(); // of nodes that were all killed
+        else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), common);
         List<LocalNode> missing =
                 cluster.nodes().stream().filter(n -> !running.containsKey(n)).toList();
         try {
@@ -125,7 +127,7 @@ public final class EmbeddedCluster {
         } catch (Exception e) {
             if (running.isEmpty()) {
                 cluster.forgetClients();
-                cluster.links().end();
+                cluster.links().stop();
             }
             throw e;
         }
@@ -154,7 +156,7 @@ public final class EmbeddedCluster {
     private Map<LocalNode, ProcessHandle> resume() throws Exception {
         Map<LocalNode, ProcessHandle> running = new LinkedHashMap<>();
         for (LocalNode each : cluster.nodes()) each.process().ifPresent(process -> running.put(each, process));
-        if (!running.isEmpty() && options.links && !cluster.links().exist()) {
+        if (!running.isEmpty() && options.links && !cluster.links().isEnabled()) {
             throw new Cli.Exit(
                     Cli.REFUSED, "The cluster is up without links; to have some, run './jbang cluster down' first.");
         }

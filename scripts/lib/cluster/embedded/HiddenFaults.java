@@ -1,7 +1,8 @@
 package scripts.lib.cluster.embedded;
 
 import java.io.IOException;
-import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 
@@ -11,7 +12,7 @@ import scripts.lib.core.os.RunLock;
  */
 public final class HiddenFaults implements AutoCloseable {
     /** The commands print this message instead of the hidden states. */
-    public static final String NOTE =
+    public static final String NOTICE =
             "A mystery is on: states and links are shown again when it is over. Ask Kafka itself, as health does.";
 
     private static final String LOCK_DIRECTORY = "mystery";
@@ -27,7 +28,7 @@ public final class HiddenFaults implements AutoCloseable {
     }
 
     /** Returns true if a process is currently hiding the faults of the cluster in this data directory. */
-    public static boolean of(Path dataDir) throws IOException, InterruptedException {
+    public static boolean areHidden(Path dataDir) throws IOException, InterruptedException {
         Path directory = dataDir.resolve(LOCK_DIRECTORY);
         return Files.isDirectory(directory) && RunLock.isHeld(directory);
     }

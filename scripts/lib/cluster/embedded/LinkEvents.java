@@ -10,7 +10,7 @@ public final class LinkEvents {
 
     /** Returns the state of one link. Disconnected and isolated nodes are reported by {@code fault} events instead. */
     public static LinkEvent of(LinkRules rules, Link link) {
-        if (!rules.broken().contains(link)) {
+        if (!rules.faultedLinks().contains(link)) {
             return new LinkEvent(link.from(), link.to(), "up", null);
         }
         if (rules.hasCut(link)) {

@@ -1,8 +1,15 @@
 package scripts.lib.cluster.embedded;
 
-import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import scripts.lib.cluster.network.LinkForwarder;
 import scripts.lib.core.cli.Jvm;
 import scripts.lib.core.os.LocalProcess;
@@ -39,7 +46,7 @@ final class LinkProcess {
         command.addAll(List.of("sh", "-c", RESTART_LOOP, "links"));
 
         command.addAll(List.of(ClassArchive.java(), "-Xmx64m", "-Xss512k"));
-        command.addAll(Jvm.LIGHT);
+        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         command.add("-XX:-UsePerfData");
         command.addAll(List.of("-XX:+CrashOnOutOfMemoryError", "-XX:-CreateCoredumpOnCrash"));
         command.add(LocalProcess.NODE + directory);

@@ -107,7 +107,7 @@ public final class LocalCluster {
     public LocalNode named(String typed, ClusterAction action) {
         String names = String.join(", ", nodes.stream().map(node -> node.name).toList());
         return nodes.stream()
-                .filter(node -> typed != null && NodeName.id(typed).equals("" + node.id))
+                .filter(node -> typed != null && NodeName.toId(typed).equals("" + node.id))
                 .findFirst()
                 .orElseThrow(() -> new Cli.Exit(
                         2,

@@ -51,7 +51,7 @@ public final class NodeLog {
 
     /** Does the same with a log of another node, such as a container's. */
     public static void explain(InputStream log, int lines, PrintWriter out) throws IOException {
-        explain(TextFile.lines(TextFile.plain(log)), lines, out);
+        explain(TextFile.newReader(TextFile.decode(log)), lines, out);
     }
 
     private static void explain(BufferedReader log, int lines, PrintWriter out) {

@@ -1,8 +1,15 @@
 package scripts.lib.cluster.embedded;
 
 import java.io.IOException;
-import java.net.*;
-import java.util.*;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.UnknownHostException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
@@ -13,14 +20,15 @@ import scripts.lib.core.os.LocalProcess;
  */
 public final class NodePorts {
     /** Advice for a new cluster whose requested ports are in use. */
-    static final String OTHERS = "'./jbang cluster up --port-base %d' uses other ports";
+    static final String NEW_CLUSTER_ADVICE = "'./jbang cluster up --port-base %d' uses other ports";
 
     /** Advice for a cluster that must keep its data. It can't move, because the quorum stores the voters' ports. */
-    static final String SAME_WITH_DATA = "this cluster cannot move to other ports with its data: free that port, or set"
-            + " KRAFT_LAB_HOME to another folder for a second cluster";
+    static final String KEEP_DATA_ADVICE =
+            "this cluster cannot move to other ports with its data: free that port, or set"
+                    + " KRAFT_LAB_HOME to another folder for a second cluster";
 
     /** Advice for a user who has already asked to delete the data. */
-    static final String OTHERS_WITHOUT_DATA =
+    static final String DELETE_DATA_ADVICE =
             "'./jbang cluster up --fresh --port-base %d' deletes this cluster and makes another on other ports";
 
     private static final int MIN_PORT_BASE = 10_000;
@@ -57,7 +65,7 @@ public final class NodePorts {
     static void requireFree(Collection<NodeSpec> nodes, String advice) {
         Optional<String> conflict = describeConflict(nodes);
         if (conflict.isPresent()) {
-            String remedy = String.format(Locale.ROOT, advice, freeBase(ids(nodes)));
+            String remedy = String.format(Locale.ROOT, advice, findFreeBase(ids(nodes)));
             throw new Cli.Exit(Cli.FAILED, conflict.get() + "; " + remedy + ".");
         }
     }
@@ -80,11 +88,11 @@ public final class NodePorts {
      *
      * @return empty if the default ports are free, or if no other port base is free either
      */
-    static Optional<Integer> chooseOthers(Collection<NodeSpec> nodes, Cli.Common common) {
+    static Optional<Integer> chooseAlternativeBase(Collection<NodeSpec> nodes, Cli.Common common) {
         boolean isClaimed = !isFree(NodeSpec.PORT_BASE + CLAIM_PORT_OFFSET);
         Optional<String> conflict =
                 isClaimed ? Optional.of("Another cluster is being started") : describeConflict(nodes);
-        int portBase = freeBase(ids(nodes));
+        int portBase = findFreeBase(ids(nodes));
         if (conflict.isEmpty() || portBase == NodeSpec.PORT_BASE) {
             return Optional.empty();
         }
@@ -97,11 +105,11 @@ public final class NodePorts {
      * Returns a port base at which all ports of three nodes are free, or the default if there is none. The search goes
      * down from the default, because the operating system may assign higher ports to outgoing connections.
      */
-    public static int freeBase() {
-        return freeBase(NodeSpec.IDS);
+    public static int findFreeBase() {
+        return findFreeBase(NodeSpec.IDS);
     }
 
-    private static int freeBase(Collection<Integer> nodeIds) {
+    private static int findFreeBase(Collection<Integer> nodeIds) {
         return IntStream.iterate(NodeSpec.PORT_BASE, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
                 .filter(base -> isFree(base + CLAIM_PORT_OFFSET))
                 .filter(base -> nodeIds.stream().allMatch(id -> areNodePortsFree(NodeSpec.firstPort(base, id))))

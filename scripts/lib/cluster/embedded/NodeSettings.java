@@ -140,8 +140,8 @@ record NodeSettings(LocalCluster cluster, Timeouts timeouts, String heap, String
                 log + "showDateTime=true",
                 log + "dateTimeFormat=yyyy-MM-dd'T'HH:mm:ss.SSSXXX",
                 log + "log.org.apache.kafka.common.config.AbstractConfig=warn"));
-        options.addAll(Jvm.LIGHT);
-        options.addAll(new ClusterLinks(cluster.dataDir).options(node.id));
+        options.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
+        options.addAll(new ClusterLinks(cluster.dataDir).jvmOptions(node.id));
         return options;
     }
 

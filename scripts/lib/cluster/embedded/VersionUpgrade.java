@@ -1,12 +1,12 @@
 package scripts.lib.cluster.embedded;
 
-import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.core.events.FaultEvent;
 import java.time.*;
 import java.util.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.server.common.*;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.FaultEvent;
+import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.LocalProcess;
 
 /** Upgrades a running cluster: one node after another, and in the end what they agree to use. */

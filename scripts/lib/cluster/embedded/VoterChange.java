@@ -193,8 +193,8 @@ final class VoterChange {
     private void join(Admin admin, int id) throws Exception {
         LocalNode node =
                 cluster.nodes().stream().filter(n -> n.id == id).findFirst().orElseThrow();
-        NodePorts.requireFree(List.of(node.spec), NodePorts.SAME_WITH_DATA);
-        cluster.links().extend(cluster.shape(), common);
+        NodePorts.requireFree(List.of(node.spec), NodePorts.KEEP_DATA_ADVICE);
+        cluster.links().addNewNodes(cluster.shape(), common);
         new NodeStart(settings, common, List.of(node)).run(List.of(node), LIMIT);
         Uuid directory = Uuid.fromString(node.directoryId());
         awaitObserver(admin, node, directory);

@@ -1,6 +1,10 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;

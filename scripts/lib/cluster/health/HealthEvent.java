@@ -1,6 +1,9 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import scripts.lib.core.events.EventFields;
 
 /** Builds the {@code health} event. Unlike the text output, the event lists every unhealthy node and partition. */

@@ -1,6 +1,8 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextTable;
 

@@ -1,6 +1,13 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Summarizes a cluster's health in one sentence. Problems that affect clients come first, then their causes, and then

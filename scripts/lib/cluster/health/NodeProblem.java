@@ -1,6 +1,9 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**

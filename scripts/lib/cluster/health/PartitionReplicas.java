@@ -2,7 +2,8 @@
 
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
 /**

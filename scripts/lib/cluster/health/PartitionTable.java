@@ -1,6 +1,10 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;

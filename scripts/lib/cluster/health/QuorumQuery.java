@@ -1,9 +1,16 @@
 package scripts.lib.cluster.health;
 
 import java.time.Duration;
-import java.util.*;
-import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.common.errors.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.utils.Utils;
 import scripts.FindController;
 import scripts.lib.core.cli.Cli;

@@ -1,6 +1,12 @@
 package scripts.lib.cluster.health;
 
-import java.util.*;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 

@@ -1,7 +1,5 @@
 package scripts.lib.cluster.leaders;
 
-import scripts.lib.core.events.LeaderEvent;
-import scripts.lib.core.events.ControllerEvent;
 import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
@@ -15,7 +13,8 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.requests.*;
 import scripts.lib.core.cli.BrokenPipeDetector;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.ControllerEvent;
+import scripts.lib.core.events.LeaderEvent;
 
 /**
  * Sees each change of controller, leader and ISR within about 10 ms. It holds a connection to each controller and
@@ -46,7 +45,7 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
         this.common = common;
         this.topics = topics;
         this.internal = internal;
-        isUnread = BrokenPipeDetector.isGone(common.out);
+        isUnread = BrokenPipeDetector.monitor(common.out);
     }
 
     /** Prints and emits every change until stdout closes (true), or the thread is interrupted (false). */
@@ -245,7 +244,13 @@ public final class LeaderWatch implements LeaderLink.Owner, LeaderView.Changes {
 
     @Override
     public void leader(TopicPartition partition, LeaderView.Leader leader) {
-        common.emit(new LeaderEvent(partition.topic(), partition.partition(), leader.node(), leader.epoch(), leader.isr(), leader.replicas()));
+        common.emit(new LeaderEvent(
+                partition.topic(),
+                partition.partition(),
+                leader.node(),
+                leader.epoch(),
+                leader.isr(),
+                leader.replicas()));
         String node = leader.node() < 0 ? "none" : "" + leader.node();
         String isr = leader.isr().stream().map(String::valueOf).collect(Collectors.joining(","));
         print(Cli.printable(partition) + " leader " + node + " epoch " + leader.epoch() + " ISR " + isr);

@@ -1,6 +1,10 @@
 package scripts.lib.cluster.logs;
 
-import java.time.*;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
 
 /**
  * Tracks the current time while a log is read line by line.

@@ -60,7 +60,7 @@ public final class LogExplainer {
     /** What a node has said so far. */
     private static final class Node {
         /** By partition, what each run of lines last said. */
-        private final Map<String, Map<LogLines.Run, String>> inSync = new HashMap<>();
+        private final Map<String, Map<LogLines.Stretch, String>> inSync = new HashMap<>();
 
         private LostElections lost = new LostElections(0);
         private Line start;
@@ -86,13 +86,13 @@ public final class LogExplainer {
         addRulesOfElections();
         addRulesOfBrokers();
         addRulesOfPartitions();
-        rule(ReplayMarker.IS_RECORD, "\\] Replayed ", line -> {});
+        rule(ReplayMarker.METADATA_RECORD, "\\] Replayed ", line -> {});
     }
 
     private void addRulesOfStarts() {
-        rule(ReplayMarker.STARTS, "Starting SharedServer", ofNode(this::start));
+        rule(ReplayMarker.STARTING, "Starting SharedServer", ofNode(this::start));
         String caughtUp = "The loader finished catching up to the current high water mark|Kafka Server started";
-        rule(ReplayMarker.HAS_CAUGHT_UP, caughtUp, ofNode(this::hasStarted));
+        rule(ReplayMarker.CAUGHT_UP, caughtUp, ofNode(this::hasStarted));
         rule("Exiting Kafka due to fatal exception", ofNode(this::exit));
     }
 
@@ -101,7 +101,7 @@ public final class LogExplainer {
         rule("(?:Transitioning to Prospective state|Become candidate) due to fetch timeout", ofNode(this::ask));
         rule(
                 "(?:Election timed out before receiving sufficient vote responses|Insufficient remaining votes) (.*)",
-                ofNode(line -> loseElection(line, unanswered(line.value(1)))));
+                ofNode(line -> loseElection(line, unanswered(line.group(1)))));
         rule(
                 "Election has timed out, backing off|Election was not granted, transitioning to prospective",
                 ofNode(line -> loseElection(line, null)));
@@ -115,18 +115,18 @@ public final class LogExplainer {
                 ofNode(this::resign));
         rule("In the new epoch (\\d+), the leader is (\\d+)\\.", this::findLeader);
         rule(
-                ReplayMarker.LEADS_QUORUM,
+                ReplayMarker.BECAME_ACTIVE_CONTROLLER,
                 "Becoming the active controller at epoch (\\d+)",
-                ofNode(line -> elect(line, new Election(line.node(), line.value(1)))));
+                ofNode(line -> elect(line, new Election(line.node(), line.group(1)))));
     }
 
     private void addRulesOfBrokers() {
         rule("Fencing broker (\\d+) (?:at epoch \\d+ )?because its session", line -> {
             // The session of a broker that has shut down in order times out as well.
-            if (!fenced.contains(line.value(1))) story.add(line, "log.timed-out", line.value(1));
+            if (!fenced.contains(line.group(1))) story.add(line, "log.timed-out", line.group(1));
         });
         rule(
-                ReplayMarker.IS_RECORD,
+                ReplayMarker.METADATA_RECORD,
                 "BrokerRegistrationChangeRecord\\(brokerId=(\\d+), brokerEpoch=\\d+, fenced=(-?\\d), "
                         + "inControlledShutdown=(\\d)",
                 this::changeRegistration);
@@ -137,24 +137,24 @@ public final class LogExplainer {
                 "Broker id=(\\d+)\\] Leader (\\S+) with topic id .* starts at leader epoch .* ISR \\[([\\d,]*)\\]"
                         + ".* Previous leader (\\S+)",
                 line -> {
-                    changeLeader(line, line.value(2), line.value(1), line.value(4));
-                    changeInSync(line, line.value(2), line.value(3));
+                    changeLeader(line, line.group(2), line.group(1), line.group(4));
+                    changeInSync(line, line.group(2), line.group(3));
                 });
         rule(
                 "Follower (\\S+) starts at leader epoch .* Current leader is (-?\\d+)\\. Previous leader (\\S+)",
-                line -> changeLeader(line, line.value(1), line.value(2), line.value(3)));
+                line -> changeLeader(line, line.group(1), line.group(2), line.group(3)));
         rule(
                 "state change for (\\S+) with topic id .* isr=\\[([\\d, ]*)\\]",
-                line -> changeInSync(line, line.value(1), line.value(2)));
-        rule(ReplayMarker.IS_RECORD, "UNCLEAN partition change for (\\S+) .* leader: -?\\d+ -> (\\d+)", line -> {
-            if (isNew(line)) story.concern(line, "log.unclean", line.value(1), line.value(2));
+                line -> changeInSync(line, line.group(1), line.group(2)));
+        rule(ReplayMarker.METADATA_RECORD, "UNCLEAN partition change for (\\S+) .* leader: -?\\d+ -> (\\d+)", line -> {
+            if (isNew(line)) story.addForPartition(line, "log.unclean", line.group(1), line.group(2));
         });
         rule(
                 "partition=([^,]+), dir=.*\\] Truncating to offset \\d+",
-                line -> story.concern(line, "log.truncated", line.value(1)));
+                line -> story.addForPartition(line, "log.truncated", line.group(1)));
         rule(
                 "Recovering unflushed segment \\d+\\. .* recovered for (\\S+?)\\.(?![^\\s\"\\\\])",
-                line -> story.concern(line, "log.recovered", line.value(1)));
+                line -> story.addForPartition(line, "log.recovered", line.group(1)));
     }
 
     private void rule(String pattern, Consumer<Line> action) {
@@ -210,8 +210,8 @@ public final class LogExplainer {
         elections.clear();
         leadersFound.clear();
         fenced.clear();
-        List<Line> inOrder = lines.inOrder();
-        replayed = LogReplay.of(inOrder, lines.time.isKnown());
+        List<Line> inOrder = lines.sortedByTime();
+        replayed = LogReplay.findReplayedLines(inOrder, lines.time.hasTimestamps());
         for (Line line : inOrder) line.rule().action().accept(line);
         leadersFound.keySet().removeAll(elections);
         leadersFound.forEach((found, line) -> story.add(line, "log.active", found.leader, found.epoch));
@@ -263,7 +263,7 @@ public final class LogExplainer {
 
     /** A node that starts finds a leader that may have been elected long ago. */
     private void findLeader(Line line) {
-        Election election = new Election(line.value(2), line.value(1));
+        Election election = new Election(line.group(2), line.group(1));
         if (isNew(line)) {
             elect(line, election);
         } else {
@@ -293,17 +293,17 @@ public final class LogExplainer {
      * voters, one more vote would have been enough.
      */
     private String missingVotes(Line line) {
-        String unanswered = line.value(2) == null ? null : unanswered(line.value(2));
+        String unanswered = line.group(2) == null ? null : unanswered(line.group(2));
         if (unanswered != null) return unanswered;
-        Set<String> voters = ids(VOTER, line.value(1));
+        Set<String> voters = ids(VOTER, line.group(1));
         if (voters.size() > 3) return null;
         voters.remove(line.node());
         return missing("log.no-vote", voters);
     }
 
     private void resign(Line line) {
-        Set<String> silent = ids(REPLICA, line.value(2));
-        silent.removeAll(ids(REPLICA, line.value(1)));
+        Set<String> silent = ids(REPLICA, line.group(2));
+        silent.removeAll(ids(REPLICA, line.group(1)));
         silent.remove(line.node());
         story.add(line, "log.resigned", line.node(), missing("log.no-fetch", silent));
     }
@@ -322,15 +322,15 @@ public final class LogExplainer {
     // ---- Brokers and partitions ----
 
     private void changeRegistration(Line line) {
-        if (line.value(2).equals("1")) fenced.add(line.value(1));
-        if (line.value(2).equals("-1")) fenced.remove(line.value(1));
+        if (line.group(2).equals("1")) fenced.add(line.group(1));
+        if (line.group(2).equals("-1")) fenced.remove(line.group(1));
         if (!isNew(line)) return;
-        if (line.value(2).equals("1")) {
-            story.add(line, "log.fenced", line.value(1));
-        } else if (line.value(2).equals("-1")) {
-            story.add(line, "log.unfenced", line.value(1));
-        } else if (line.value(3).equals("1")) {
-            story.add(line, "log.shutting-down", line.value(1));
+        if (line.group(2).equals("1")) {
+            story.add(line, "log.fenced", line.group(1));
+        } else if (line.group(2).equals("-1")) {
+            story.add(line, "log.unfenced", line.group(1));
+        } else if (line.group(3).equals("1")) {
+            story.add(line, "log.shutting-down", line.group(1));
         }
     }
 
@@ -339,9 +339,9 @@ public final class LogExplainer {
         Matcher before = NUMBER.matcher(previous);
         if (!before.find() || before.group().equals(leader)) return;
         if (leader.equals("-1")) {
-            story.concern(line, "log.no-leader", partition);
+            story.addForPartition(line, "log.no-leader", partition);
         } else {
-            story.concern(line, "log.leader", partition, leader);
+            story.addForPartition(line, "log.leader", partition, leader);
         }
     }
 
@@ -352,12 +352,13 @@ public final class LogExplainer {
                 .sorted(Comparator.comparing(Integer::valueOf))
                 .collect(Collectors.joining(", "));
         String now = sorted.isEmpty() ? words.text("log.none") : sorted;
-        Map<LogLines.Run, String> known = node(line).inSync.computeIfAbsent(partition, p -> new LinkedHashMap<>());
-        String before = known.get(line.run());
+        Map<LogLines.Stretch, String> known = node(line).inSync.computeIfAbsent(partition, p -> new LinkedHashMap<>());
+        String before = known.get(line.stretch());
         for (var earlier : known.entrySet()) {
-            if (!known.containsKey(line.run()) && earlier.getKey().hasEndedBy(line.at())) before = earlier.getValue();
+            if (!known.containsKey(line.stretch()) && earlier.getKey().hasEndedBy(line.at()))
+                before = earlier.getValue();
         }
-        known.put(line.run(), now);
-        if (before != null && !before.equals(now)) story.concern(line, "log.in-sync", partition, before, now);
+        known.put(line.stretch(), now);
+        if (before != null && !before.equals(now)) story.addForPartition(line, "log.in-sync", partition, before, now);
     }
 }

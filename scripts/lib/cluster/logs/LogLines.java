@@ -1,9 +1,22 @@
 package scripts.lib.cluster.logs;
 
-import java.time.*;
-import java.util.*;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.*;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Collects the log lines that match a rule, works out the time and node of each line, and sorts them by time. The input
@@ -13,13 +26,13 @@ final class LogLines {
     /** Classifies a line for {@link LogReplay}, which detects the metadata replay during a node's startup. */
     enum ReplayMarker {
         /** The node is starting, so it is about to replay the metadata log. */
-        STARTS,
+        STARTING,
         /** The node has caught up with the metadata log. */
-        HAS_CAUGHT_UP,
+        CAUGHT_UP,
         /** The node has become the active controller, so all later records are new. */
-        LEADS_QUORUM,
+        BECAME_ACTIVE_CONTROLLER,
         /** The line describes a metadata record, which may be either old or new. */
-        IS_RECORD,
+        METADATA_RECORD,
         NONE
     }
 
@@ -31,9 +44,9 @@ final class LogLines {
      * @param groups the capturing groups of the rule's pattern
      * @param offset a lower bound for the metadata log's offset after this line, or {@link #UNKNOWN_OFFSET}
      */
-    record Line(int number, Instant at, String node, Rule rule, List<String> groups, long offset, Run run) {
+    record Line(int number, Instant at, String node, Rule rule, List<String> groups, long offset, Stretch stretch) {
         /** Returns a capturing group. As in {@link Matcher}, the first group has index 1. */
-        String value(int index) {
+        String group(int index) {
             return groups.get(index - 1);
         }
     }
@@ -44,10 +57,10 @@ final class LogLines {
      * A stretch of one node's lines in which time doesn't go backward. A new stretch starts if the node's clock was set
      * back, or if an older log file follows a newer one.
      */
-    static final class Run {
+    static final class Stretch {
         private Instant end;
 
-        Run(Instant start) {
+        Stretch(Instant start) {
             end = start;
         }
 
@@ -113,18 +126,18 @@ final class LogLines {
     }
 
     /** Returns the lines from oldest to newest. */
-    List<Line> inOrder() {
+    List<Line> sortedByTime() {
         List<UnresolvedLine> inWriteOrder = new ArrayList<>(unresolvedLines);
         if (time.isNewestFirst()) {
             Collections.reverse(inWriteOrder);
         }
 
-        Map<String, Run> currentByNode = new HashMap<>();
+        Map<String, Stretch> currentByNode = new HashMap<>();
         List<Line> lines = new ArrayList<>();
         for (UnresolvedLine line : inWriteOrder) {
             Instant timestamp = time.resolve(line.moment);
             String node = resolveNode(line);
-            Run stretch = currentByNode.compute(node, (key, current) -> extendOrStart(current, timestamp));
+            Stretch stretch = currentByNode.compute(node, (key, current) -> extendOrStart(current, timestamp));
             lines.add(new Line(line.number, timestamp, node, line.rule, line.groups, line.offset, stretch));
         }
 
@@ -132,9 +145,9 @@ final class LogLines {
         return lines;
     }
 
-    private static Run extendOrStart(Run current, Instant timestamp) {
+    private static Stretch extendOrStart(Stretch current, Instant timestamp) {
         if (current == null || timestamp.isBefore(current.end.minus(MAX_JITTER))) {
-            return new Run(timestamp);
+            return new Stretch(timestamp);
         }
 
         if (timestamp.isAfter(current.end)) {

@@ -1,7 +1,13 @@
 package scripts.lib.cluster.logs;
 
-import java.time.*;
-import java.util.*;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 
 /**
  * Finds the lines that a starting node logs while it replays old metadata records. These lines look like new events.
@@ -49,7 +55,7 @@ final class LogReplay {
     }
 
     /** Returns the numbers of the lines that belong to a replay. The lines must be sorted by time. */
-    static Set<Integer> of(List<LogLines.Line> lines, boolean hasTimestamps) {
+    static Set<Integer> findReplayedLines(List<LogLines.Line> lines, boolean hasTimestamps) {
         LogReplay replay = new LogReplay(hasTimestamps);
         Map<String, NodeState> nodes = new HashMap<>();
         for (LogLines.Line line : lines) {
@@ -64,16 +70,16 @@ final class LogReplay {
         }
 
         switch (line.rule().marker()) {
-            case STARTS -> {
+            case STARTING -> {
                 node.phase = Phase.STARTING;
                 node.startTime = line.at();
             }
-            case LEADS_QUORUM -> {
+            case BECAME_ACTIVE_CONTROLLER -> {
                 node.phase = Phase.RUNNING;
                 node.lastReplayTime = null;
             }
-            case HAS_CAUGHT_UP -> onCaughtUp(line, node);
-            case IS_RECORD -> onRecord(line, node);
+            case CAUGHT_UP -> onCaughtUp(line, node);
+            case METADATA_RECORD -> onRecord(line, node);
             default -> {
                 if (node.phase == Phase.STARTING) {
                     replayedLines.add(line.number());

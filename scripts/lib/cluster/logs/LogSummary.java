@@ -1,7 +1,15 @@
 package scripts.lib.cluster.logs;
 
-import java.time.*;
-import java.util.*;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.BiFunction;
 import scripts.lib.core.cli.Messages;
 
@@ -76,7 +84,7 @@ final class LogSummary {
     }
 
     /** Adds a message about a partition. Partitions of internal topics are ignored. */
-    void concern(LogLines.Line line, String key, String partition, Object... arguments) {
+    void addForPartition(LogLines.Line line, String key, String partition, Object... arguments) {
         if (!partition.startsWith(INTERNAL_TOPIC_PREFIX)) {
             entries.add(new Entry(line, key, List.of(arguments), partition, null));
         }
@@ -125,7 +133,7 @@ final class LogSummary {
         if (entry.repeated != null) {
             return true;
         }
-        if (!time.isKnown()) {
+        if (!time.hasTimestamps()) {
             // Without timestamps, only consecutive lines about partitions are known to describe the same event.
             return candidate == newestEvent && entry.partition != null;
         }

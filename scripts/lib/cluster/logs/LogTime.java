@@ -1,9 +1,17 @@
 package scripts.lib.cluster.logs;
 
-import java.time.*;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.MonthDay;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.*;
-import java.util.regex.*;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Parses the timestamp of each log line. The timestamp may be anywhere in the line: in Kafka's format, after a prefix
@@ -218,13 +226,13 @@ final class LogTime {
     }
 
     /** Returns the time of the line that was read last, assuming that the log lists its oldest line first. */
-    Instant now() {
+    Instant currentTime() {
         return bestClock().current().ifOldestFirst();
     }
 
     /** Returns all possible times of the line that was read last, or null if no line has had a timestamp yet. */
     Moment currentMoment() {
-        if (!isKnown()) {
+        if (!hasTimestamps()) {
             return null;
         }
         return new Moment(fallbackClock.current(), monthFirstClock.current(), dayFirstClock.current());
@@ -252,7 +260,7 @@ final class LogTime {
     }
 
     /** Returns true if at least one line had a timestamp. */
-    boolean isKnown() {
+    boolean hasTimestamps() {
         return fallbackClock.hasTimestamps();
     }
 
@@ -261,7 +269,7 @@ final class LogTime {
      * string if the log has no timestamps.
      */
     String format(Instant logStart, Instant logEnd, Instant time) {
-        if (!isKnown()) {
+        if (!hasTimestamps()) {
             return "";
         }
 

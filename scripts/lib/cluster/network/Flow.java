@@ -3,7 +3,8 @@ package scripts.lib.cluster.network;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /** Copies bytes in one direction of a forwarded connection, optionally with a delay. It never blocks. */

@@ -1,6 +1,7 @@
 package scripts.lib.cluster.network;
 
-import java.util.*;
+import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -26,7 +27,7 @@ public record Link(int from, int to) implements Comparable<Link> {
     }
 
     /** Formats links in scenario syntax: {@code 1->3} for one direction, and {@code 1-3} for both. */
-    public static String names(Set<Link> links) {
+    public static String format(Set<Link> links) {
         return links.stream()
                 .filter(link -> link.from < link.to || !links.contains(link.reversed()))
                 .map(link -> links.contains(link.reversed()) ? link.from + "-" + link.to : link.toString())

@@ -1,9 +1,14 @@
 package scripts.lib.cluster.network;
 
 import java.io.IOException;
-import java.net.*;
-import java.nio.channels.*;
-import java.util.*;
+import java.net.InetSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Accepts one link's connections to one port of a node.

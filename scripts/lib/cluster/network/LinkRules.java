@@ -1,8 +1,19 @@
 package scripts.lib.cluster.network;
 
 import java.io.IOException;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * The configuration of the {@link LinkForwarder}. Its file contains one rule per line:
@@ -41,7 +52,7 @@ public record LinkRules(
     }
 
     /** Reads a cluster's current rules. The result is empty unless the cluster was started with {@code --links}. */
-    public static Optional<LinkRules> ofCluster(Path dataDir) throws IOException {
+    public static Optional<LinkRules> read(Path dataDir) throws IOException {
         Path file = dataDir.resolve(DIRECTORY).resolve(RULES_FILE);
         return Files.isRegularFile(file) ? Optional.of(parse(Files.readString(file))) : Optional.empty();
     }
@@ -125,13 +136,13 @@ public record LinkRules(
     }
 
     /** Returns a header and one row for each cut or slow link. If there are no such links, the result is empty. */
-    public List<List<String>> table() {
+    public List<List<String>> tableRows() {
         List<List<String>> rows = new ArrayList<>();
-        if (!broken().isEmpty()) {
+        if (!faultedLinks().isEmpty()) {
             rows.add(List.of("LINK", "STATE"));
         }
 
-        for (Link link : broken()) {
+        for (Link link : faultedLinks()) {
             String state = cuts.contains(link) ? "cut" : "slow by " + delayMs(link) + " ms";
             rows.add(List.of(link.toString(), state));
         }
@@ -147,7 +158,7 @@ public record LinkRules(
     }
 
     /** Returns the links that have a {@code cut} or {@code slow} rule. */
-    public SortedSet<Link> broken() {
+    public SortedSet<Link> faultedLinks() {
         SortedSet<Link> links = new TreeSet<>(cuts);
         links.addAll(delaysMs.keySet());
         return links;

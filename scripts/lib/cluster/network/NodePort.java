@@ -1,10 +1,13 @@
 package scripts.lib.cluster.network;
 
 import java.io.IOException;
-import java.net.*;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.channels.*;
-import java.util.*;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Tracks whether a node is listening on one of its ports, and updates the {@link LinkListener}s for that port. It keeps

@@ -22,7 +22,6 @@ import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.RunLock;
 
 /** The cluster that an experiment runs on: brings it up, reaches its nodes, and ends only what it started. */

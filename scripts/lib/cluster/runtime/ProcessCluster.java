@@ -43,9 +43,9 @@ public class ProcessCluster extends ExperimentCluster {
 
     @Override
     public void needLinks() {
-        ClusterLinks.requirePossible();
+        ClusterLinks.requireSupported();
         boolean isUp = local().nodes().stream().anyMatch(node -> node.process().isPresent());
-        if (isUp && !local().links().exist()) throw new Cli.Exit(Cli.REFUSED, words.text("links.missing"));
+        if (isUp && !local().links().isEnabled()) throw new Cli.Exit(Cli.REFUSED, words.text("links.missing"));
         hasLinks = true;
     }
 
@@ -103,7 +103,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     /** Chooses other ports for a new cluster where the usual ones are taken, as by the cluster of another user. */
     void choosePorts(ClusterOptions options, Consumer<String> report) {
-        int base = NodePorts.freeBase();
+        int base = NodePorts.findFreeBase();
         if (base == NodeSpec.clientPort(1)) return;
         options.portBase = base;
         report.accept(words.text("cluster.ports", base));
@@ -179,7 +179,7 @@ public class ProcessCluster extends ExperimentCluster {
     public void leave() throws Exception {
         data().keep();
         ClusterLinks links = local().links();
-        if (links.exist()) links.change(rules -> rules.heal(rules.broken()), ofCluster);
+        if (links.isEnabled()) links.change(rules -> rules.heal(rules.faultedLinks()), ofCluster);
         if (changing) {
             cluster.up();
             common.say("%s", words.text("change.interrupted"));

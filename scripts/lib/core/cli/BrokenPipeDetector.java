@@ -13,7 +13,7 @@ public final class BrokenPipeDetector {
      * Starts monitoring stdout, and returns a supplier that reports whether the pipe is broken. This works even
      * while the script prints nothing, because GNU tail exits as soon as its output has no reader.
      */
-    public static BooleanSupplier isGone(PrintWriter out) {
+    public static BooleanSupplier monitor(PrintWriter out) {
         String pidOption = "--pid=" + ProcessHandle.current().pid();
         ProcessBuilder command = new ProcessBuilder("tail", pidOption, "-f", "/dev/null")
                 .redirectOutput(Redirect.INHERIT)

@@ -11,7 +11,7 @@ public final class ByteSize implements ITypeConverter<Integer> {
 
     @Override
     public Integer convert(String text) {
-        long bytes = bytes(text);
+        long bytes = parseBytes(text);
         if (bytes > Integer.MAX_VALUE) {
             throw new TypeConversionException("'" + text + "' is too large");
         }
@@ -19,14 +19,14 @@ public final class ByteSize implements ITypeConverter<Integer> {
     }
 
     /** Parses a size such as 1000, 16k, 16 KiB or 1GB. As in JVM options, all units are powers of 1024. */
-    public static long bytes(String text) {
+    public static long parseBytes(String text) {
         var size = SIZE.matcher(text.strip());
         if (!size.matches()) {
             throw invalidSize(text);
         }
 
         try {
-            return Math.multiplyExact(Numbers.whole(size.group(1)), bytesPerUnit(size.group(2)));
+            return Math.multiplyExact(Numbers.parseLong(size.group(1)), bytesPerUnit(size.group(2)));
         } catch (ArithmeticException | TypeConversionException e) {
             throw invalidSize(text);
         }

@@ -159,8 +159,8 @@ public class Cli {
             System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
             this.out = out;
             this.err = err;
-            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::duration);
-            Numbers.readBy(line);
+            CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
+            Numbers.registerConverters(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -270,8 +270,8 @@ public class Cli {
                 sayOnce("No node of this home runs: 'cluster status' says whose those at the usual ports are.");
             Properties properties = new Properties();
             try { // AbstractConfig replaces ${env:NAME} and the like
-                properties.putAll(
-                        new AbstractConfig(new ConfigDef(), InputParser.config(commandConfig), false).originals());
+                properties.putAll(new AbstractConfig(new ConfigDef(), InputParser.readProperties(commandConfig), false)
+                        .originals());
             } catch (IOException | IllegalArgumentException e) {
                 throw new Exit(USAGE, "Cannot read " + commandConfig + ": " + reason(e) + ".");
             }

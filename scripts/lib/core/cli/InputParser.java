@@ -30,7 +30,7 @@ public final class InputParser {
     private static final Map<Path, byte[]> PIPE_CONTENTS = new ConcurrentHashMap<>();
 
     /** Parses a duration such as 500ms, 30s, 2 min or 1h30m. A number without a unit means seconds. */
-    public static Duration duration(String text) {
+    public static Duration parseDuration(String text) {
         String normalized = text.strip().toLowerCase(Locale.ROOT);
         if (normalized.matches("[\\d.]+")) {
             normalized += "s";
@@ -52,7 +52,7 @@ public final class InputParser {
      *
      * @param file the file to read, or null for empty properties
      */
-    public static Properties config(Path file) throws IOException {
+    public static Properties readProperties(Path file) throws IOException {
         Properties properties = new Properties();
         if (file == null) {
             return properties;

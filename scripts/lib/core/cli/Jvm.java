@@ -10,7 +10,7 @@ public final class Jvm {
      * These options suit JVMs that are short-lived or numerous. They explicitly disable the other garbage collectors,
      * because JAVA_TOOL_OPTIONS may select one and a JVM refuses to start with two.
      */
-    public static final List<String> LIGHT =
+    public static final List<String> LIGHTWEIGHT_OPTIONS =
             List.of("-XX:TieredStopAtLevel=1", "-XX:-UseG1GC", "-XX:-UseParallelGC", "-XX:-UseZGC", "-XX:+UseSerialGC");
 
     private Jvm() {}
@@ -19,7 +19,7 @@ public final class Jvm {
      * Returns the options that let a child JVM with the same class path use this JVM's class data sharing (CDS)
      * archive. The list is empty if this JVM doesn't use an archive.
      */
-    public static List<String> sharedArchive() {
+    public static List<String> sharedArchiveOptions() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-XX:SharedArchiveFile="))
                 // The -Xlog options make the child silently ignore a missing or incompatible archive.

@@ -10,9 +10,9 @@ import picocli.CommandLine.TypeConversionException;
 /** Parses numbers in common notations, such as 1,000,000, 1_000_000, 1e6 or 100k, and rejects ambiguous ones. */
 public final class Numbers {
     /** Makes all numeric options of the command line accept these notations. */
-    public static void readBy(CommandLine commandLine) {
+    public static void registerConverters(CommandLine commandLine) {
         for (var type : List.of(long.class, Long.class)) {
-            commandLine.registerConverter(type, Numbers::whole);
+            commandLine.registerConverter(type, Numbers::parseLong);
         }
         for (var type : List.of(int.class, Integer.class)) {
             commandLine.registerConverter(type, Numbers::parseInt);
@@ -22,7 +22,7 @@ public final class Numbers {
         }
     }
 
-    public static long whole(String text) {
+    public static long parseLong(String text) {
         // Depending on the user's locale, 100.000 means either one hundred or one hundred thousand.
         if (text.matches("\\d{1,3}(\\.\\d{3})+")) {
             throw new TypeConversionException("'" + text + "' may be two numbers: leave out the point");
@@ -36,7 +36,7 @@ public final class Numbers {
     }
 
     private static int parseInt(String text) {
-        long value = whole(text);
+        long value = parseLong(text);
         if (value != (int) value) {
             throw new TypeConversionException("'" + text + "' is too large");
         }

@@ -21,10 +21,10 @@ public final class StatusArea {
 
     public static final PrintWriter ERR = newWriter(System.err);
 
-    public static final boolean COLOURS = getenvOrEmpty("NO_COLOR").isEmpty();
+    public static final boolean COLOR_ENABLED = getenvOrEmpty("NO_COLOR").isEmpty();
 
     /** Whether the terminal can display non-ASCII characters, such as the blocks of a bar chart. */
-    public static final boolean UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
+    public static final boolean SUPPORTS_UNICODE = stdoutEncoding().equalsIgnoreCase("UTF-8");
 
     private static final long SIZE_CHECK_INTERVAL_NANOS = 400_000_000;
 
@@ -37,7 +37,7 @@ public final class StatusArea {
     private static final int FIRST_CJK_CODE_POINT = 0x2e80;
 
     /** Adds colors to a line after it has been truncated to the terminal's width. */
-    public UnaryOperator<String> paint = line -> line;
+    public UnaryOperator<String> colorizer = line -> line;
 
     /** The terminal to draw on, or null if the area is disabled or closed. */
     private PrintWriter terminal;
@@ -101,9 +101,9 @@ public final class StatusArea {
 
         drawnLines = lines.stream()
                 .limit(Math.max(1, rows - 1))
-                .map(line -> cut(Cli.printable(line), width))
+                .map(line -> truncate(Cli.printable(line), width))
                 .toList();
-        List<String> colored = drawnLines.stream().map(paint).toList();
+        List<String> colored = drawnLines.stream().map(colorizer).toList();
 
         // Erase line by line, because tmux copies the screen to its history if the whole screen is cleared at once.
         terminal.print(moveToTop + ERASE_TO_LINE_END + String.join("\n" + ERASE_TO_LINE_END, colored));
@@ -131,7 +131,7 @@ public final class StatusArea {
     }
 
     /** Stops drawing, but leaves the current content on the screen. */
-    synchronized void keep() {
+    synchronized void closeKeepingContent() {
         // Redraw to overwrite the ^C that the terminal may have echoed.
         draw(drawnLines);
         if (!drawnLines.isEmpty()) {
@@ -147,7 +147,7 @@ public final class StatusArea {
      *
      * @param format transforms each line if the stream is a terminal
      */
-    public PrintWriter above(PrintWriter stream, UnaryOperator<String> format) {
+    public PrintWriter writerAbove(PrintWriter stream, UnaryOperator<String> format) {
         if (terminal == null) {
             return stream;
         }
@@ -191,18 +191,18 @@ public final class StatusArea {
     }
 
     /** Returns the number of terminal columns that the line occupies. */
-    public static int width(String line) {
+    public static int displayWidth(String line) {
         return line.codePoints().map(StatusArea::codePointWidth).sum();
     }
 
     /** Shortens a line to fit the columns and marks the truncation. Control characters become question marks. */
-    public static String cut(String line, int columns) {
+    public static String truncate(String line, int columns) {
         StringBuilder result = new StringBuilder();
-        int remainingColumns = width(line) <= columns ? columns : columns - 1;
+        int remainingColumns = displayWidth(line) <= columns ? columns : columns - 1;
         for (int codePoint : line.codePoints().toArray()) {
             remainingColumns -= codePointWidth(codePoint);
             if (remainingColumns < 0) {
-                return result.append(UNICODE ? ELLIPSIS : '>').toString();
+                return result.append(SUPPORTS_UNICODE ? ELLIPSIS : '>').toString();
             }
             result.appendCodePoint(Character.isISOControl(codePoint) ? '?' : codePoint);
         }
@@ -225,7 +225,7 @@ public final class StatusArea {
 
     /** A drawn line occupies several rows if the user has narrowed the terminal since the last draw. */
     private int rowsOccupiedBy(String line) {
-        return Math.max(1, (width(line) + columns - 1) / columns);
+        return Math.max(1, (displayWidth(line) + columns - 1) / columns);
     }
 
     private void readTerminalSize() {

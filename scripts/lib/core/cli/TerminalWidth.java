@@ -1,9 +1,13 @@
 package scripts.lib.core.cli;
 
-import java.io.*;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.*;
-import java.util.regex.*;
+import java.util.NoSuchElementException;
+import java.util.Scanner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Measures the terminal's width, and wraps lines that exceed it. */
 public final class TerminalWidth {
@@ -36,7 +40,7 @@ public final class TerminalWidth {
      * <p>In a table row, only the last cell wraps, and it stays in its column. If that column is too narrow, the row is
      * returned unchanged for the caller to truncate.
      */
-    public static String fold(String line, int width) {
+    public static String wrap(String line, int width) {
         if (length(line) <= width) {
             return line;
         }

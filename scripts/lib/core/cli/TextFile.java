@@ -1,12 +1,31 @@
 package scripts.lib.core.cli;
 
-import static java.nio.charset.StandardCharsets.*;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_16BE;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.*;
-import java.nio.*;
-import java.nio.charset.*;
-import java.nio.file.*;
-import java.util.*;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.FileNotFoundException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PushbackInputStream;
+import java.io.RandomAccessFile;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetEncoder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -39,15 +58,15 @@ public final class TextFile {
     }
 
     /** Returns the content of a stream as UTF-8. */
-    public static InputStream plain(InputStream in) throws IOException {
+    public static InputStream decode(InputStream in) throws IOException {
         return new LineLimitStream("The input", toUtf8(in));
     }
 
-    public static BufferedReader lines(File file) throws IOException {
-        return lines(open(file));
+    public static BufferedReader newReader(File file) throws IOException {
+        return newReader(open(file));
     }
 
-    public static BufferedReader lines(InputStream utf8) {
+    public static BufferedReader newReader(InputStream utf8) {
         return new BufferedReader(new InputStreamReader(utf8, UTF_8));
     }
 
@@ -65,7 +84,7 @@ public final class TextFile {
     }
 
     /** Explains why a file can't be read, without repeating the file's name. */
-    public static String reason(IOException e) {
+    public static String describeError(IOException e) {
         if (e instanceof AccessDeniedException) {
             return "access denied";
         }

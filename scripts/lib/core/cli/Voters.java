@@ -17,7 +17,7 @@ public final class Voters {
      * Parses the value of controller.quorum.voters, which is null or empty for a dynamic quorum. Kafka's parser for
      * this setting isn't part of the client library.
      */
-    public static List<Node> configured(String setting) {
+    public static List<Node> parseSetting(String setting) {
         if (setting == null || !setting.contains("@")) {
             return List.of();
         }

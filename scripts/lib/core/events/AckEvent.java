@@ -1,9 +1,5 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The {@code ack} event: a broker acknowledged a record. The witness proxy emits one event per batch, which describes
  * the last record of the batch.
@@ -13,4 +9,12 @@ import java.util.Map;
  * @param records the number of records in the batch, or null for a single record
  */
 public record AckEvent(
-        long seq, int attempt, String outcome, String topic, int partition, long offset, Integer records, long latencyUs, String producer) {}
+        long seq,
+        int attempt,
+        String outcome,
+        String topic,
+        int partition,
+        long offset,
+        Integer records,
+        long latencyUs,
+        String producer) {}

@@ -1,10 +1,10 @@
 package scripts.lib.core.events;
 
-import scripts.lib.core.cli.EventRecords;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import scripts.lib.core.cli.EventRecords;
 
 /** The fields of an event, in the order in which they are written. */
 public final class EventFields {

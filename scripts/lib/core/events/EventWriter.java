@@ -1,6 +1,11 @@
 package scripts.lib.core.events;
 
-import java.util.concurrent.*;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** Writes events in order on a background thread, so that a slow disk doesn't block the threads that emit them. */
 public final class EventWriter implements Executor {

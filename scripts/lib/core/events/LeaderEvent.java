@@ -1,8 +1,6 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The {@code leader} event: a partition was observed for the first time, or its leader, epoch or ISR has changed.
@@ -10,6 +8,7 @@ import java.util.Map;
  * @param leader the ID of the leader, or -1 if there is none
  * @param leaderEpoch the leader epoch, or {@link #UNKNOWN_EPOCH}
  */
-public record LeaderEvent(String topic, int partition, int leader, int leaderEpoch, List<Integer> isr, List<Integer> replicas) {
+public record LeaderEvent(
+        String topic, int partition, int leader, int leaderEpoch, List<Integer> isr, List<Integer> replicas) {
     public static final int UNKNOWN_EPOCH = -1;
 }

@@ -1,9 +1,5 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The {@code link} event: the state of the connections that one node opens to another.
  *

@@ -1,9 +1,5 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The {@code member} event: a member of the built-in consumer group has changed its state.
  *

@@ -1,8 +1,6 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The {@code node} event: the state of a node was observed or has changed. Each command fills in only the fields that
@@ -13,7 +11,15 @@ import java.util.Map;
  * @param roles the node's {@code process.roles}, or an empty string if they are unknown
  */
 public record NodeEvent(
-        Object node, String name, String state, Long pid, String host, Integer port, String fault, String roles, String runtime) {
+        Object node,
+        String name,
+        String state,
+        Long pid,
+        String host,
+        Integer port,
+        String fault,
+        String roles,
+        String runtime) {
     /** Describes all nodes of a cluster that was started or stopped. */
     public static NodeEvent ofCluster(List<Integer> nodes, String state) {
         return new NodeEvent(nodes, null, state, null, null, null, null, null, null);
@@ -25,7 +31,8 @@ public record NodeEvent(
     }
 
     /** Describes a node as the embedded, Docker or external runtime lists it. */
-    public static NodeEvent ofRuntime(int node, String name, String state, String host, int port, String roles, String runtime) {
+    public static NodeEvent ofRuntime(
+            int node, String name, String state, String host, int port, String roles, String runtime) {
         return new NodeEvent(node, name, state, null, host, port, null, roles, runtime);
     }
 }

@@ -1,9 +1,5 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The {@code producer} event: a producer has started or stopped. A lack of acknowledgements counts as an outage only
  * between these two events.
@@ -22,7 +18,8 @@ public record ProducerEvent(
         Long acknowledged,
         Long failed,
         Long indeterminate) {
-    public static ProducerEvent started(String producer, String topic, String software, String acks, boolean idempotent) {
+    public static ProducerEvent started(
+            String producer, String topic, String software, String acks, boolean idempotent) {
         return new ProducerEvent("start", producer, topic, software, acks, idempotent, null, null, null);
     }
 

@@ -1,8 +1,6 @@
 package scripts.lib.core.events;
 
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 
 /**
  * The {@code restored} event: the fault of a node was reverted. The node may still be starting.

@@ -1,9 +1,5 @@
 package scripts.lib.core.events;
 
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
-
 /**
  * The {@code send-error} event: an attempt to send a record or a batch ended without an acknowledgement.
  *
@@ -12,4 +8,13 @@ import java.util.Map;
  * @param offset the offset if the client reported one together with the error, and null otherwise
  */
 public record SendErrorEvent(
-        long seq, int attempt, String outcome, String topic, int partition, Long offset, long latencyUs, String producer, String error, String message) {}
+        long seq,
+        int attempt,
+        String outcome,
+        String topic,
+        int partition,
+        Long offset,
+        long latencyUs,
+        String producer,
+        String error,
+        String message) {}

@@ -1,8 +1,6 @@
 package scripts.lib.core.events;
 
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 
 /**
  * The {@code stall} event: a period in which a producer received no acknowledgement.

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * reveal later edits and corruption. They aren't a signature, because anyone who edits a file can update its checksum.
  */
 public final class ChecksumFile {
-    public static final String NAME = "SHA256SUMS";
+    public static final String FILE_NAME = "SHA256SUMS";
 
     private static final Pattern ENTRY = Pattern.compile("([0-9a-f]{64}) [ *](.+)");
     private static final int MAX_CHECKSUM_FILE_BYTES = 100_000;
@@ -39,16 +39,16 @@ public final class ChecksumFile {
         StringBuilder entries = new StringBuilder();
         for (String name : names) {
             Path file = directory.resolve(name);
-            if (isRegularFile(file) && !name.equals(NAME)) {
+            if (isRegularFile(file) && !name.equals(FILE_NAME)) {
                 entries.append(sha256(file, CarriageReturns.KEEP) + "  " + name + "\n");
             }
         }
-        OwnFiles.replace(directory.resolve(NAME), entries.toString());
+        OwnFiles.replace(directory.resolve(FILE_NAME), entries.toString());
     }
 
     /** Returns the recorded checksums by file name, or an empty map if the directory has no checksum file. */
-    public static Map<String, String> noted(Path directory) throws IOException {
-        Path file = directory.resolve(NAME);
+    public static Map<String, String> read(Path directory) throws IOException {
+        Path file = directory.resolve(FILE_NAME);
         if (!isRegularFile(file)) {
             return Map.of();
         }
@@ -64,7 +64,7 @@ public final class ChecksumFile {
     }
 
     /** Returns the named files that differ from their recorded checksum. A missing file doesn't count as changed. */
-    public static List<String> changed(Path directory, Map<String, String> recorded, List<String> names)
+    public static List<String> findChanged(Path directory, Map<String, String> recorded, List<String> names)
             throws IOException {
         List<String> changed = new ArrayList<>();
         for (String name : names) {

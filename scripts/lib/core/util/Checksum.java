@@ -28,12 +28,12 @@ public final class Checksum {
     }
 
     /** Combines the checksums of a key and a value into the checksum of their record. */
-    public static long of(long keyChecksum, long valueChecksum) {
+    public static long combine(long keyChecksum, long valueChecksum) {
         return Long.rotateLeft(keyChecksum * KEY_MULTIPLIER, Integer.SIZE) + valueChecksum;
     }
 
     /** Returns the record checksum used in ledgers from earlier releases, which keeps only 32 bits of each part. */
-    public static long inHalves(long keyChecksum, long valueChecksum) {
+    public static long combineLegacy(long keyChecksum, long valueChecksum) {
         return (keyChecksum << Integer.SIZE) | (valueChecksum & LOW_32_BITS);
     }
 }

@@ -35,7 +35,7 @@ public final class CpuSaturationMonitor {
     }
 
     /** Returns the sum of all delays, or zero if the sum is too small to report. */
-    Duration late() {
+    Duration totalDelay() {
         Duration total = Duration.ofNanos(totalDelayNanos.get());
         return total.compareTo(MIN_REPORTED_DELAY) < 0 ? Duration.ZERO : total;
     }

@@ -51,7 +51,7 @@ final class LabCharts {
         int together = Math.max(1, (whole + POINTS - 1) / POINTS);
         if (whole / together < 2) return Optional.empty();
         long first = acks.from().toEpochMilli();
-        long width = together * acks.seconds();
+        long width = together * acks.binSeconds();
         double[] rate = IntStream.range(0, whole / together)
                 .mapToDouble(point -> sum(acks.records(), point * together, together) / width)
                 .toArray();
@@ -98,7 +98,7 @@ final class LabCharts {
     }
 
     private Optional<Explained> phases(List<Outage> outages) {
-        List<Outage> drawn = LabConclusion.longest(outages, OUTAGES);
+        List<Outage> drawn = LabConclusion.longestOutages(outages, OUTAGES);
         if (drawn.isEmpty()) return Optional.empty();
         Chart chart = new PhaseChart(
                 words.text("charts.gantt"), drawn.stream().map(this::phases).toList());
@@ -124,9 +124,9 @@ final class LabCharts {
 
     private static PhaseChart.Kind kind(Gap.Phase phase) {
         return switch (phase) {
-            case QUORUM, OPEN -> PhaseChart.Kind.BROKEN;
+            case QUORUM, OPEN -> PhaseChart.Kind.UNAVAILABLE;
             case ELECT -> PhaseChart.Kind.ELECTION;
-            case ACK -> PhaseChart.Kind.LAST;
+            case ACK -> PhaseChart.Kind.ACKNOWLEDGEMENT;
             default -> PhaseChart.Kind.WAIT;
         };
     }

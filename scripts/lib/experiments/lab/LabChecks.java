@@ -131,15 +131,16 @@ public final class LabChecks {
 
     /** Returns what the check of the producer comes to, for the notebook. */
     String meaning(LabDelivery delivery) {
-        String reasons = delivery.reasons(journal.words);
+        String reasons = delivery.describeCauses(journal.words);
         if (delivery.hasFailed()) {
             boolean isOfLab = reasons.isEmpty() && verdict.program.isEmpty();
             return (reasons + " " + journal.text(isOfLab ? "check.fail" : "check.details")).strip();
         }
         if (!delivery.worst().verdict().equals("pass")) {
-            return (journal.text("check.incomplete", String.join("; ", delivery.incomplete())) + " " + reasons).strip();
+            return (journal.text("check.incomplete", String.join("; ", delivery.incompleteReasons())) + " " + reasons)
+                    .strip();
         }
-        String warnings = delivery.warnings(journal.words);
+        String warnings = delivery.describeWarnings(journal.words);
         if (verdict.acks.equals("1")) warnings = journal.text("warning.leader-alone");
         if (!warnings.isEmpty()) return journal.text("check.lucky", (reasons + " " + warnings).strip());
         if (!reasons.isEmpty()) return reasons;
@@ -181,8 +182,8 @@ public final class LabChecks {
             journal.line(each.sentence());
         }
         verdict.group = new LabGroupResult(group, verdicts);
-        String meaning = journal.text("check-group." + verdict.group.meaning());
-        journal.end((meaning + " " + verdict.group.reasons(journal.words)).strip());
+        String meaning = journal.text("check-group." + verdict.group.explanationKey());
+        journal.end((meaning + " " + verdict.group.describeFailureCauses(journal.words)).strip());
     }
 
     private void checkLoad() throws Exception {
@@ -204,7 +205,7 @@ public final class LabChecks {
                 load.count(Anomaly.UNSEEN),
                 load.count(Anomaly.EXPIRED));
         String meaning = journal.text("check-load." + load.verdict(), String.join("; ", load.incomplete()));
-        journal.end((meaning + " " + Diagnosis.sentences(load.reasons(), journal.words)).strip());
+        journal.end((meaning + " " + Diagnosis.describe(load.reasons(), journal.words)).strip());
     }
 
     /** Compares the replicas of these topics. */

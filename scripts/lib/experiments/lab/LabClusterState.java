@@ -1,7 +1,13 @@
 package scripts.lib.experiments.lab;
 
-import java.util.*;
-import java.util.regex.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Messages;
@@ -51,12 +57,12 @@ final class LabClusterState {
         return Pattern.compile("^" + Pattern.quote(label) + suffixRegex);
     }
 
-    void seen(WatchIsr.Snapshot latest) {
+    void onSnapshot(WatchIsr.Snapshot latest) {
         snapshot = latest;
     }
 
     /** Returns a warning if the quorum is lost. */
-    Optional<String> alarm() {
+    Optional<String> quorumAlarm() {
         boolean isQuorumLost = snapshot != null && snapshot.controller() < 0 && !snapshot.alive();
         return isQuorumLost ? Optional.of(messages.text("screen.quorum-lost", leaderlessSince())) : Optional.empty();
     }
@@ -68,7 +74,7 @@ final class LabClusterState {
         }
 
         List<String> segments = new ArrayList<>();
-        if (alarm().isEmpty()) {
+        if (quorumAlarm().isEmpty()) {
             segments.add(describeController());
         }
         segments.addAll(describeNodes());
@@ -130,7 +136,7 @@ final class LabClusterState {
     }
 
     /** Colors the labels in a line. Failures are red, and stale data and under-replication are yellow. */
-    String paint(String line) {
+    String colorize(String line) {
         return Arrays.stream(line.split(AFTER_SEPARATOR_REGEX))
                 .map(this::colorizeSegment)
                 .collect(Collectors.joining());

@@ -1,7 +1,12 @@
 package scripts.lib.experiments.lab;
 
-import java.util.*;
-import java.util.stream.*;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.cli.Markdown;
@@ -33,8 +38,8 @@ final class LabConclusion {
     }
 
     /** Returns the conclusion as Markdown, or an empty string if no fault stalled a partition. */
-    String of(List<Outage> outages) {
-        List<Outage> listed = longest(outages, MAX_LISTED_FAULTS);
+    String toMarkdown(List<Outage> outages) {
+        List<Outage> listed = longestOutages(outages, MAX_LISTED_FAULTS);
         if (listed.isEmpty()) {
             return "";
         }
@@ -89,7 +94,7 @@ final class LabConclusion {
     }
 
     /** Returns the {@code max} outages with the longest partition stalls, in chronological order. */
-    static List<Outage> longest(List<Outage> outages, int max) {
+    static List<Outage> longestOutages(List<Outage> outages, int max) {
         return outages.stream()
                 .filter(outage -> outage.worst() != null)
                 .sorted(Comparator.comparing((Outage outage) -> -outage.worst().ms()))

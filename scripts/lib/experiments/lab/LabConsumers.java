@@ -44,7 +44,7 @@ public final class LabConsumers {
     public void leaveOutEarlierRecords(ExperimentCluster cluster) throws Exception {
         if (cluster.isNew()) return;
         try (Admin admin = cluster.common.admin()) {
-            name = new OffsetReset(admin, topic).begin(GROUP);
+            name = new OffsetReset(admin, topic).resetToEnd(GROUP);
         }
     }
 
@@ -55,7 +55,7 @@ public final class LabConsumers {
     }
 
     private void beginOwn(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
-        String session = " --command-property " + BuiltInGroup.SESSION;
+        String session = " --command-property " + BuiltInGroup.SESSION_TIMEOUT_PROPERTY;
         String command = "resilient-consumer --group " + name + " --members 3 --processes --ledger consumers.jsonl";
         journal.begin(journal.text("consumers.title"), command + session);
         journal.ask("consumers.question");
@@ -65,7 +65,7 @@ public final class LabConsumers {
         options.group = name;
         options.members = 3;
         options.ledgerFile = ledger.toFile();
-        options.commandProperties = List.of(BuiltInGroup.SESSION);
+        options.commandProperties = List.of(BuiltInGroup.SESSION_TIMEOUT_PROPERTY);
         group = new BuiltInGroup(cluster, options, journal::record);
         group.start(background);
         journal.say("consumers.assigned", group.partitions());
@@ -104,11 +104,12 @@ public final class LabConsumers {
         group.awaitCaughtUp();
         ProcessingGroup.Summary done = group.stop();
         GroupHistory history = done.history();
-        long rebalances =
-                history.ownerless().stream().filter(time -> !time.isStart()).count();
+        long rebalances = history.unassignedPeriods().stream()
+                .filter(time -> !time.isStartup())
+                .count();
         journal.say("consumers-stop.done", done.records(), done.distinct(), rebalances);
         GroupHistory.Wait stall = history.longestWait();
-        if (stall != null) journal.say("consumers-stop.stall", stall.length() / 1e6);
+        if (stall != null) journal.say("consumers-stop.stall", stall.durationMicros() / 1e6);
         journal.end(journal.text("consumers-stop.means"));
     }
 
@@ -116,7 +117,7 @@ public final class LabConsumers {
         journal.begin(journal.text("program-group.stop"), "kill -TERM");
         journal.ask("program-group.stop-question");
         boolean isCaughtUp = watched.awaitCaughtUp();
-        Optional<ProgramExit> end = watched.ended();
+        Optional<ProgramExit> end = watched.unexpectedExit();
         if (end.isPresent()) {
             failure = journal.text(
                     "program-group.ended",

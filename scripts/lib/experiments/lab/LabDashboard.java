@@ -33,14 +33,14 @@ public final class LabDashboard implements Closeable {
     }
 
     public void show(WatchIsr.Snapshot snapshot) {
-        liveCluster.show(snapshot);
+        liveCluster.publish(snapshot);
     }
 
     /** Polls the node processes and the quorum voters in the background, because snapshots don't include them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
         background.submit(() -> pollUntilInterrupted(() -> {
             KillNode.NodeRuntime runtime = cluster.nodeRuntime();
-            liveCluster.nodes(runtime.name(), runtime.nodes());
+            liveCluster.updateNodes(runtime.name(), runtime.nodes());
             return null;
         }));
 
@@ -69,7 +69,7 @@ public final class LabDashboard implements Closeable {
     /** Sends the final state to the connected browsers and stops the server. */
     @Override
     public void close() {
-        liveCluster.end();
+        liveCluster.clear();
         page.close();
     }
 }

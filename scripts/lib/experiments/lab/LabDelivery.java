@@ -1,7 +1,10 @@
 package scripts.lib.experiments.lab;
 
 import java.time.Duration;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -42,31 +45,31 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
     }
 
     /** Returns the anomalies that failed the check in any topic. */
-    Set<Anomaly> failed() {
+    Set<Anomaly> failedAnomalies() {
         return verdicts.stream()
                 .flatMap(verdict -> verdict.outcome().failed().stream())
                 .collect(Collectors.toSet());
     }
 
     /** Returns the reasons why the check is inconclusive, each prefixed with its topic. */
-    List<String> incomplete() {
+    List<String> incompleteReasons() {
         return verdicts.stream()
                 .flatMap(verdict -> verdict.incomplete().stream().map(reason -> verdict.topic() + ": " + reason))
                 .toList();
     }
 
     /** Explains why records were lost or duplicated, with advice. Returns an empty string if no cause is known. */
-    String reasons(Messages messages) {
-        return joinSentences(verdict -> verdict.reasons().stream().map(reason -> reason.sentences(messages)));
+    String describeCauses(Messages messages) {
+        return joinSentences(verdict -> verdict.reasons().stream().map(reason -> reason.describe(messages)));
     }
 
     /** Explains only the anomalies that failed the check. */
-    String reasonsOfFailure(Messages messages) {
-        return joinSentences(verdict -> verdict.reasonsOfFailure().stream().map(reason -> reason.sentences(messages)));
+    String describeFailureCauses(Messages messages) {
+        return joinSentences(verdict -> verdict.reasonsOfFailure().stream().map(reason -> reason.describe(messages)));
     }
 
     /** Describes risks that don't fail the check. Returns an empty string if the check found none. */
-    String warnings(Messages messages) {
+    String describeWarnings(Messages messages) {
         return joinSentences(verdict -> verdict.warnings(messages).stream());
     }
 
@@ -86,7 +89,7 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
      *
      * @param labTopic the topic that the lab assigned to the producer; write stalls are measured only for this topic
      */
-    String counts(Messages messages, String labTopic, ResilientProducer.Summary summary) {
+    String describeCounts(Messages messages, String labTopic, ResilientProducer.Summary summary) {
         List<String> parts = new ArrayList<>();
         for (DeliveryVerdict verdict : verdicts.subList(0, Math.min(MAX_LISTED_TOPICS, verdicts.size()))) {
             boolean showsStall = verdicts.size() == 1 || verdict.topic().equals(labTopic);

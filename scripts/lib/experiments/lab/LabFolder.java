@@ -28,7 +28,7 @@ public final class LabFolder implements Closeable {
             "notebook.md",
             "notebook.ipynb",
             "report.html",
-            ChecksumFile.NAME);
+            ChecksumFile.FILE_NAME);
     /** What the folder's mark says that it is. */
     private static final String RUN = "a run";
 

@@ -1,7 +1,7 @@
 package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
-import java.util.*;
+import java.util.List;
 import java.util.stream.Collectors;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
@@ -42,18 +42,19 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     }
 
     /** Returns the lab's final line for a failed group check. */
-    String failure(Messages messages, String countsText, Path ledger) {
-        if (meaning().equals(UNREPORTED_KEY)) {
+    String failureMessage(Messages messages, String countsText, Path ledger) {
+        if (explanationKey().equals(UNREPORTED_KEY)) {
             return messages.text("verdict.fail-processed", countUnreported(), countsText);
         }
         if (verdicts.get(0) instanceof ProcessingVerdict) {
             return messages.text("verdict.fail-processing", countsText, ledger);
         }
-        return (messages.text("verdict.fail-group", countsText, ledger) + " " + reasons(messages)).strip();
+        return (messages.text("verdict.fail-group", countsText, ledger) + " " + describeFailureCauses(messages))
+                .strip();
     }
 
     /** Returns the key suffix of the message that explains the result in the notebook. */
-    String meaning() {
+    String explanationKey() {
         boolean checkedReported = verdicts.stream().anyMatch(ReportedVerdict.class::isInstance);
         if (!checkedReported || verdict().equals("incomplete")) {
             return verdict();
@@ -78,23 +79,23 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     }
 
     /** Explains why records that the program produced were lost. Returns an empty string if no cause is known. */
-    String reasons(Messages messages) {
+    String describeFailureCauses(Messages messages) {
         List<DeliveryVerdict> produced = verdicts.stream()
                 .filter(DeliveryVerdict.class::isInstance)
                 .map(DeliveryVerdict.class::cast)
                 .toList();
-        return new LabDelivery(produced).reasonsOfFailure(messages);
+        return new LabDelivery(produced).describeFailureCauses(messages);
     }
 
     /** Returns the reasons why the check is inconclusive. */
-    List<String> incomplete() {
+    List<String> incompleteReasons() {
         return verdicts.stream()
                 .flatMap(verdict -> verdict.incomplete().stream())
                 .toList();
     }
 
     /** Formats the counts for the lab's final line. */
-    String counts(Messages messages) {
+    String describeCounts(Messages messages) {
         return verdicts.stream()
                 .map(verdict -> describeVerdict(verdict, messages))
                 .filter(text -> !text.isEmpty())
@@ -114,7 +115,7 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
             return messages.text("verdict.group", consumers.committed(), skipped);
         }
         if (verdict instanceof ReportedVerdict reported) {
-            return messages.text("verdict.processed", reported.said());
+            return messages.text("verdict.processed", reported.reportedCount());
         }
         return "";
     }

@@ -16,11 +16,11 @@ import scripts.lib.core.events.EventFields;
  * @param student the student's name, or an empty string if none was given
  * @param machine the host name, or an empty string if it is unknown
  */
-public record LabIdentity(String run, String student, String machine) {
+public record LabIdentity(String runId, String student, String machine) {
     private static final Path HOST_NAME_FILE = Path.of("/proc/sys/kernel/hostname");
 
     /** Creates the identity of a run that starts now. */
-    public static LabIdentity of(String student) {
+    public static LabIdentity forNewRun(String student) {
         String compactTimestamp = Cli.timestamp().replaceAll("[^0-9T]", "");
         return new LabIdentity(compactTimestamp, Cli.printable(student.strip()), hostName());
     }
@@ -44,7 +44,7 @@ public record LabIdentity(String run, String student, String machine) {
 
     /** Adds the known values to an event or a JSON file. */
     EventFields addTo(EventFields fields) {
-        fields.with("run", run);
+        fields.with("run", runId);
         if (!student.isEmpty()) {
             fields.with("student", student);
         }
@@ -52,8 +52,8 @@ public record LabIdentity(String run, String student, String machine) {
     }
 
     /** Returns the sentence that identifies the run in the notebook. */
-    String sentence(Messages messages) {
+    String describe(Messages messages) {
         String key = student.isEmpty() ? "notebook.identity" : "notebook.identity-student";
-        return messages.text(key, run, machine.isEmpty() ? "?" : machine, student);
+        return messages.text(key, runId, machine.isEmpty() ? "?" : machine, student);
     }
 }

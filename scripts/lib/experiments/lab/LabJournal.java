@@ -2,8 +2,6 @@
 
 package scripts.lib.experiments.lab;
 
-import scripts.lib.core.events.EventFields;
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
@@ -15,6 +13,7 @@ import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
 
 /** Records an experiment as it goes on: its steps for the notebook, its lines on stdout, its events. */
@@ -44,7 +43,7 @@ public class LabJournal implements Closeable {
     public final Messages words;
     public final List<Step> steps = new ArrayList<>();
     public final CpuSaturationMonitor machine = new CpuSaturationMonitor();
-    public LabIdentity identity = LabIdentity.of("");
+    public LabIdentity identity = LabIdentity.forNewRun("");
     private final Cli.Common common;
     private final Writer events;
     private final Consumer<IOException> failed;

@@ -8,7 +8,7 @@ record LabLatencies(List<Long> micros) {
     private static final double MICROS_PER_MS = 1e3;
 
     /** Formats the median, the maximum and the number of samples. */
-    String spread(LabJournal journal) {
+    String describe(LabJournal journal) {
         if (micros.isEmpty()) {
             return journal.text("slow.none");
         }

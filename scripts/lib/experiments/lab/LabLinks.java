@@ -1,6 +1,9 @@
 package scripts.lib.experiments.lab;
 
-import java.util.*;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import scripts.lib.core.cli.Messages;
 
 /** Tracks the partitioned and delayed links between nodes, and formats them as a line of the lab's status area. */
@@ -14,7 +17,7 @@ final class LabLinks {
         this.messages = messages;
     }
 
-    void changed(Map<String, Object> event) {
+    void onLinkEvent(Map<String, Object> event) {
         String direction = event.get("from") + "-" + event.get("to");
         switch (String.valueOf(event.get("state"))) {
             case "cut" -> faultsByDirection.put(direction, messages.text("screen.cut"));

@@ -80,7 +80,7 @@ public final class LabMystery {
             journal.listen(rates::accept);
             rates.start();
             run.carryOut();
-            rates.end();
+            rates.stopAndSummarize();
         }
     }
 
@@ -89,13 +89,13 @@ public final class LabMystery {
     }
 
     /** Runs the lab step that grades the answers, and stores the graded answers in the verdict. */
-    public void judge(LabVerdict verdict, String command) {
+    public void gradeAnswers(LabVerdict verdict, String command) {
         journal.begin(journal.text("mystery.answers"), command);
         journal.ask("mystery.question");
 
-        List<MysteryAnswers.GradedAnswer> graded = answers.judge(facts, verdict.totalLost());
+        List<MysteryAnswers.GradedAnswer> graded = answers.grade(facts, verdict.totalLost());
         for (MysteryAnswers.GradedAnswer answer : graded) {
-            journal.line(answer.line(journal.words));
+            journal.line(answer.describe(journal.words));
         }
         verdict.answers = graded;
 

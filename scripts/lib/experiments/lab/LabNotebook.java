@@ -52,7 +52,7 @@ public final class LabNotebook {
         run.add(words.text("notebook.run", TIME.format(Instant.now()), head.run.command));
         if (head.run.clusterRanBefore) run.add(words.text("notebook.found"));
         run.add(words.text("notebook.machine", BrokerJars.OWN, java, cores, head.run.nodes));
-        run.add(identity.sentence(words));
+        run.add(identity.describe(words));
         say(run.toArray(String[]::new));
         markdown("**" + Markdown.sentence(head.ended) + "**");
         say(words.text("ended.took", head.time));
@@ -87,7 +87,7 @@ public final class LabNotebook {
     }
 
     private void conclusion(OutageFindings outages) {
-        String conclusion = new LabConclusion(words).of(outages.outages());
+        String conclusion = new LabConclusion(words).toMarkdown(outages.outages());
         if (conclusion.isEmpty()) return;
         heading("##", words.text("conclusion.title"));
         markdown(conclusion);

@@ -73,7 +73,7 @@ public final class LabOptions {
             description =
                     "Where the nodes run: as processes, as the containers of compose/compose.yaml, or in a cluster of"
                             + " your own, at -b (default: embedded; auto: what runs).")
-    public KillNode.RuntimeKind where;
+    public KillNode.RuntimeKind runtime;
 
     @Option(
             names = "--kill-command",
@@ -103,7 +103,7 @@ public final class LabOptions {
     public String producerCommand;
 
     @Mixin
-    public StoredOptions word = new StoredOptions();
+    public StoredOptions storedOptions = new StoredOptions();
 
     @Option(
             names = "--consumer-command",
@@ -131,28 +131,28 @@ public final class LabOptions {
 
     /** Returns true if the lab runs against the user's cluster. */
     public boolean isExternal() {
-        return where == KillNode.RuntimeKind.EXTERNAL;
+        return runtime == KillNode.RuntimeKind.EXTERNAL;
     }
 
     /** Returns the command that starts the user's producer, or null if the built-in producer is used. */
-    public ProgramCommand ownProducer() throws Exception {
+    public ProgramCommand userProducer() throws Exception {
         return ProgramCommand.of("--producer-command", producerCommand);
     }
 
     /** Returns the command that starts the user's consumers, or null if the built-in group is used. */
-    public ProgramCommand ownGroup() throws Exception {
+    public ProgramCommand userGroup() throws Exception {
         return ProgramCommand.of("--consumer-command", consumerCommand);
     }
 
     /** Rejects conflicting options and invalid values. For a mystery, it also adjusts the default record count. */
-    public void requirePossible(ParseResult commandLine) {
+    public void validate(ParseResult commandLine) {
         validateClusterOptions(commandLine);
         require(
                 producerCommand == null || !commandLine.hasMatchedOption("--rate"),
                 "--rate is for the lab's producer: drop it, or --producer-command.");
 
-        mystery.requirePossible(commandLine);
-        records = mystery.records(commandLine, records);
+        mystery.validate(commandLine);
+        records = mystery.loadTestRecords(commandLine, records);
 
         validateReportedRecordOptions();
         require(records >= 1 && rate > 0, "--records and --rate must be above 0.");
@@ -170,16 +170,16 @@ public final class LabOptions {
     }
 
     private void validateReportedRecordOptions() {
-        word.requireUsable(word.stored != null || processedOption.isGiven());
+        storedOptions.requireUsable(storedOptions.stored != null || processedOption.isGiven());
 
         // This call throws if the regular expression has no capturing group.
-        processedOption.said();
+        processedOption.newCollector();
 
         require(
                 !processedOption.isGiven() || consumerCommand != null,
                 "--processed finds what your own consumers say: add --consumer-command.");
         require(
-                word.stored == null || producerCommand != null,
+                storedOptions.stored == null || producerCommand != null,
                 "--stored finds what your own producer says: add --producer-command.");
     }
 
@@ -203,13 +203,13 @@ public final class LabOptions {
             }
         }
 
-        if (mystery.isOn) {
-            command.append(mystery.command());
+        if (mystery.isEnabled) {
+            command.append(mystery.reproductionArguments());
         } else if (!scenario.name.equals("classic")) {
             command.append(" --scenario ").append(scenario.name);
         }
-        if (where != KillNode.RuntimeKind.EMBEDDED) {
-            command.append(" --runtime ").append(where.name().toLowerCase(Locale.ROOT));
+        if (runtime != KillNode.RuntimeKind.EMBEDDED) {
+            command.append(" --runtime ").append(runtime.name().toLowerCase(Locale.ROOT));
         }
         if (!timeoutsName.isEmpty()) {
             command.append(" --timeouts ").append(timeoutsName);

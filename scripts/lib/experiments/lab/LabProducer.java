@@ -62,7 +62,7 @@ public final class LabProducer {
         journal.ask("producer.question");
         BuiltInProducer own =
                 new BuiltInProducer(cluster, new BuiltInProducer.Load(topic, rate, ledger, acks, isSafe, isWitnessed));
-        own.runId = journal.identity.run();
+        own.runId = journal.identity.runId();
         client = own;
         client.start(background);
         String each = isSafe ? "producer.each" : "producer.each-acks-1";
@@ -76,7 +76,7 @@ public final class LabProducer {
         client = new UserProducer(cluster, program, topic, ledger, ledger.resolveSibling("producer.log"));
         client.start(background);
         journal.say("program.writes", client.partitions(), topic, client.acknowledged());
-        journal.line(report().orElseThrow().settings());
+        journal.line(report().orElseThrow().describeSettings());
         journal.end(journal.text("program.means"));
     }
 
@@ -93,7 +93,7 @@ public final class LabProducer {
         journal.ask("stop.question");
         sayEnd();
         wireFaults.forEach(fault -> journal.say("wire.hits", fault.fault().text(), fault.hits()));
-        wireFaults.forEach(ActiveWireFault::end);
+        wireFaults.forEach(ActiveWireFault::stop);
         ResilientProducer.Summary sent = client.stop();
         if (program == null) {
             journal.say("stop.sent", sent.sent(), sent.acknowledged(), sent.failed(), sent.indeterminate());
@@ -119,7 +119,7 @@ public final class LabProducer {
     /** Says that a program of the user's own has ended by itself, once. */
     private void sayEnd() {
         if (isEndSaid) return;
-        report().flatMap(ProgramReport::end).ifPresent(end -> {
+        report().flatMap(ProgramReport::exit).ifPresent(end -> {
             journal.say("program.ended", end.at(), end.code(), end.output());
             if (!end.lastLine().isEmpty()) journal.line(end.lastLine());
             isEndSaid = true;
@@ -128,7 +128,7 @@ public final class LabProducer {
 
     /** Returns why a producer of the user's own did not get through, if so. */
     public Optional<String> failure() {
-        return report().flatMap(ProgramReport::end)
+        return report().flatMap(ProgramReport::exit)
                 .filter(ProgramExit::isFailure)
                 .map(end -> journal.text("program.ended", end.at(), end.code(), end.output()));
     }

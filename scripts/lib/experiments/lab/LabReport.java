@@ -49,7 +49,7 @@ public final class LabReport {
 
     /** Notes that the machine was busy, which explains long times, and returns it as a part of a sentence. */
     private String busy() {
-        Duration late = journal.machine.late();
+        Duration late = journal.machine.totalDelay();
         if (late.isZero()) return "";
         journal.emit("busy", "ms", late.toMillis());
         return journal.text("ended.busy", LabJournal.seconds(late));
@@ -59,10 +59,10 @@ public final class LabReport {
         List<NotebookPart> parts = new ArrayList<>();
         attempt("notebook.md", () -> {
             parts.addAll(LabNotebook.parts(head, journal, account));
-            folder.write("notebook.md", MarkdownNotebook.text(parts));
+            folder.write("notebook.md", MarkdownNotebook.render(parts));
         });
         if (parts.isEmpty()) missing.put("notebook.ipynb", missing.get("notebook.md"));
-        else attempt("notebook.ipynb", () -> folder.write("notebook.ipynb", JupyterNotebook.text(asRecord(parts))));
+        else attempt("notebook.ipynb", () -> folder.write("notebook.ipynb", JupyterNotebook.render(asRecord(parts))));
     }
 
     /** Says below the title what Jupyter does not show: that the cells have been run, and are not there to be run. */
@@ -78,7 +78,7 @@ public final class LabReport {
             account.readNew();
             folder.writePage(account);
         });
-        if (missing.isEmpty()) attempt(ChecksumFile.NAME, folder::writeSums);
+        if (missing.isEmpty()) attempt(ChecksumFile.FILE_NAME, folder::writeSums);
         if (!missing.isEmpty()) {
             String why = String.join("; ", new LinkedHashSet<>(missing.values()));
             common.say("%s", journal.text("ended.not-written", String.join(", ", missing.keySet()), folder, why));

@@ -19,7 +19,7 @@ import scripts.lib.core.events.Event;
  */
 public final class LabScreen {
     private static final String LEVELS =
-            StatusArea.UNICODE ? "\u2581\u2582\u2583\u2584\u2585\u2586\u2587\u2588" : "_.:-=+*#";
+            StatusArea.SUPPORTS_UNICODE ? "\u2581\u2582\u2583\u2584\u2585\u2586\u2587\u2588" : "_.:-=+*#";
     /** Red, yellow, blue and grey. */
     private static final int[] BAR_COLOURS = {31, 33, 34, 90};
 
@@ -139,9 +139,9 @@ public final class LabScreen {
         StatusArea screen = common.json ? StatusArea.none() : StatusArea.on(common.out);
         LabScreen view = new LabScreen(screen, words, records);
         if (screen.isOn()) {
-            if (StatusArea.COLOURS) screen.paint = view.painter();
-            common.out = screen.above(common.out, view::printed);
-            common.err = screen.above(common.err, line -> fold(line, screen.width()));
+            if (StatusArea.COLOR_ENABLED) screen.colorizer = view.painter();
+            common.out = screen.writerAbove(common.out, view::printed);
+            common.err = screen.writerAbove(common.err, line -> fold(line, screen.width()));
             Thread drawing = new Thread(view::draw, "screen");
             drawing.setDaemon(true);
             drawing.start();
@@ -156,14 +156,14 @@ public final class LabScreen {
 
     private String printed(String line) {
         String folded = fold(line, screen.width());
-        return StatusArea.COLOURS ? paintVerdict(paintBars(folded)) : folded;
+        return StatusArea.COLOR_ENABLED ? paintVerdict(paintBars(folded)) : folded;
     }
 
     /** Folds a line at words; the row of a table without room for that, which would be none any more, is cut. */
     public static String fold(String line, int width) {
-        return TerminalWidth.fold(line, width)
+        return TerminalWidth.wrap(line, width)
                 .lines()
-                .map(row -> isRow(row) ? StatusArea.cut(row, width) : row)
+                .map(row -> isRow(row) ? StatusArea.truncate(row, width) : row)
                 .collect(Collectors.joining("\n"));
     }
 
@@ -178,10 +178,10 @@ public final class LabScreen {
 
     /** Paints the bars at the end of a run, whose parts differ without colours as well. */
     private static String paintBars(String line) {
-        if (!StatusArea.UNICODE) return line;
+        if (!StatusArea.SUPPORTS_UNICODE) return line;
         String painted = line;
         for (int i = 0; i < BAR_COLOURS.length; i++) {
-            String part = LabSummary.FILLINGS.charAt(i) + "+";
+            String part = LabSummary.BAR_SYMBOLS.charAt(i) + "+";
             painted = painted.replaceAll(part, "\033[" + BAR_COLOURS[i] + "m$0\033[m");
         }
         return painted;
@@ -194,7 +194,7 @@ public final class LabScreen {
         return line -> {
             if (line.matches("\\d+\\. .*")) return line;
             if (alarms.stream().anyMatch(line::startsWith)) return "\033[1;31m" + line + "\033[m";
-            return cluster.paint(line).replaceAll(silence, "\033[31m$1\033[m");
+            return cluster.colorize(line).replaceAll(silence, "\033[31m$1\033[m");
         };
     }
 
@@ -218,7 +218,7 @@ public final class LabScreen {
     }
 
     public synchronized void seen(WatchIsr.Snapshot now) {
-        cluster.seen(now);
+        cluster.onSnapshot(now);
     }
 
     /** Takes an event of the lab: the others are in the snapshots, or in the lab's lines. */
@@ -232,7 +232,7 @@ public final class LabScreen {
                 loadRate = ((Number) event.get("recordsPerSec")).doubleValue();
             }
             case "phase" -> phase(event);
-            case "link" -> links.changed(event);
+            case "link" -> links.onLinkEvent(event);
             default -> {}
         }
         isBroken |= FAULTS.contains(String.valueOf(event.get("type")));
@@ -240,7 +240,7 @@ public final class LabScreen {
 
     private void group(Event event) {
         GroupEvent.of(event).ifPresent(group::accept);
-        if (group.over() == null) processed.ended = 0;
+        if (group.stopMicros() == null) processed.ended = 0;
         else if (processed.ended == 0) processed.end();
     }
 
@@ -268,8 +268,8 @@ public final class LabScreen {
         List<String> lines = new ArrayList<>();
         lines.add("-".repeat(width));
         if (acks.isLate(now)) lines.add(words.text("screen.no-writes", acks.silence(now)));
-        cluster.alarm().ifPresent(lines::add);
-        lines.add(StatusArea.cut(step, Math.max(10, width - time.length())) + time);
+        cluster.quorumAlarm().ifPresent(lines::add);
+        lines.add(StatusArea.truncate(step, Math.max(10, width - time.length())) + time);
         lines.addAll(cluster.lines());
         links.line().ifPresent(lines::add);
         if (loaded > 0) lines.add(words.text("screen.loaded", loaded, records, loadRate));
@@ -281,7 +281,7 @@ public final class LabScreen {
 
     /** Returns which members own no partition, or an empty string. */
     private String idleMembers() {
-        String idle = String.join(",", group.idle());
+        String idle = String.join(",", group.idleMembers());
         return idle.isEmpty() ? "" : " " + words.text("screen.idle", idle);
     }
 

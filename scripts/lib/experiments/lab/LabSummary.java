@@ -15,7 +15,7 @@ import scripts.lib.core.cli.StatusArea;
  */
 final class LabSummary {
     /** Has one symbol for each of the {@link #LABELED_PHASES}, followed by one symbol for all other phases. */
-    static final String FILLINGS = StatusArea.UNICODE ? "\u2588\u2593\u2592\u2591" : "#=-.";
+    static final String BAR_SYMBOLS = StatusArea.SUPPORTS_UNICODE ? "\u2588\u2593\u2592\u2591" : "#=-.";
 
     private static final List<String> LABELED_PHASES = List.of("quorum", "elect", "lead");
     private static final String INDENT = "  ";
@@ -46,7 +46,7 @@ final class LabSummary {
 
     private List<String> producerChart() {
         List<Incident> writeStalls =
-                stalls.stream().filter(stall -> !stall.isOfConsumers()).toList();
+                stalls.stream().filter(stall -> !stall.isConsumerStall()).toList();
         List<String> lines = chart("ended.waits", writeStalls);
 
         String legend = legend();
@@ -58,14 +58,14 @@ final class LabSummary {
 
     private List<String> consumerChart() {
         List<Incident> consumerStalls =
-                stalls.stream().filter(Incident::isOfConsumers).toList();
+                stalls.stream().filter(Incident::isConsumerStall).toList();
         return chart("ended.waits-of-consumers", consumerStalls);
     }
 
     /** Explains the symbols of the phases that occurred in this run. */
     private String legend() {
         return LABELED_PHASES.stream()
-                .filter(phase -> stalls.stream().anyMatch(stall -> stall.has(phase)))
+                .filter(phase -> stalls.stream().anyMatch(stall -> stall.hasPhase(phase)))
                 .map(phase -> symbolFor(phase) + " " + messages.text("phase." + phase))
                 .collect(Collectors.joining(INDENT));
     }
@@ -94,7 +94,7 @@ final class LabSummary {
 
     private static String name(Incident stall) {
         String faultNumber = stall.isFault() ? String.valueOf(stall.number()) : "?";
-        return faultNumber + " " + Cli.printable(stall.what());
+        return faultNumber + " " + Cli.printable(stall.title());
     }
 
     /** Rounds the end position of each phase instead of its length, so that rounding errors don't accumulate. */
@@ -113,6 +113,6 @@ final class LabSummary {
 
     private static char symbolFor(String phase) {
         int index = LABELED_PHASES.indexOf(phase);
-        return FILLINGS.charAt(index < 0 ? LABELED_PHASES.size() : index);
+        return BAR_SYMBOLS.charAt(index < 0 ? LABELED_PHASES.size() : index);
     }
 }

@@ -127,8 +127,10 @@ public final class LabVerdict {
         }
         if (word != null && word.exitCode() == Cli.ANOMALY)
             return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED), counts);
-        if (readers != null && readers.hasFailed()) return readers.failure(words, counts, folder.file("ledger.jsonl"));
-        if (group != null && group.hasFailed()) return group.failure(words, counts, folder.file("consumers.jsonl"));
+        if (readers != null && readers.hasFailed())
+            return readers.failureMessage(words, counts, folder.file("ledger.jsonl"));
+        if (group != null && group.hasFailed())
+            return group.failureMessage(words, counts, folder.file("consumers.jsonl"));
         if (hasFailed()) return words.text("verdict.replicas", replicas.same(), replicas.replicas(), counts);
         if (exitCode() == Cli.MISSED) return words.text("verdict.gave-up", String.join(" ", failures), counts);
         return delivery.acknowledged() == 0
@@ -139,13 +141,13 @@ public final class LabVerdict {
     /** Returns why records are lost, of the producer and of the load: each reason once, where both have one topic. */
     private String reasons(Messages words) {
         List<Diagnosis> ofLoad = load == null ? List.of() : load.reasons();
-        if (delivery == null) return Diagnosis.sentences(ofLoad, words);
+        if (delivery == null) return Diagnosis.describe(ofLoad, words);
         if (delivery.verdicts().size() > 1) {
-            String reasons = ofLoad.isEmpty() ? "" : " " + loadTopic + ": " + Diagnosis.sentences(ofLoad, words);
-            return delivery.reasonsOfFailure(words) + reasons;
+            String reasons = ofLoad.isEmpty() ? "" : " " + loadTopic + ": " + Diagnosis.describe(ofLoad, words);
+            return delivery.describeFailureCauses(words) + reasons;
         }
         Stream<Diagnosis> ofProducer = delivery.worst().reasonsOfFailure().stream();
-        return Diagnosis.sentences(Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream())), words);
+        return Diagnosis.describe(Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream())), words);
     }
 
     /** Returns whether the load lost more than the producer; what a program of the user's own lost comes first. */
@@ -160,7 +162,7 @@ public final class LabVerdict {
     private String found(Messages words) {
         long lost = totalLost();
         if (lost > 0) return lost == 1 ? words.text("verdict.lost-one") : words.text("verdict.lost", lost);
-        boolean areCopies = delivery.failed().equals(Set.of(Anomaly.DUPLICATE));
+        boolean areCopies = delivery.failedAnomalies().equals(Set.of(Anomaly.DUPLICATE));
         return areCopies
                 ? words.text("verdict.duplicated", delivery.count(Anomaly.DUPLICATE))
                 : words.text("verdict.different");
@@ -188,9 +190,9 @@ public final class LabVerdict {
 
     private List<String> ofClients(Messages words) {
         List<String> counts = new ArrayList<>();
-        if (delivery != null) counts.add(delivery.counts(words, topic, sent));
-        if (readers != null) counts.add(readers.counts(words));
-        if (group != null) counts.add(group.counts(words));
+        if (delivery != null) counts.add(delivery.describeCounts(words, topic, sent));
+        if (readers != null) counts.add(readers.describeCounts(words));
+        if (group != null) counts.add(group.describeCounts(words));
         if (load != null) {
             counts.add(words.text(
                     "verdict.load", load.counts().found(), load.counts().acknowledged()));
@@ -201,11 +203,11 @@ public final class LabVerdict {
     /** Returns why not all of it is proved, as the checks say, and of what. */
     private String unproved() {
         StringBuilder reasons = new StringBuilder();
-        delivery.incomplete().forEach(why -> reasons.append(" " + why + "."));
+        delivery.incompleteReasons().forEach(why -> reasons.append(" " + why + "."));
         if (word != null) word.incomplete().forEach(why -> reasons.append(" " + why + "."));
         if (readers != null)
-            readers.incomplete().forEach(why -> reasons.append(" " + readers.group() + ": " + why + "."));
-        group.incomplete().forEach(why -> reasons.append(" " + group.group() + ": " + why + "."));
+            readers.incompleteReasons().forEach(why -> reasons.append(" " + readers.group() + ": " + why + "."));
+        group.incompleteReasons().forEach(why -> reasons.append(" " + group.group() + ": " + why + "."));
         load.incomplete().forEach(why -> reasons.append(" " + loadTopic + ": " + why + "."));
         if (replicas != null && replicas.exitCode() == Cli.INCOMPLETE) {
             reasons.append(" Replicas known to be the same: " + replicas.same() + " of " + replicas.replicas() + ".");
@@ -225,24 +227,24 @@ public final class LabVerdict {
         if (load != null) junit.add("load", load);
         if (replicas != null) replicas.addTo(junit);
         JUnitReport.TestCase question = new JUnitReport.TestCase("lab", "the run came to its end");
-        if (name().equals("incomplete")) junit.unknown(question, ended);
-        else junit.answer(question, failures.isEmpty() ? null : String.join(" ", failures));
-        junit.answerRest(ended);
+        if (name().equals("incomplete")) junit.addError(question, ended);
+        else junit.addResult(question, failures.isEmpty() ? null : String.join(" ", failures));
+        junit.markRemainingAsErrors(ended);
     }
 
     private List<JUnitReport.TestCase> questions() {
-        List<JUnitReport.TestCase> questions = new ArrayList<>(DeliveryTestCases.ofProducer("producer", topic));
-        questions.addAll(JUnitReport.questions(
+        List<JUnitReport.TestCase> questions = new ArrayList<>(DeliveryTestCases.forProducer("producer", topic));
+        questions.addAll(JUnitReport.testCases(
                 subjectOfGroup(),
                 isGroupOwn ? EnumSet.allOf(ConsumerAnomaly.class) : EnumSet.allOf(ProcessingAnomaly.class)));
-        questions.addAll(DeliveryTestCases.ofLoad("load", loadTopic));
+        questions.addAll(DeliveryTestCases.forLoad("load", loadTopic));
         questions.add(ReplicaVerdict.QUESTION);
         return questions;
     }
 
     /** Returns what the group's questions are asked of: it has another name on a cluster where a lab has run before. */
     private String subjectOfGroup() {
-        return JUnitReport.subject("group", topic) + "." + LabConsumers.GROUP;
+        return JUnitReport.classNameFor("group", topic) + "." + LabConsumers.GROUP;
     }
 
     private void addOfGroup(JUnitReport junit, Verdict<?> verdict) {
@@ -274,7 +276,7 @@ public final class LabVerdict {
                 .with("tookMs", end.took.toMillis())
                 .with("waitedForKafkaMs", journal.waited().toMillis());
         journal.identity.addTo(json);
-        Duration busy = journal.machine.late();
+        Duration busy = journal.machine.totalDelay();
         if (!busy.isZero()) json.with("busyMachineMs", busy.toMillis());
         if (sent != null) {
             json.with("sent", sent.sent()).with("indeterminate", sent.indeterminate());

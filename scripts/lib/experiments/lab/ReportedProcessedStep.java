@@ -25,8 +25,8 @@ public final class ReportedProcessedStep {
     private OutputFollower follower;
 
     public ReportedProcessedStep(LabOptions options, LabFolder directory) {
-        reported = options.processedOption.said().orElse(null);
-        recordId = options.word.id();
+        reported = options.processedOption.newCollector().orElse(null);
+        recordId = options.storedOptions.recordId();
         this.directory = directory;
     }
 
@@ -34,13 +34,13 @@ public final class ReportedProcessedStep {
      * Starts following the consumers' output. Call this before they start, because output buffering can only be
      * detected while the file is being written.
      */
-    public void begin() throws IOException {
+    public void start() throws IOException {
         if (reported == null) {
             return;
         }
 
         follower = new OutputFollower(List.of(reported));
-        follower.follow(directory.file("consumers.log"));
+        follower.followLog(directory.file("consumers.log"));
     }
 
     /** Runs the comparison. Call this after the consumers have stopped. */
@@ -49,13 +49,13 @@ public final class ReportedProcessedStep {
             return List.of();
         }
 
-        follower.end(common.timeout.toMillis());
+        follower.finish(common.timeout.toMillis());
         if (group.hadSeveralProcesses()) {
-            follower.noteSeveralWriters();
+            follower.recordSeveralWriters();
         }
 
         var ledgers = List.of(directory.file("consumers.jsonl").toFile());
         List<CommittedOffsets> committed = CommittedOffsets.read(ledgers, new TopicFilter());
-        return ReportedProcessedCheck.of(common, reported, recordId, committed, follower.whyLinesMayBeLost());
+        return ReportedProcessedCheck.run(common, reported, recordId, committed, follower.whyLinesMayBeLost());
     }
 }

@@ -27,9 +27,9 @@ public final class ReportedStoredStep {
     }
 
     /** Saves the end offsets of all topics. Call this before the producer starts. */
-    public void begin(ExperimentCluster cluster) throws Exception {
+    public void start(ExperimentCluster cluster) throws Exception {
         if (options.stored != null) {
-            initialEndOffsets = EndOffsets.now(cluster.common);
+            initialEndOffsets = EndOffsets.fetch(cluster.common);
         }
     }
 
@@ -49,13 +49,13 @@ public final class ReportedStoredStep {
         verdict.delivery.verdicts().forEach(topicVerdict -> topics.add(topicVerdict.topic()));
 
         ReportedVerdict result =
-                ReportedStoredCheck.of(common, reported, options.id(), topics, initialEndOffsets.offsets());
+                ReportedStoredCheck.run(common, reported, options.recordId(), topics, initialEndOffsets.offsets());
         result.requireNotInterrupted();
         verdict.word = result;
 
         journal.say(
                 "word.counts",
-                result.said(),
+                result.reportedCount(),
                 result.count(ReportedAnomaly.NOT_STORED),
                 result.count(ReportedAnomaly.MORE_OFTEN));
         journal.end(journal.text("word." + result.verdict(), String.join("; ", result.incomplete())));

@@ -1,7 +1,9 @@
 package scripts.lib.experiments.lab;
 
 import java.time.Instant;
-import java.util.*;
+import java.util.Collection;
+import java.util.List;
+import java.util.Set;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
@@ -46,7 +48,7 @@ final class ScenarioLinks {
 
         faults.touch(node);
         faults.links.cut(links);
-        journal.say("done.cut", Link.names(links), Instant.now());
+        journal.say("done.cut", Link.format(links), Instant.now());
         return new Cut(node, links);
     }
 
@@ -59,15 +61,15 @@ final class ScenarioLinks {
             baselineLatencies = new LabLatencies(producer.takeLatencies()).latest();
         }
 
-        long delayMs = action.time().toMillis();
+        long delayMs = action.duration().toMillis();
         faults.touch(node);
         faults.links.slow(links, (int) delayMs);
-        journal.say("done.slow-link", Link.names(links), Instant.now(), delayMs);
+        journal.say("done.slow-link", Link.format(links), Instant.now(), delayMs);
     }
 
     /** Heals the links in the action's target, or all links if the action has no target. */
     void heal(ScenarioAction action, ClusterRoles roles) throws Exception {
-        Set<Link> links = faults.links.broken();
+        Set<Link> links = faults.links.faultedLinks();
         if (action.target() != null) {
             LinkTarget target = LinkTarget.parse(action.target());
             links.retainAll(resolveLinks(nodeResolver.resolve(target.node()), target, roles));
@@ -77,8 +79,8 @@ final class ScenarioLinks {
 
     void heal(Set<Link> links) throws Exception {
         if (baselineLatencies != null) {
-            String duringDelay = new LabLatencies(producer.takeLatencies()).spread(journal);
-            journal.say("slow.latency", baselineLatencies.spread(journal), duringDelay);
+            String duringDelay = new LabLatencies(producer.takeLatencies()).describe(journal);
+            journal.say("slow.latency", baselineLatencies.describe(journal), duringDelay);
             baselineLatencies = null;
         }
 
@@ -86,7 +88,7 @@ final class ScenarioLinks {
         if (links.isEmpty()) {
             journal.say("done.heal-none");
         } else {
-            journal.say("done.heal", Link.names(links), Instant.now());
+            journal.say("done.heal", Link.format(links), Instant.now());
         }
     }
 

@@ -93,20 +93,20 @@ public final class ScenarioRun {
                 faults, journal, producer, target -> ids(target).get(0));
         faults.forecast = this::foresee;
         for (Faults.Kind kind : Faults.Kind.values()) words.put(kind.toString(), this::fault);
-        ScenarioAction.OF_CLUSTER.forEach(change -> words.put(change, this::change));
+        ScenarioAction.CLUSTER_ACTIONS.forEach(change -> words.put(change, this::change));
         words.put("slow", this::slow);
         words.put("cut", this::cut);
         words.put("slow-link", this::slowLink);
         words.put("heal", this::heal);
-        ScenarioAction.OF_WIRE.forEach(word -> words.put(word, this::wire));
+        ScenarioAction.WIRE_ACTIONS.forEach(word -> words.put(word, this::wire));
         words.put("start", a -> start(ids(a.target())));
         words.put("await", a -> conditions.get(a.target()).accept(a));
-        words.put("wait", a -> watchFor(Objects.requireNonNullElse(a.time(), wait)));
+        words.put("wait", a -> watchFor(Objects.requireNonNullElse(a.duration(), wait)));
         words.put("probe", a -> probe());
         words.put("means", a -> meaning.add(a.text()));
-        words.put("add-member", a -> member(a, consumers.group.add()));
-        words.put("stop-member", a -> member(a, consumers.group.leave(a.target())));
-        words.put("kill-member", a -> member(a, consumers.group.kill(a.target())));
+        words.put("add-member", a -> member(a, consumers.group.addMember()));
+        words.put("stop-member", a -> member(a, consumers.group.stopMember(a.target())));
+        words.put("kill-member", a -> member(a, consumers.group.killMember(a.target())));
         words.put("pause-member", this::pauseMember);
     }
 
@@ -122,17 +122,17 @@ public final class ScenarioRun {
         for (int i = 0; i < scenario.actions.size(); i++) {
             ScenarioAction next = scenario.actions.get(i);
             if (next.isHeading()) {
-                heading = texts.inTurn(next, next.text());
+                heading = texts.appendIteration(next, next.text());
                 continue;
             }
-            if (next.beginsStep() || heading != null || action == null) {
+            if (next.startsStep() || heading != null || action == null) {
                 endStep();
                 List<ScenarioAction> following = scenario.actions.subList(i + 1, scenario.actions.size());
                 action = next;
                 journal.begin(
                         Objects.requireNonNullElseGet(heading, () -> texts.title(next)),
                         texts.command(next, following));
-                ScenarioTexts.question(next).ifPresent(journal::ask);
+                ScenarioTexts.questionKey(next).ifPresent(journal::ask);
                 heading = null;
             }
             perform(next);
@@ -142,24 +142,24 @@ public final class ScenarioRun {
 
     /** Restores what is broken, if anything is. */
     void restore() throws Exception {
-        if (!faults.broken().isEmpty() || !faults.links.broken().isEmpty()) repair();
+        if (!faults.broken().isEmpty() || !faults.links.faultedLinks().isEmpty()) repair();
     }
 
     private void repair() throws Exception {
         boolean isLink = faults.broken().isEmpty();
         action = isLink
                 ? ScenarioAction.of(0, "heal")
-                : ScenarioAction.of(0, "start").on("all");
-        ScenarioAction inSync = ScenarioAction.of(0, "await").on("in-sync");
+                : ScenarioAction.of(0, "start").withTarget("all");
+        ScenarioAction inSync = ScenarioAction.of(0, "await").withTarget("in-sync");
         journal.begin(journal.text("scenario.mend"), texts.command(action, List.of(inSync)));
-        if (!isLink && !faults.links.broken().isEmpty()) perform(ScenarioAction.of(0, "heal"));
+        if (!isLink && !faults.links.faultedLinks().isEmpty()) perform(ScenarioAction.of(0, "heal"));
         perform(action);
         perform(inSync);
         endStep();
     }
 
     void perform(ScenarioAction next) throws Exception {
-        words.get(next.word()).accept(next);
+        words.get(next.keyword()).accept(next);
     }
 
     private void endStep() {
@@ -174,13 +174,13 @@ public final class ScenarioRun {
 
     /** Returns what a step means for which the scenario says nothing itself. */
     private String usualMeaning() {
-        if (ScenarioAction.OF_WIRE.contains(action.word())) return journal.text("usual.wire");
+        if (ScenarioAction.WIRE_ACTIONS.contains(action.keyword())) return journal.text("usual.wire");
         boolean known = action.isFault()
-                || ScenarioAction.OF_MEMBERS.contains(action.word())
-                || ScenarioAction.OF_CLUSTER.contains(action.word())
-                || ScenarioAction.OF_LINKS.contains(action.word())
-                || action.word().equals("start");
-        return known ? journal.text("usual." + action.word()) : "";
+                || ScenarioAction.MEMBER_ACTIONS.contains(action.keyword())
+                || ScenarioAction.CLUSTER_ACTIONS.contains(action.keyword())
+                || ScenarioAction.LINK_ACTIONS.contains(action.keyword())
+                || action.keyword().equals("start");
+        return known ? journal.text("usual." + action.keyword()) : "";
     }
 
     // ---- Faults ----
@@ -193,8 +193,8 @@ public final class ScenarioRun {
             ids.addAll(apply(a, node(a.target())));
         }
         if (a.name() != null) named.put(a.name(), ids);
-        if (a.time() != null) {
-            watchFor(a.time());
+        if (a.duration() != null) {
+            watchFor(a.duration());
             start(ids);
         }
     }
@@ -211,8 +211,8 @@ public final class ScenarioRun {
         ScenarioLinks.Cut cut = links.cut(a, cluster.roles());
         done = System.nanoTime();
         if (a.name() != null) named.put(a.name(), List.of(cut.node()));
-        if (a.time() != null) {
-            watchFor(a.time());
+        if (a.duration() != null) {
+            watchFor(a.duration());
             links.heal(cut.links());
             done = System.nanoTime();
         }
@@ -243,7 +243,7 @@ public final class ScenarioRun {
         for (Faults.Applied fault : applied) {
             List<Object> said = new ArrayList<>(List.of(fault.name(), fault.at()));
             said.addAll(fault.details());
-            journal.say("done." + a.word(), said.toArray());
+            journal.say("done." + a.keyword(), said.toArray());
         }
         return applied.stream().map(Faults.Applied::node).toList();
     }
@@ -273,7 +273,7 @@ public final class ScenarioRun {
             faults.touch(id);
             node = "" + id;
         }
-        cluster.change(ClusterAction.of(a.word()), node).forEach(journal::line);
+        cluster.change(ClusterAction.of(a.keyword()), node).forEach(journal::line);
         done = System.nanoTime();
         cluster.askRoles();
     }
@@ -282,16 +282,16 @@ public final class ScenarioRun {
     private void member(ScenarioAction a, String member) {
         at = System.nanoTime();
         done = at;
-        journal.say("done." + a.word(), member);
+        journal.say("done." + a.keyword(), member);
     }
 
     private void pauseMember(ScenarioAction a) throws Exception {
-        String member = consumers.group.freeze(a.target());
+        String member = consumers.group.pauseMember(a.target());
         try {
-            journal.say("done.pause-member", member, LabJournal.seconds(a.time()));
-            Thread.sleep(a.time().toMillis());
+            journal.say("done.pause-member", member, LabJournal.seconds(a.duration()));
+            Thread.sleep(a.duration().toMillis());
         } finally {
-            consumers.group.thaw();
+            consumers.group.resumeMember();
         }
         at = System.nanoTime();
         done = at;
@@ -303,14 +303,14 @@ public final class ScenarioRun {
         LabLatencies before = new LabLatencies(producer.takeLatencies()).latest();
         at = System.nanoTime();
         List<Integer> inSync = new ArrayList<>();
-        Faults.Slow slow = faults.slow(id, a.time(), () -> {
+        Faults.Slow slow = faults.slow(id, a.duration(), () -> {
             WatchIsr.Snapshot now = watch.latest();
             if (now != null && now.alive()) inSync.add(now.total().inSync());
         });
         done = System.nanoTime();
         journal.say("slow.bursts", slow.name(), slow.pauseSeconds(), slow.periodSeconds(), slow.bursts(), slow.from());
         LabLatencies during = new LabLatencies(producer.takeLatencies());
-        journal.say("slow.latency", before.spread(journal), during.spread(journal));
+        journal.say("slow.latency", before.describe(journal), during.describe(journal));
         WatchIsr.Snapshot now = watch.latest();
         meaning.add(meaningOfSlow(inSync, now == null ? 0 : now.total().replicas()));
         producer.sayGap();
@@ -327,8 +327,8 @@ public final class ScenarioRun {
 
     private LabJournal.Since since() {
         String after = "step";
-        if (action != null && (action.isFault() || action.word().equals("start"))) {
-            after = action.time() == null ? action.word() : "start";
+        if (action != null && (action.isFault() || action.keyword().equals("start"))) {
+            after = action.duration() == null ? action.keyword() : "start";
         }
         return new LabJournal.Since(at, "after." + after);
     }
@@ -395,7 +395,8 @@ public final class ScenarioRun {
     }
 
     private Duration probeTimeout() {
-        boolean isWhole = faults.broken().isEmpty() && faults.links.broken().isEmpty();
+        boolean isWhole =
+                faults.broken().isEmpty() && faults.links.faultedLinks().isEmpty();
         return isWhole ? PATIENCE : PROBE_TIMEOUT;
     }
 
@@ -418,8 +419,8 @@ public final class ScenarioRun {
     /** Returns what kill-node takes: a node that a name stands for, the follower of a partition, or the word itself. */
     private String node(String target) throws Exception {
         if (named.containsKey(target)) return "" + named.get(target).get(0);
-        if (!target.startsWith("follower:")) return texts.named(target);
-        String partition = ScenarioTexts.partition(target);
+        if (!target.startsWith("follower:")) return texts.resolveTarget(target);
+        String partition = ScenarioTexts.roleArgument(target);
         int dash = partition.lastIndexOf('-');
         int number = Integer.parseInt(partition.substring(dash + 1));
         return "" + faults.followerOf(new TopicPartition(partition.substring(0, dash), number));

@@ -1,6 +1,8 @@
 package scripts.lib.experiments.lab;
 
-import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -43,27 +45,29 @@ final class ScenarioTexts {
     }
 
     /** Returns the text after a role's colon, such as "orders-0" for "leader:orders-0". */
-    static String partition(String target) {
+    static String roleArgument(String target) {
         return target.substring(target.indexOf(':') + 1);
     }
 
     String title(ScenarioAction action) {
         String title = baseTitle(action);
-        if (action.beginsStep() && action.time() != null && !action.word().startsWith("slow")) {
+        if (action.startsStep()
+                && action.duration() != null
+                && !action.keyword().startsWith("slow")) {
             title = journal.text("title.lasting", title, formatSeconds(action));
         }
-        return inTurn(action, title);
+        return appendIteration(action, title);
     }
 
     private String baseTitle(ScenarioAction action) {
-        return switch (action.word()) {
+        return switch (action.keyword()) {
             case "probe" -> {
                 int nodeCount = cluster.roles().nodes().size();
                 yield journal.text("title.probe", nodeCount - faults.broken().size(), nodeCount);
             }
             case "await" -> journal.text("title.await", action.target());
             case "wait", "means", "add-member", "stop-member", "kill-member", "pause-member", "add-controller" ->
-                journal.text("title." + action.word());
+                journal.text("title." + action.keyword());
             case "upgrade-features" -> journal.text("title.upgrade-features");
             case "power-off" -> {
                 boolean isEveryNode = action.target().equals("all");
@@ -72,7 +76,7 @@ final class ScenarioTexts {
             }
             case "cut", "slow-link", "heal" -> linkTitle(action);
             case "delay", "drop", "swallow", "refuse", "silence" -> journal.text("title.wire", action.text());
-            default -> journal.text("title." + action.word(), describeTarget(action.target()));
+            default -> journal.text("title." + action.keyword(), describeTarget(action.target()));
         };
     }
 
@@ -82,8 +86,8 @@ final class ScenarioTexts {
         }
 
         LinkTarget link = LinkTarget.parse(action.target());
-        String keySuffix = link.isOneWay() && action.word().equals("cut") ? "cut-one-way" : action.word();
-        long delayMs = action.word().equals("slow-link") ? action.time().toMillis() : 0;
+        String keySuffix = link.isOneWay() && action.keyword().equals("cut") ? "cut-one-way" : action.keyword();
+        long delayMs = action.keyword().equals("slow-link") ? action.duration().toMillis() : 0;
         return journal.text("title." + keySuffix, describeTarget(link.node()), describeTarget(link.peer()), delayMs);
     }
 
@@ -91,30 +95,31 @@ final class ScenarioTexts {
         if (nodeIdsByName.containsKey(target)) {
             boolean isSingleNode = nodeIdsByName.get(target).size() == 1;
             return journal.text(
-                    isSingleNode ? "who.node" : "who.nodes", named(target).replace(" ", ", "));
+                    isSingleNode ? "who.node" : "who.nodes",
+                    resolveTarget(target).replace(" ", ", "));
         }
         if (TRANSLATED_TARGETS.contains(target)) {
             return journal.text("who." + target);
         }
         if (target.contains(":")) {
             String role = target.substring(0, target.indexOf(':'));
-            return journal.text("who." + role, partition(named(target)));
+            return journal.text("who." + role, roleArgument(resolveTarget(target)));
         }
         return journal.text("who.node", target.replaceFirst("kafka0*", ""));
     }
 
     /** Appends the iteration, such as "(2 of 3)", to the title if the action is inside a counted repeat block. */
-    String inTurn(ScenarioAction action, String title) {
-        ScenarioAction.Place position = action.place();
-        if (position.turns() == 0) {
+    String appendIteration(ScenarioAction action, String title) {
+        ScenarioAction.Position position = action.position();
+        if (position.iterations() == 0) {
             return title;
         }
-        return journal.text("title.round", title, position.turn(), position.turns());
+        return journal.text("title.round", title, position.iteration(), position.iterations());
     }
 
     /** Returns the message key of the question that the action's step answers, if the action starts a step. */
-    static Optional<String> question(ScenarioAction action) {
-        if (!action.beginsStep()) {
+    static Optional<String> questionKey(ScenarioAction action) {
+        if (!action.startsStep()) {
             return Optional.empty();
         }
         return Optional.of("question." + questionSubject(action));
@@ -124,45 +129,47 @@ final class ScenarioTexts {
         if ("majority".equals(action.target())) {
             return "majority";
         }
-        if (ScenarioAction.OF_WIRE.contains(action.word())) {
+        if (ScenarioAction.WIRE_ACTIONS.contains(action.keyword())) {
             return "wire";
         }
-        if (ScenarioAction.OF_MEMBERS.contains(action.word())) {
+        if (ScenarioAction.MEMBER_ACTIONS.contains(action.keyword())) {
             return "member";
         }
-        if (ScenarioAction.OF_CLUSTER.contains(action.word())) {
+        if (ScenarioAction.CLUSTER_ACTIONS.contains(action.keyword())) {
             return "cluster";
         }
-        return action.word();
+        return action.keyword();
     }
 
     private static String formatSeconds(ScenarioAction action) {
-        return LabJournal.plain(LabJournal.seconds(action.time()));
+        return LabJournal.plain(LabJournal.seconds(action.duration()));
     }
 
     /** Returns the command that a user would run to perform the action by hand. */
     String command(ScenarioAction action, List<ScenarioAction> following) {
-        return switch (action.word()) {
-            case "power-off" -> "power-off " + named(action.target()) + (action.isTorn() ? " --torn" : "") + " --force";
+        return switch (action.keyword()) {
+            case "power-off" ->
+                "power-off " + resolveTarget(action.target()) + (action.isTorn() ? " --torn" : "") + " --force";
             case "slow" -> journal.text("slow.command");
             case "cut", "slow-link", "heal" -> journal.text("links.command");
             case "delay", "drop", "swallow", "refuse", "silence" -> "witness --fault '" + action.text() + "'";
-            case "add-controller", "upgrade-features" -> "cluster " + action.word();
+            case "add-controller", "upgrade-features" -> "cluster " + action.keyword();
             case "remove-controller", "replace-controller", "upgrade" ->
-                "cluster " + action.word() + " " + named(action.target());
+                "cluster " + action.keyword() + " " + resolveTarget(action.target());
             case "start" ->
-                "start-node " + named(action.target()) + (stepAwaitsInSync(following) ? AWAIT_IN_SYNC_COMMAND : "");
+                "start-node " + resolveTarget(action.target())
+                        + (stepAwaitsInSync(following) ? AWAIT_IN_SYNC_COMMAND : "");
             case "probe" -> "probe " + probeOptions.get();
             case "add-member" ->
                 "resilient-consumer --group " + consumers.name() + " --members 1 --ledger consumers.jsonl";
-            case "stop-member", "kill-member", "pause-member" -> journal.text("member.command." + action.word());
+            case "stop-member", "kill-member", "pause-member" -> journal.text("member.command." + action.keyword());
             default -> action.isFault() ? faultCommand(action) : "watch-isr";
         };
     }
 
     private static boolean stepAwaitsInSync(List<ScenarioAction> following) {
         return following.stream()
-                .takeWhile(next -> !next.beginsStep() && !next.isHeading())
+                .takeWhile(next -> !next.startsStep() && !next.isHeading())
                 .anyMatch(next -> "in-sync".equals(next.target()));
     }
 
@@ -171,8 +178,8 @@ final class ScenarioTexts {
         boolean targetsMajority = action.target().equals("majority");
 
         StringBuilder command = new StringBuilder(action.fault().orElseThrow().command + " ");
-        command.append(targetsMajority ? "controller" : named(action.target()));
-        if (action.time() != null) {
+        command.append(targetsMajority ? "controller" : resolveTarget(action.target()));
+        if (action.duration() != null) {
             command.append(" --for ").append(formatSeconds(action)).append('s');
         }
         if (wouldLeaveNoQuorum(action.target())) {
@@ -190,7 +197,7 @@ final class ScenarioTexts {
     }
 
     /** Converts a target to command arguments, by substituting the actual group ID and the IDs of named nodes. */
-    String named(String target) {
+    String resolveTarget(String target) {
         if (target.equals(LAB_COORDINATOR)) {
             return "coordinator:" + consumers.name();
         }

@@ -1,7 +1,12 @@
 package scripts.lib.experiments.matrix;
 
-import java.io.*;
-import java.util.*;
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -34,7 +39,7 @@ record ListedProgram(String name, String command) {
     }
 
     private static List<String> readLines(File file) {
-        try (BufferedReader reader = TextFile.lines(file)) {
+        try (BufferedReader reader = TextFile.newReader(file)) {
             return reader.lines().toList();
         } catch (IOException e) {
             throw unreadable(file, e);
@@ -59,7 +64,8 @@ record ListedProgram(String name, String command) {
     }
 
     private static Cli.Exit unreadable(File file, IOException cause) {
-        return new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(file) + ": " + TextFile.reason(cause) + ".");
+        return new Cli.Exit(
+                Cli.USAGE, "Cannot read " + Cli.printable(file) + ": " + TextFile.describeError(cause) + ".");
     }
 
     private static Cli.Exit invalidLine(String location, String problem) {

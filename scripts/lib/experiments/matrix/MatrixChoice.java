@@ -140,7 +140,7 @@ public final class MatrixChoice {
 
     /** Returns the records per second of the lab's producer; 0 for one of the user's own. */
     public double rateOfRuns() {
-        return own.producer == null && !hasPrograms() ? rate : 0;
+        return own.producerCommand == null && !hasPrograms() ? rate : 0;
     }
 
     /** Returns how long a fault lasts. Some clients wait half a minute for an answer: a minute tells them apart. */
@@ -151,7 +151,7 @@ public final class MatrixChoice {
 
     /** Returns whether a list of programs is compared. */
     public boolean hasPrograms() {
-        return own.programs != null;
+        return own.programListFile != null;
     }
 
     /** Returns the command of the user's own program; nothing where all clients are the lab's. */
@@ -161,13 +161,13 @@ public final class MatrixChoice {
 
     /** Returns how the user's own producer says that a record is stored. */
     public StoredOptions word() {
-        return own.word;
+        return own.storedOptions;
     }
 
     public MatrixKind kind() {
         require(modes != null || protocols == null, "--protocol is for consumer groups: add --consumers.");
-        own.requirePossible(modes != null);
-        return modes == null && own.consumers == null ? MatrixKind.PRODUCERS : MatrixKind.CONSUMERS;
+        own.validate(modes != null);
+        return modes == null && own.consumerCommand == null ? MatrixKind.PRODUCERS : MatrixKind.CONSUMERS;
     }
 
     /** Refuses wrong usage. */
@@ -188,7 +188,7 @@ public final class MatrixChoice {
     }
 
     private Stream<MatrixCell> ofProducers() {
-        if (own.producer != null) return ofOwnProducer();
+        if (own.producerCommand != null) return ofOwnProducer();
         if (faults == null && !areSettingsChosen()) return PRODUCERS.stream();
         for (String chosen : Objects.requireNonNullElse(acks, List.<String>of())) {
             require(List.of("0", "1", "all").contains(chosen), "--acks is 0, 1 or all, not '" + chosen + "'.");
@@ -235,7 +235,7 @@ public final class MatrixChoice {
 
     /** Refuses what is up to the programs of a list, or would make their faults others. */
     void requirePossibleForPrograms() {
-        own.requirePossibleForPrograms();
+        own.validateForProgramList();
         require(
                 !areSettingsChosen() && modes == null && protocols == null,
                 "--programs goes with --fault, --fault-duration and --repeat only: drop the other choices.");
@@ -253,7 +253,7 @@ public final class MatrixChoice {
         require(
                 !areSettingsChosen(),
                 "--acks, --min-isr, --idempotence, --flush and --elr are for producers: drop them, or --consumers.");
-        if (own.consumers != null) return ofOwnGroup();
+        if (own.consumerCommand != null) return ofOwnGroup();
         if (protocols == null && faults == null) return presetOfConsumers().filter(cell -> modes.contains(cell.mode()));
         return GROUP.withEach(MODE, modes)
                 .flatMap(cell -> cell.withEach(PROTOCOL, protocols))

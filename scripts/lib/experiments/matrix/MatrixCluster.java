@@ -247,7 +247,7 @@ public final class MatrixCluster {
 
     /** Restores every node and every link. */
     void restoreAll() throws Exception {
-        faults.links.heal(faults.links.broken());
+        faults.links.heal(faults.links.faultedLinks());
         faults.restoreAll();
     }
 

@@ -46,7 +46,7 @@ final class MatrixGroup implements AutoCloseable {
         options.protocol = GroupProtocol.valueOf(cell.protocol().toUpperCase(Locale.ROOT));
         options.outputTopic = cell.mode().hasOutput() ? outputTopic : null;
         if (options.protocol == GroupProtocol.CLASSIC) {
-            options.commandProperties = List.of(BuiltInGroup.SESSION);
+            options.commandProperties = List.of(BuiltInGroup.SESSION_TIMEOUT_PROPERTY);
         } else {
             sessionMs = limitSession();
         }
@@ -154,11 +154,11 @@ final class MatrixGroup implements AutoCloseable {
 
     /** Applies the combination's fault. */
     void applyFault() throws Exception {
-        rebalancesBefore = members.history().ownerless().size();
+        rebalancesBefore = members.history().unassignedPeriods().size();
         switch (cell.fault()) {
             case KILL_COORDINATOR -> load.fail("coordinator:" + name);
-            case KILL_MEMBER -> members.kill(null);
-            case PAUSE_MEMBER -> members.freeze(null);
+            case KILL_MEMBER -> members.killMember(null);
+            case PAUSE_MEMBER -> members.pauseMember(null);
             default -> load.fail(load.leaderOtherThan(Set.of(load.controller(), coordinator(load, name))));
         }
     }
@@ -166,8 +166,8 @@ final class MatrixGroup implements AutoCloseable {
     /** Has a paused member go on, and waits until it has a partition again. */
     void resume() throws Exception {
         if (cell.fault() == MatrixCell.Fault.PAUSE_MEMBER) {
-            members.thaw();
-            members.awaitShared();
+            members.resumeMember();
+            members.awaitAssigned();
         }
     }
 
@@ -176,16 +176,16 @@ final class MatrixGroup implements AutoCloseable {
     /** Has the members leave. Returns what the fault cost. */
     Map<Measure, Long> stop() throws Exception {
         GroupHistory.Wait stall = members.history().longestWait();
-        long ownerlessMs = members.history().ownerless().stream()
+        long ownerlessMs = members.history().unassignedPeriods().stream()
                         .skip(rebalancesBefore)
-                        .mapToLong(GroupHistory.UnassignedPeriod::length)
+                        .mapToLong(GroupHistory.UnassignedPeriod::durationMicros)
                         .sum()
                 / 1000;
         members.stop();
         Map<Measure, Long> measured = new EnumMap<>(Measure.class);
         measured.put(Measure.NOT_ALL_OWNED, ownerlessMs);
         measured.put(Measure.SESSION, sessionMs);
-        if (stall != null) measured.put(Measure.LONGEST_STALL, stall.length() / 1000);
+        if (stall != null) measured.put(Measure.LONGEST_STALL, stall.durationMicros() / 1000);
         return measured;
     }
 

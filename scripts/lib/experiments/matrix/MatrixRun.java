@@ -162,7 +162,7 @@ public record MatrixRun(Plan plan, Map<Measure, Long> measures, Result result, P
                         (String) line.get("verdict"),
                         number(line.get("tookMs")),
                         reasons.stream().map(String::valueOf).toList()),
-                ProgramReport.of((Map<?, ?>) line.get("program")));
+                ProgramReport.fromFields((Map<?, ?>) line.get("program")));
     }
 
     /** A count that is missing makes the line a damaged one. */

@@ -26,7 +26,7 @@ final class MatrixTable {
     String text(int width) {
         return TextTable.of(table(), columns().size(), width) + "\n"
                 + sentences()
-                        .map(line -> TerminalWidth.fold(line, width) + "\n")
+                        .map(line -> TerminalWidth.wrap(line, width) + "\n")
                         .collect(Collectors.joining());
     }
 
@@ -129,7 +129,7 @@ final class MatrixTable {
         Stream<String> settings = all.stream().map(this::program).distinct();
         Stream<String> ends = all.stream()
                 .filter(ProgramReport::hasFailed)
-                .map(program -> "exit code " + program.end().orElseThrow().code())
+                .map(program -> "exit code " + program.exit().orElseThrow().code())
                 .collect(Collectors.groupingBy(code -> code, TreeMap::new, Collectors.counting()))
                 .entrySet()
                 .stream()
@@ -140,7 +140,7 @@ final class MatrixTable {
     private String program(ProgramReport program) {
         boolean isOfProducers = kind == MatrixKind.PRODUCERS;
         String seen = isOfProducers
-                ? program.settings()
+                ? program.describeSettings()
                 : "processed is what they committed, twice what they were delivered more than once";
         return "Your " + (isOfProducers ? "producer" : "consumers") + ", '" + Cli.printable(program.command()) + "': "
                 + Cli.printable(seen) + ".";

@@ -83,7 +83,7 @@ final class MatrixTrial {
         ReportedRecords said = new ReportedRecords("--stored", cluster.word.stored);
         ProgramOutput.readLog(folder.output(), logStart, said);
         Cli.Common common = cluster.connection("check-delivery", event -> {});
-        ReportedVerdict word = ReportedStoredCheck.of(common, said, cluster.word.id(), Set.of(topic), Map.of());
+        ReportedVerdict word = ReportedStoredCheck.run(common, said, cluster.word.recordId(), Set.of(topic), Map.of());
         word.requireNotInterrupted();
         Map<Measure, Long> measures = new EnumMap<>(run.measures());
         measures.put(SAID_LOST, word.count(ReportedAnomaly.NOT_STORED));

@@ -2,7 +2,11 @@ package scripts.lib.experiments.matrix;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
@@ -49,7 +53,7 @@ final class MatrixUserGroup implements AutoCloseable {
         load.stop();
 
         boolean isCaughtUp = group.awaitCaughtUp();
-        ProgramReport report = new ProgramReport(command.line(), List.of(), group.ended());
+        ProgramReport report = new ProgramReport(command.line(), List.of(), group.unexpectedExit());
         long lag = isCaughtUp ? 0 : group.lag();
         Duration longestStall = group.stop();
 

@@ -2,8 +2,14 @@ package scripts.lib.experiments.matrix;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
 

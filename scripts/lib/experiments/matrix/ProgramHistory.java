@@ -1,7 +1,14 @@
 package scripts.lib.experiments.matrix;
 
-import java.util.*;
-import java.util.regex.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Measures a program's longest write stall and counts its out-of-order records. It combines the contents of the topic

@@ -1,8 +1,12 @@
 package scripts.lib.experiments.matrix;
 
 import java.nio.file.Path;
-import java.util.*;
-import java.util.stream.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import scripts.lib.cluster.embedded.Timeouts;
 
 /**
@@ -24,7 +28,7 @@ public final class ProgramMatrix {
     public ProgramMatrix(MatrixChoice options) throws Exception {
         this.options = options;
         options.requirePossibleForPrograms();
-        programs = ListedProgram.read(options.own.programs);
+        programs = ListedProgram.read(options.own.programListFile);
 
         for (String namePart : options.own.namesToRerun) {
             MatrixChoice.require(
@@ -34,7 +38,7 @@ public final class ProgramMatrix {
     }
 
     /** Returns one line for each combination of fault and program. */
-    public List<String> list() {
+    public List<String> listCombinations() {
         return allPlans().stream()
                 .filter(plan -> plan.runNumber() == 1)
                 .map(plan -> plan.fault() + " " + plan.program().name())
@@ -42,7 +46,7 @@ public final class ProgramMatrix {
     }
 
     /** Opens the output directory and loads its earlier results. Call this before {@link #run}. */
-    public MatrixResults read(Path path) throws Exception {
+    public MatrixResults openDirectory(Path path) throws Exception {
         directory = new ProgramDirectory(path, programs);
         directory.requireSameDuration(Set.copyOf(options.faultsForPrograms()), options.holdMs());
         return directory;

@@ -1,7 +1,9 @@
 package scripts.lib.experiments.matrix;
 
 import java.io.File;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.checks.reported.StoredOptions;
@@ -18,16 +20,16 @@ public final class ProgramOptions {
             names = PRODUCER_OPTION,
             paramLabel = "COMMAND",
             description = "Your own producer in place of the lab's, as in lab: {topic} and {bootstrap} are replaced.")
-    String producer;
+    String producerCommand;
 
     @Mixin
-    StoredOptions word = new StoredOptions();
+    StoredOptions storedOptions = new StoredOptions();
 
     @Option(
             names = CONSUMER_OPTION,
             paramLabel = "COMMAND",
             description = "Your own consumers instead of a group of the lab's: {group} is replaced as well.")
-    String consumers;
+    String consumerCommand;
 
     @Option(
             names = PROGRAMS_OPTION,
@@ -35,7 +37,7 @@ public final class ProgramOptions {
             description = "Programs that meet the same fault side by side, a line 'NAME: COMMAND' each, with {topic} in"
                     + " the command; needs --stored. Their --fault is one of a leader (default: isolate-leader,"
                     + "kill-leader).")
-    File programs;
+    File programListFile;
 
     @Option(
             names = "--again",
@@ -45,14 +47,14 @@ public final class ProgramOptions {
 
     /** Returns the user's producer or consumer command, or empty if neither was given. */
     Optional<ProgramCommand> command() {
-        if (producer != null) {
-            return Optional.of(new ProgramCommand(PRODUCER_OPTION, producer));
+        if (producerCommand != null) {
+            return Optional.of(new ProgramCommand(PRODUCER_OPTION, producerCommand));
         }
-        return Optional.ofNullable(consumers).map(line -> new ProgramCommand(CONSUMER_OPTION, line));
+        return Optional.ofNullable(consumerCommand).map(line -> new ProgramCommand(CONSUMER_OPTION, line));
     }
 
     /** Validates the options of a matrix that uses {@code --programs}. */
-    void requirePossibleForPrograms() {
+    void validateForProgramList() {
         if (command().isPresent()) {
             throw new Cli.Exit(
                     Cli.USAGE,
@@ -60,8 +62,8 @@ public final class ProgramOptions {
                             + command().get().option() + ".");
         }
 
-        word.requireUsable(word.stored != null);
-        if (word.stored == null) {
+        storedOptions.requireUsable(storedOptions.stored != null);
+        if (storedOptions.stored == null) {
             throw new Cli.Exit(
                     Cli.USAGE, "--programs needs --stored REGEX: how the programs say that a record is stored.");
         }
@@ -72,8 +74,8 @@ public final class ProgramOptions {
      *
      * @param hasConsumerModes true if {@code --consumers} was given
      */
-    void requirePossible(boolean hasConsumerModes) {
-        if (producer != null && consumers != null) {
+    void validate(boolean hasConsumerModes) {
+        if (producerCommand != null && consumerCommand != null) {
             throw new Cli.Exit(
                     Cli.USAGE,
                     "Give --producer-command or --consumer-command, not both: a matrix tests one client at a time.");
@@ -82,8 +84,8 @@ public final class ProgramOptions {
             throw new Cli.Exit(Cli.USAGE, "--again is for the programs of a list: add --programs.");
         }
 
-        word.requireUsable(word.stored != null);
-        if (word.stored != null && producer == null) {
+        storedOptions.requireUsable(storedOptions.stored != null);
+        if (storedOptions.stored != null && producerCommand == null) {
             throw new Cli.Exit(Cli.USAGE, "--stored finds what your own producer says: add --producer-command.");
         }
 

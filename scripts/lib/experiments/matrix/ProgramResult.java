@@ -1,6 +1,10 @@
 package scripts.lib.experiments.matrix;
 
-import java.util.*;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.core.events.EventFields;
@@ -49,7 +53,7 @@ record ProgramResult(
             String logFileName) {
         Map<String, Long> counts = new LinkedHashMap<>();
         counts.put(REPORTED_BEFORE_FAULT, reportedBeforeFault);
-        counts.put(REPORTED, verdict.said());
+        counts.put(REPORTED, verdict.reportedCount());
         counts.put(LOST, verdict.count(ReportedAnomaly.NOT_STORED));
         counts.put(DUPLICATED, verdict.count(ReportedAnomaly.MORE_OFTEN));
 

@@ -1,7 +1,14 @@
 package scripts.lib.experiments.matrix;
 
-import java.util.*;
-import java.util.stream.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
@@ -38,7 +45,7 @@ final class ProgramTable {
         for (Fault fault : resultsByFault.keySet()) {
             String table = TextTable.of(rows(COLUMNS, fault), LEFT_ALIGNED_COLUMNS, width);
             String notes = notes(fault).stream()
-                    .map(note -> TerminalWidth.fold(note, width) + "\n")
+                    .map(note -> TerminalWidth.wrap(note, width) + "\n")
                     .collect(Collectors.joining());
             sections.add(title(fault) + "\n\n" + table + "\n" + notes);
         }

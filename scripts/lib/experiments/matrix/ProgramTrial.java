@@ -1,9 +1,16 @@
 package scripts.lib.experiments.matrix;
 
 import java.time.Duration;
-import java.util.*;
-import java.util.concurrent.*;
-import org.apache.kafka.clients.admin.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.Timeouts;

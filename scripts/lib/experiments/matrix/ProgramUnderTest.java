@@ -2,7 +2,10 @@ package scripts.lib.experiments.matrix;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import scripts.lib.checks.reported.OutputFollower;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
@@ -52,7 +55,7 @@ final class ProgramUnderTest {
 
         reported = new ReportedRecords("--stored", cluster.word.stored);
         outputFollower = new OutputFollower(List.of(reported));
-        outputFollower.follow(log);
+        outputFollower.followLog(log);
 
         responseDropper = plan.fault() == MatrixCell.Fault.LOSE_ANSWERS
                 ? Optional.of(new ResponseDropper(cluster.cluster, ProgramDirectory.prepareLedger(log)))
@@ -75,7 +78,7 @@ final class ProgramUnderTest {
         boolean isStalled = lastReportedCount > 0 && nowMs - lastProgressMs > STALL_TIMEOUT_MS;
         return lastReportedCount >= MIN_RECORDS_BEFORE_FAULT
                 || isStalled
-                || program.ended().isPresent();
+                || program.unexpectedExit().isPresent();
     }
 
     void markFaultStart() {
@@ -84,9 +87,9 @@ final class ProgramUnderTest {
 
     /** Stops the program. Records that it reports while it shuts down are included in the check. */
     void stop() throws Exception {
-        unexpectedExit = unexpectedExit.or(program::ended);
-        program.end();
-        outputFollower.end(OUTPUT_DRAIN_TIMEOUT_MS);
+        unexpectedExit = unexpectedExit.or(program::unexpectedExit);
+        program.stop();
+        outputFollower.finish(OUTPUT_DRAIN_TIMEOUT_MS);
 
         if (responseDropper.isPresent()) {
             responseDropper.get().close();
@@ -100,10 +103,10 @@ final class ProgramUnderTest {
 
         ProgramHistory history = new ProgramHistory();
         ReportedVerdict verdict =
-                ReportedStoredCheck.of(common, reported, cluster.word.id(), topic, history::addRecord);
+                ReportedStoredCheck.run(common, reported, cluster.word.recordId(), topic, history::addRecord);
         verdict.requireNotInterrupted();
 
-        ProgramHistory.Result measured = history.result(reported.times(), timeline);
+        ProgramHistory.Result measured = history.result(reported.firstReportTimesMs(), timeline);
         String logFileName = log.getFileName().toString();
         ProgramResult result =
                 ProgramResult.of(plan, reportedBeforeFault, verdict, measured, notes(verdict), logFileName);

@@ -40,7 +40,7 @@ final class ResponseDropper {
     }
 
     void stopDropping() {
-        injectedFaults.forEach(ActiveWireFault::end);
+        injectedFaults.forEach(ActiveWireFault::stop);
     }
 
     long droppedCount() {

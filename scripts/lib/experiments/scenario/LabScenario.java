@@ -42,7 +42,8 @@ public final class LabScenario {
     /** Built-in scenarios that need no majority of voters: no node fails, or a rack whatever is in it. */
     private static final List<String> WITHOUT_MAJORITY = List.of("rebalance-storm", "zombie", "power-cut-rack");
     /** What is done to the lab's own processes alone, besides faults. */
-    private static final Set<String> OF_PROCESSES = Stream.of(ScenarioAction.OF_CLUSTER, ScenarioAction.OF_LINKS)
+    private static final Set<String> OF_PROCESSES = Stream.of(
+                    ScenarioAction.CLUSTER_ACTIONS, ScenarioAction.LINK_ACTIONS)
             .flatMap(List::stream)
             .collect(Collectors.toSet());
     /** In a built-in scenario, a word that begins with @ is a text of the lab's messages. */
@@ -61,7 +62,7 @@ public final class LabScenario {
     public void requireRuntime(KillNode.RuntimeKind runtime, Messages words) {
         boolean isEmbedded = runtime == KillNode.RuntimeKind.EMBEDDED;
         for (ScenarioAction action : actions) {
-            String word = action.word();
+            String word = action.keyword();
             boolean isPossible = action.fault()
                     .map(fault -> fault.isPossible(runtime))
                     .orElse(isEmbedded || !OF_PROCESSES.contains(word));
@@ -73,33 +74,33 @@ public final class LabScenario {
     public boolean needsLinks(KillNode.RuntimeKind runtime) {
         return runtime == KillNode.RuntimeKind.EMBEDDED
                 && actions.stream()
-                        .anyMatch(action -> ScenarioAction.OF_LINKS.contains(action.word())
+                        .anyMatch(action -> ScenarioAction.LINK_ACTIONS.contains(action.keyword())
                                 || action.fault().equals(Optional.of(Faults.Kind.DISCONNECT)));
     }
 
     /** Returns whether the producer has to reach the cluster through a witness. */
     public boolean needsWitness() {
-        return actions.stream().anyMatch(action -> ScenarioAction.OF_WIRE.contains(action.word()));
+        return actions.stream().anyMatch(action -> ScenarioAction.WIRE_ACTIONS.contains(action.keyword()));
     }
 
     /** Throws an Exit if an action is on members of the lab's own group. */
     public void requireNoMembers(Messages words) {
         for (ScenarioAction action : actions) {
-            if (ScenarioAction.OF_MEMBERS.contains(action.word()))
-                throw new Cli.Exit(2, words.text("program-group.member", action.word()));
+            if (ScenarioAction.MEMBER_ACTIONS.contains(action.keyword()))
+                throw new Cli.Exit(2, words.text("program-group.member", action.keyword()));
         }
     }
 
     /** Throws an Exit if an action is on a node that the cluster does not have, which would be seen only then. */
     public void requireNodes(ClusterRoles roles) {
         for (ScenarioAction action : actions) {
-            if (action.target() == null || !action.target().matches(ScenarioReader.NODE)) continue;
+            if (action.target() == null || !action.target().matches(ScenarioReader.NODE_REGEX)) continue;
             int id = Integer.parseInt(action.target().replace("kafka", ""));
-            boolean isAdded = actions.stream().anyMatch(a -> a.word().equals("add-controller"));
+            boolean isAdded = actions.stream().anyMatch(a -> a.keyword().equals("add-controller"));
             if (roles.nodes().contains(id) || isAdded) continue;
             String nodes = roles.nodes().stream().map(String::valueOf).collect(Collectors.joining(", "));
-            throw ScenarioLine.wrong(
-                    name, action.place().line(), "there is no node " + id + ": they are " + nodes + ".");
+            throw ScenarioLine.error(
+                    name, action.position().line(), "there is no node " + id + ": they are " + nodes + ".");
         }
     }
 
@@ -125,7 +126,7 @@ public final class LabScenario {
             throw new Cli.Exit(
                     2, "'" + nameOrFile + "' is not a scenario or a readable file: use " + builtIn + ", or a file.");
         } catch (IOException e) {
-            throw new Cli.Exit(2, "Cannot read the scenario " + nameOrFile + ": " + TextFile.reason(e) + ".");
+            throw new Cli.Exit(2, "Cannot read the scenario " + nameOrFile + ": " + TextFile.describeError(e) + ".");
         }
     }
 

@@ -1,7 +1,8 @@
 package scripts.lib.experiments.scenario;
 
 import java.time.Duration;
-import java.util.*;
+import java.util.List;
+import java.util.Optional;
 import scripts.lib.faults.node.Faults;
 
 /**
@@ -12,18 +13,20 @@ import scripts.lib.faults.node.Faults;
  * @param duration how long the action lasts, or the added delay for "slow-link"
  * @param text the free text of "step" and "means", the specification of a wire fault, or the "torn" modifier
  */
-public record ScenarioAction(Place place, String word, String target, String name, Duration time, String text) {
+public record ScenarioAction(
+        Position position, String keyword, String target, String name, Duration duration, String text) {
     /** These actions affect the links between nodes. The "slow" action isn't listed, because it affects a node. */
-    public static final List<String> OF_LINKS = List.of("cut", "slow-link", "heal");
+    public static final List<String> LINK_ACTIONS = List.of("cut", "slow-link", "heal");
 
     /** These actions inject faults into the traffic between the producer and the brokers. */
-    public static final List<String> OF_WIRE = List.of("delay", "drop", "swallow", "refuse", "silence");
+    public static final List<String> WIRE_ACTIONS = List.of("delay", "drop", "swallow", "refuse", "silence");
 
     /** These actions affect the members of the built-in consumer group. */
-    public static final List<String> OF_MEMBERS = List.of("add-member", "stop-member", "kill-member", "pause-member");
+    public static final List<String> MEMBER_ACTIONS =
+            List.of("add-member", "stop-member", "kill-member", "pause-member");
 
     /** These actions reconfigure the running cluster. Each one matches a subcommand of {@code cluster}. */
-    public static final List<String> OF_CLUSTER =
+    public static final List<String> CLUSTER_ACTIONS =
             List.of("add-controller", "remove-controller", "replace-controller", "upgrade", "upgrade-features");
 
     static final String TORN = "torn";
@@ -34,34 +37,35 @@ public record ScenarioAction(Place place, String word, String target, String nam
      * @param iteration the current iteration of a counted repeat block, starting at 1, or 0 outside such a block
      * @param iterations the block's total number of iterations, or 0 outside such a block
      */
-    public record Place(int line, int turn, int turns) {}
+    public record Position(int line, int iteration, int iterations) {}
 
     public static ScenarioAction of(int line, String actionKeyword) {
-        return new ScenarioAction(new Place(line, 0, 0), actionKeyword, null, null, null, null);
+        return new ScenarioAction(new Position(line, 0, 0), actionKeyword, null, null, null, null);
     }
 
-    public ScenarioAction on(String newTarget) {
-        return new ScenarioAction(place, word, newTarget, name, time, text);
+    public ScenarioAction withTarget(String newTarget) {
+        return new ScenarioAction(position, keyword, newTarget, name, duration, text);
     }
 
     ScenarioAction withName(String newName) {
-        return new ScenarioAction(place, word, target, newName, time, text);
+        return new ScenarioAction(position, keyword, target, newName, duration, text);
     }
 
     ScenarioAction withDuration(Duration newDuration) {
-        return new ScenarioAction(place, word, target, name, newDuration, text);
+        return new ScenarioAction(position, keyword, target, name, newDuration, text);
     }
 
     ScenarioAction withText(String newText) {
-        return new ScenarioAction(place, word, target, name, time, newText);
+        return new ScenarioAction(position, keyword, target, name, duration, newText);
     }
 
     ScenarioAction withIteration(int iteration, int iterations) {
-        return new ScenarioAction(new Place(place.line, iteration, iterations), word, target, name, time, text);
+        return new ScenarioAction(
+                new Position(position.line, iteration, iterations), keyword, target, name, duration, text);
     }
 
     public Optional<Faults.Kind> fault() {
-        return Faults.Kind.of(word);
+        return Faults.Kind.of(keyword);
     }
 
     public boolean isFault() {
@@ -74,16 +78,16 @@ public record ScenarioAction(Place place, String word, String target, String nam
     }
 
     public boolean isHeading() {
-        return word.equals("step");
+        return keyword.equals("step");
     }
 
     /** Returns true if the action starts a notebook step. The waits that follow it belong to the same step. */
-    public boolean beginsStep() {
+    public boolean startsStep() {
         return isFault()
-                || OF_MEMBERS.contains(word)
-                || OF_CLUSTER.contains(word)
-                || OF_LINKS.contains(word)
-                || OF_WIRE.contains(word)
-                || List.of("start", "slow", "probe").contains(word);
+                || MEMBER_ACTIONS.contains(keyword)
+                || CLUSTER_ACTIONS.contains(keyword)
+                || LINK_ACTIONS.contains(keyword)
+                || WIRE_ACTIONS.contains(keyword)
+                || List.of("start", "slow", "probe").contains(keyword);
     }
 }

@@ -1,7 +1,9 @@
 package scripts.lib.experiments.scenario;
 
 import java.time.Duration;
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
@@ -24,12 +26,12 @@ final class ScenarioLine {
     }
 
     /** Creates a usage error that names the file and the line. */
-    static Cli.Exit wrong(String file, int lineNumber, String problem) {
+    static Cli.Exit error(String file, int lineNumber, String problem) {
         return new Cli.Exit(Cli.USAGE, file + ", line " + lineNumber + ": " + problem);
     }
 
     Cli.Exit error(String problem) {
-        return wrong(file, number, problem);
+        return error(file, number, problem);
     }
 
     /** Creates an action with this line's keyword and no arguments. */
@@ -83,7 +85,7 @@ final class ScenarioLine {
         }
 
         try {
-            return InputParser.duration(text);
+            return InputParser.parseDuration(text);
         } catch (TypeConversionException e) {
             throw error(e.getMessage() + ".");
         }

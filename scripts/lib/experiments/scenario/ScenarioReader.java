@@ -1,6 +1,11 @@
 package scripts.lib.experiments.scenario;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -11,7 +16,7 @@ import scripts.lib.faults.wire.WireFaultParser;
 
 /** Parses the lines of a scenario into a flat list of actions, and expands its repeat blocks. */
 final class ScenarioReader {
-    static final String NODE = "\\d+|kafka\\d\\d";
+    static final String NODE_REGEX = "\\d+|kafka\\d\\d";
 
     /** Matches the roles that identify one specific node. */
     private static final String SINGLE_ROLE_REGEX =
@@ -64,14 +69,14 @@ final class ScenarioReader {
         for (Faults.Kind kind : Faults.Kind.values()) {
             registerAction(kind.toString(), this::parseFault);
         }
-        ScenarioAction.OF_CLUSTER.forEach(keyword -> registerAction(keyword, this::parseClusterChange));
+        ScenarioAction.CLUSTER_ACTIONS.forEach(keyword -> registerAction(keyword, this::parseClusterChange));
         registerAction(Faults.Kind.POWER_OFF.toString(), this::parsePowerOff);
         registerAction("slow", this::parseSlow);
         registerAction("cut", this::parseCut);
         registerAction("heal", this::parseHeal);
-        ScenarioAction.OF_WIRE.forEach(keyword -> registerAction(keyword, ScenarioReader::parseWireFault));
+        ScenarioAction.WIRE_ACTIONS.forEach(keyword -> registerAction(keyword, ScenarioReader::parseWireFault));
         registerAction("start", this::parseStart);
-        ScenarioAction.OF_MEMBERS.forEach(keyword -> registerAction(keyword, ScenarioReader::parseMemberAction));
+        ScenarioAction.MEMBER_ACTIONS.forEach(keyword -> registerAction(keyword, ScenarioReader::parseMemberAction));
         registerAction("await", ScenarioReader::parseAwait);
         registerAction("wait", ScenarioReader::parseWait);
         registerAction("probe", ScenarioLine::newAction);
@@ -96,7 +101,7 @@ final class ScenarioReader {
         }
 
         if (repeatBody != null) {
-            throw ScenarioLine.wrong(file, repeatLineNumber, "the repeat has no end.");
+            throw ScenarioLine.error(file, repeatLineNumber, "the repeat has no end.");
         }
         requireActions();
     }
@@ -127,11 +132,11 @@ final class ScenarioReader {
             ScenarioAction action = actions.get(i);
             boolean isLast = i + 1 == actions.size();
             if (action.isHeading() && (isLast || actions.get(i + 1).isHeading())) {
-                throw ScenarioLine.wrong(file, action.place().line(), "this step has no action.");
+                throw ScenarioLine.error(file, action.position().line(), "this step has no action.");
             }
         }
 
-        if (actions.stream().noneMatch(ScenarioAction::beginsStep)) {
+        if (actions.stream().noneMatch(ScenarioAction::startsStep)) {
             throw new Cli.Exit(Cli.USAGE, file + ": the scenario has no action; see docs/scenarios.md.");
         }
     }
@@ -185,23 +190,23 @@ final class ScenarioReader {
 
     private void expandForNode(int nodeId) {
         for (ScenarioAction action : repeatBody) {
-            actions.add(CURRENT_NODE.equals(action.target()) ? action.on(String.valueOf(nodeId)) : action);
+            actions.add(CURRENT_NODE.equals(action.target()) ? action.withTarget(String.valueOf(nodeId)) : action);
         }
     }
 
     private ScenarioAction parseFault(ScenarioLine line) {
         String hint = "a number, controller, random, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION,"
                 + " coordinator:GROUP, or a name that an earlier line gave with 'as'";
-        String target = parseNode(line, hint, NODE + "|" + ROLE_REGEX);
-        return parseModifiers(line, line.newAction().on(target));
+        String target = parseNode(line, hint, NODE_REGEX + "|" + ROLE_REGEX);
+        return parseModifiers(line, line.newAction().withTarget(target));
     }
 
     private ScenarioAction parsePowerOff(ScenarioLine line) {
         String hint = "a number, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name that an earlier"
                 + " line gave with 'as'";
-        String target = parseNode(line, hint, "all|rack:\\S+|random|" + NODE + "|" + SINGLE_ROLE_REGEX);
+        String target = parseNode(line, hint, "all|rack:\\S+|random|" + NODE_REGEX + "|" + SINGLE_ROLE_REGEX);
 
-        ScenarioAction action = line.newAction().on(target);
+        ScenarioAction action = line.newAction().withTarget(target);
         if (line.peek().equals(ScenarioAction.TORN)) {
             action = action.withText(line.take());
         }
@@ -213,7 +218,7 @@ final class ScenarioReader {
         ScenarioAction action = fault;
         while (!line.isAtEnd()) {
             String modifier = line.take();
-            if (modifier.equals("for") && action.time() == null) {
+            if (modifier.equals("for") && action.duration() == null) {
                 action = action.withDuration(line.takeDurationAfter("for"));
             } else if (modifier.equals("as") && action.name() == null) {
                 action = action.withName(defineName(line));
@@ -230,7 +235,7 @@ final class ScenarioReader {
             name = NODE_NAMED_MAJORITY;
         }
 
-        boolean isReserved = name.matches("all|" + NODE + "|" + ROLE_REGEX);
+        boolean isReserved = name.matches("all|" + NODE_REGEX + "|" + ROLE_REGEX);
         if (!name.matches(NAME_REGEX) || isReserved) {
             throw line.error("'" + name + "' cannot be a name: use lower-case letters, digits and dashes,"
                     + " and none of the roles.");
@@ -241,11 +246,11 @@ final class ScenarioReader {
     }
 
     private ScenarioAction parseCut(ScenarioLine line) {
-        return parseModifiers(line, line.newAction().on(parseLink(line)));
+        return parseModifiers(line, line.newAction().withTarget(parseLink(line)));
     }
 
     private ScenarioAction parseHeal(ScenarioLine line) {
-        return line.isAtEnd() ? line.newAction() : line.newAction().on(parseLink(line));
+        return line.isAtEnd() ? line.newAction() : line.newAction().withTarget(parseLink(line));
     }
 
     /** Returns the link in the form that {@link ScenarioAction#target()} stores. */
@@ -256,7 +261,7 @@ final class ScenarioReader {
     }
 
     private boolean isLinkEndpoint(String node) {
-        return normalizeNode(node).matches(NODE + "|" + SINGLE_ROLE_REGEX) || definedNames.contains(node);
+        return normalizeNode(node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX) || definedNames.contains(node);
     }
 
     /** Parses either "slow LINK by DURATION" or "slow NODE for DURATION". */
@@ -266,14 +271,14 @@ final class ScenarioReader {
         }
 
         ScenarioAction action = parseFault(line);
-        if (action.time() == null) {
+        if (action.duration() == null) {
             throw line.error("slow needs a duration: add 'for DURATION'.");
         }
         return action;
     }
 
     private ScenarioAction parseSlowLink(ScenarioLine line) {
-        ScenarioAction action = ScenarioAction.of(line.number, "slow-link").on(parseLink(line));
+        ScenarioAction action = ScenarioAction.of(line.number, "slow-link").withTarget(parseLink(line));
 
         String token = line.take("by DURATION");
         if (!token.equals("by")) {
@@ -299,12 +304,12 @@ final class ScenarioReader {
         }
 
         String hint = "a number, controller, or a name that an earlier line gave with 'as'";
-        return line.newAction().on(parseNode(line, hint, "controller|" + NODE));
+        return line.newAction().withTarget(parseNode(line, hint, "controller|" + NODE_REGEX));
     }
 
     private ScenarioAction parseStart(ScenarioLine line) {
         String hint = "a number, all, or a name that an earlier line gave with 'as'";
-        return line.newAction().on(parseNode(line, hint, "all|" + NODE));
+        return line.newAction().withTarget(parseNode(line, hint, "all|" + NODE_REGEX));
     }
 
     /**
@@ -327,7 +332,7 @@ final class ScenarioReader {
 
     /** Converts spellings such as "KAFKA1" and "node1" to a node ID, unless the scenario defined that name. */
     private String normalizeNode(String node) {
-        return definedNames.contains(node) || node.matches(NODE) ? node : NodeName.id(node);
+        return definedNames.contains(node) || node.matches(NODE_REGEX) ? node : NodeName.toId(node);
     }
 
     private static ScenarioAction parseMemberAction(ScenarioLine line) {
@@ -337,7 +342,7 @@ final class ScenarioReader {
         }
 
         if (line.peek().matches(MEMBER_REGEX)) {
-            action = action.on(line.take());
+            action = action.withTarget(line.take());
         }
         if (!line.keyword.equals("pause-member")) {
             return action;
@@ -356,7 +361,7 @@ final class ScenarioReader {
         if (!CONDITIONS.contains(condition)) {
             throw line.error("'" + condition + "' is not a condition: use one of " + conditions + ".");
         }
-        return line.newAction().on(condition);
+        return line.newAction().withTarget(condition);
     }
 
     private static ScenarioAction parseWait(ScenarioLine line) {

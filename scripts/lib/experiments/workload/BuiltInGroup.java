@@ -1,9 +1,12 @@
 package scripts.lib.experiments.workload;
 
-import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.MemberEvent;
-import java.util.*;
-import java.util.concurrent.*;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupOptions;
@@ -11,7 +14,8 @@ import scripts.lib.clients.group.MemberProcess;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Await;
-import scripts.lib.core.events.EventFields;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.MemberEvent;
 
 /**
  * Runs the lab's built-in consumer group with resilient-consumer. Each member is a separate process, so that scenarios
@@ -22,7 +26,7 @@ import scripts.lib.core.events.EventFields;
  */
 public final class BuiltInGroup implements ConsumingGroup {
     /** Reassigns a dead member's partitions after 10 seconds instead of Kafka's default of 45 seconds. */
-    public static final String SESSION = "session.timeout.ms=10000";
+    public static final String SESSION_TIMEOUT_PROPERTY = "session.timeout.ms=10000";
 
     private static final long ABORT_TIMEOUT_SECONDS = 10;
 
@@ -49,11 +53,11 @@ public final class BuiltInGroup implements ConsumingGroup {
     @Override
     public void start(ExecutorService background) throws Exception {
         consumeTask = background.submit(group::consume);
-        awaitShared();
+        awaitAssigned();
     }
 
     /** Waits until every partition is assigned and, if there are enough partitions, every member has one. */
-    public void awaitShared() throws Exception {
+    public void awaitAssigned() throws Exception {
         await("assigned", group::isShared);
     }
 
@@ -107,32 +111,32 @@ public final class BuiltInGroup implements ConsumingGroup {
         }
     }
 
-    public String add() throws Exception {
+    public String addMember() throws Exception {
         return group.members().add();
     }
 
-    public String kill(String member) throws Exception {
+    public String killMember(String member) throws Exception {
         MemberProcess process = findProcess(member);
         process.kill();
         return process.id;
     }
 
     /** Makes a member leave the group gracefully. */
-    public String leave(String member) throws Exception {
+    public String stopMember(String member) throws Exception {
         String id = findProcess(member).id;
         group.members().leave(id);
         return id;
     }
 
     /** Pauses a member's process until {@link #resumeMember()} is called. */
-    public String freeze(String member) throws Exception {
+    public String pauseMember(String member) throws Exception {
         pausedMember = findProcess(member);
         pausedMember.signal("STOP");
         reportPausedMemberState("paused");
         return pausedMember.id;
     }
 
-    public void thaw() throws Exception {
+    public void resumeMember() throws Exception {
         // This event must precede the assignment events that the member emits after it resumes.
         reportPausedMemberState("resumed");
         pausedMember.signal("CONT");

@@ -2,7 +2,8 @@ package scripts.lib.experiments.workload;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import scripts.lib.core.cli.Messages;
 

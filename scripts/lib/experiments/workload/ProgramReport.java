@@ -1,7 +1,10 @@
 package scripts.lib.experiments.workload;
 
 import java.time.Instant;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import scripts.lib.checks.delivery.ClientSettings;
 import scripts.lib.core.events.EventFields;
@@ -12,9 +15,9 @@ import scripts.lib.core.events.EventFields;
  * @param clients the producer settings that the witness proxy observed
  * @param exit present if the program exited before the lab stopped it
  */
-public record ProgramReport(String command, List<ClientSettings> clients, Optional<ProgramExit> end) {
+public record ProgramReport(String command, List<ClientSettings> clients, Optional<ProgramExit> exit) {
     /** Parses the output of {@link #fields()}. Returns null if {@code fields} is null. */
-    public static ProgramReport of(Map<?, ?> fields) {
+    public static ProgramReport fromFields(Map<?, ?> fields) {
         if (fields == null) {
             return null;
         }
@@ -40,7 +43,7 @@ public record ProgramReport(String command, List<ClientSettings> clients, Option
                 clients.stream().map(ClientSettings::fields).toList();
         EventFields fields = new EventFields().with("command", command).with("clients", clientFields);
 
-        end.ifPresent(programExit -> {
+        exit.ifPresent(programExit -> {
             fields.with("exitCode", programExit.code());
             fields.with("endedAt", programExit.at().toString());
         });
@@ -49,11 +52,11 @@ public record ProgramReport(String command, List<ClientSettings> clients, Option
 
     /** Returns true if the program exited with an error before the lab stopped it. */
     public boolean hasFailed() {
-        return end.map(ProgramExit::isFailure).orElse(false);
+        return exit.map(ProgramExit::isFailure).orElse(false);
     }
 
     /** Formats the distinct client settings for use inside a sentence. */
-    public String settings() {
+    public String describeSettings() {
         return clients.stream().map(ClientSettings::toString).distinct().collect(Collectors.joining("; "));
     }
 }

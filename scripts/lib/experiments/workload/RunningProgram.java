@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import scripts.lib.checks.reported.OutputFollower;
@@ -60,7 +63,7 @@ public final class RunningProgram {
     }
 
     /** Returns the program's exit if the program exited before it was asked to stop. */
-    public Optional<ProgramExit> ended() {
+    public Optional<ProgramExit> unexpectedExit() {
         return Optional.ofNullable(exit);
     }
 
@@ -80,12 +83,12 @@ public final class RunningProgram {
     }
 
     /** Sends SIGTERM to all of the program's processes, and kills any that don't exit in time. */
-    public void end() throws InterruptedException {
+    public void stop() throws InterruptedException {
         isStopRequested = true;
         List<ProcessHandle> processes = processTree();
 
         // This method may run again after the processes have exited, and that must not reset the flag.
-        hadSeveralProcesses |= OutputFollower.areSeveral(processes.stream());
+        hadSeveralProcesses |= OutputFollower.maySeveralPrint(processes.stream());
 
         try {
             processes.forEach(ProcessHandle::destroy);

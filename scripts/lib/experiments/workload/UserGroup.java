@@ -3,9 +3,21 @@ package scripts.lib.experiments.workload;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.*;
-import java.util.concurrent.*;
-import org.apache.kafka.clients.admin.*;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
@@ -122,7 +134,7 @@ public final class UserGroup implements ConsumingGroup {
     }
 
     /** Returns the program's exit if the program exited before it was asked to stop. */
-    public Optional<ProgramExit> ended() {
+    public Optional<ProgramExit> unexpectedExit() {
         return program.unexpectedExit();
     }
 

@@ -1,10 +1,13 @@
 package scripts.lib.experiments.workload;
 
-import scripts.lib.core.events.StallEvent;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.*;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.IntSupplier;
 import org.apache.kafka.clients.admin.Admin;
@@ -16,7 +19,7 @@ import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.StallEvent;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -70,7 +73,8 @@ public final class UserProducer implements ProducingClient {
 
         for (Gap gap : writes.accept(event)) {
             if (gap.length().compareTo(MIN_REPORTED_STALL) >= 0) {
-                cluster.emit(new StallEvent(topic, gap.partition(), gap.from(), gap.length().toMillis(), true));
+                cluster.emit(new StallEvent(
+                        topic, gap.partition(), gap.from(), gap.length().toMillis(), true));
             }
         }
     }

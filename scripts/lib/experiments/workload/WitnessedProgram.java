@@ -2,7 +2,9 @@ package scripts.lib.experiments.workload;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.*;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -45,7 +47,7 @@ final class WitnessedProgram {
 
     /** Returns the program's exit if the program exited before it was asked to stop. */
     Optional<ProgramExit> unexpectedExit() {
-        return program.ended();
+        return program.unexpectedExit();
     }
 
     /** Returns true if several processes could write to the output file when the program was stopped. */
@@ -67,7 +69,7 @@ final class WitnessedProgram {
 
     /** Stops the program if it is still running. Then closes the proxy, which completes the ledger. */
     synchronized void stop() throws Exception {
-        program.end();
+        program.stop();
         witness.close();
     }
 }

@@ -1,8 +1,15 @@
 package scripts.lib.experiments.workload;
 
-import java.time.*;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import scripts.ResilientProducer.Gap;
 import scripts.lib.checks.delivery.ClientSettings;
 

@@ -1,7 +1,5 @@
 package scripts.lib.faults.node;
 
-import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.core.events.FaultEvent;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
@@ -15,7 +13,8 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventFields;
+import scripts.lib.core.events.FaultEvent;
+import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.faults.power.CutOptions;
 import scripts.lib.faults.power.PowerCut;
 
@@ -101,7 +100,7 @@ public class Faults {
     /** Returns the nodes that the others have to do without: those that are broken, or cut off from all others. */
     public Set<Integer> missing() {
         Set<Integer> missing = new TreeSet<>(broken());
-        missing.addAll(links.isolated());
+        missing.addAll(links.isolatedNodes());
         return missing;
     }
 
@@ -274,7 +273,7 @@ public class Faults {
             String command = cluster.killNode(List.of("all")).undoCommand(left);
             cluster.common.say("%s", cluster.words.text("ended.not-started", names, command));
         }
-        if (!links.broken().isEmpty()) cluster.common.say("%s", cluster.words.text("ended.links"));
+        if (!links.faultedLinks().isEmpty()) cluster.common.say("%s", cluster.words.text("ended.links"));
     }
 
     /** Returns the node that a role stands for now, in the words of kill-node. */

@@ -1,7 +1,11 @@
 package scripts.lib.faults.node;
 
 import java.nio.file.Path;
-import java.util.*;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.embedded.ClusterLinks;
@@ -51,7 +55,7 @@ public final class LinkFaultInjector {
     }
 
     /** Returns the links that are cut or slow. */
-    public Set<Link> broken() {
+    public Set<Link> faultedLinks() {
         // Unlike iteration, toArray() holds the lock of a synchronized set.
         Set<Link> links = new TreeSet<>(List.of(cutLinks.toArray(Link[]::new)));
         links.addAll(List.of(slowLinks.toArray(Link[]::new)));
@@ -59,7 +63,7 @@ public final class LinkFaultInjector {
     }
 
     /** Returns the nodes whose links are all cut. The rest of the cluster treats these nodes as dead. */
-    Set<Integer> isolated() {
+    Set<Integer> isolatedNodes() {
         List<Integer> nodes = cluster.roles().nodes();
         return nodes.stream()
                 .filter(node -> nodes.size() > 1 && cutLinks.containsAll(between(node, nodes)))

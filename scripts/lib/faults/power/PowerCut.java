@@ -49,7 +49,7 @@ public final class PowerCut {
         return cluster.nodes().stream()
                 .filter(node -> options.targets.contains("all")
                         || options.targets.stream()
-                                .anyMatch(typed -> NodeName.id(typed).equals("" + node.id)))
+                                .anyMatch(typed -> NodeName.toId(typed).equals("" + node.id)))
                 .toList();
     }
 

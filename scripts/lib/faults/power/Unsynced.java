@@ -26,7 +26,7 @@ record Unsynced(double share, Duration age) {
 
         private static Duration age(String text) {
             try {
-                return InputParser.duration(text);
+                return InputParser.parseDuration(text);
             } catch (TypeConversionException e) {
                 throw new TypeConversionException("'" + text + "' is not all, half or a duration such as 30s");
             }

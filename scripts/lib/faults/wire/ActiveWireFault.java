@@ -43,7 +43,7 @@ public final class ActiveWireFault {
      * Stops the fault, which releases the messages that it holds back. This doesn't restore connections that the fault
      * has closed or left unresponsive.
      */
-    public void end() {
+    public void stop() {
         stopped.complete(null);
     }
 
@@ -78,7 +78,7 @@ public final class ActiveWireFault {
             stopped.completeOnTimeout(null, schedule.duration().toMillis(), TimeUnit.MILLISECONDS);
         }
         if (hitNumber == schedule.maxHits()) {
-            end();
+            stop();
         }
         return true;
     }

@@ -1,21 +1,54 @@
 package scripts.lib.faults.wire;
 
-import static org.apache.kafka.common.protocol.Errors.*;
+import static org.apache.kafka.common.protocol.Errors.FETCH_SESSION_ID_NOT_FOUND;
+import static org.apache.kafka.common.protocol.Errors.FETCH_SESSION_TOPIC_ID_ERROR;
+import static org.apache.kafka.common.protocol.Errors.GROUP_AUTHORIZATION_FAILED;
+import static org.apache.kafka.common.protocol.Errors.INVALID_FETCH_SESSION_EPOCH;
+import static org.apache.kafka.common.protocol.Errors.INVALID_SHARE_SESSION_EPOCH;
+import static org.apache.kafka.common.protocol.Errors.REBOOTSTRAP_REQUIRED;
+import static org.apache.kafka.common.protocol.Errors.SHARE_SESSION_LIMIT_REACHED;
+import static org.apache.kafka.common.protocol.Errors.SHARE_SESSION_NOT_FOUND;
+import static org.apache.kafka.common.protocol.Errors.TOPIC_AUTHORIZATION_FAILED;
+import static org.apache.kafka.common.protocol.Errors.UNKNOWN_TOPIC_ID;
+import static org.apache.kafka.common.protocol.Errors.UNKNOWN_TOPIC_OR_PARTITION;
+import static org.apache.kafka.common.protocol.Errors.UNSTABLE_OFFSET_COMMIT;
+import static org.apache.kafka.common.protocol.Errors.UNSUPPORTED_VERSION;
 
-import java.util.*;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.message.*;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopicCollection;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponseCollection;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponse;
 import org.apache.kafka.common.message.ShareFetchResponseData.ShareFetchableTopicResponseCollection;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Readable;
-import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.FetchMetadata;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
+import org.apache.kafka.common.requests.ShareAcknowledgeResponse;
+import org.apache.kafka.common.requests.ShareFetchResponse;
 
 /**
  * Builds the error responses for one client connection.
@@ -51,7 +84,7 @@ public final class ErrorResponses {
     private final FetchedPartitions fetchedPartitions = new FetchedPartitions();
 
     /** Tracks the client's fetch session. Call this for every request, whether or not it will be rejected. */
-    public void note(ApiKeys api, short version, Readable body) {
+    public void onRequest(ApiKeys api, short version, Readable body) {
         if (api == ApiKeys.FETCH) {
             fetchedPartitions.update(new FetchRequestData(body, version));
         } else if (api == ApiKeys.SHARE_FETCH) {
@@ -60,7 +93,7 @@ public final class ErrorResponses {
     }
 
     /** Returns true if the response to this request has a field for the error. */
-    public static boolean isPossible(Errors error, ApiKeys api, short version, Readable body) {
+    public static boolean canCarryError(Errors error, ApiKeys api, short version, Readable body) {
         return switch (api) {
             case FETCH -> version >= FETCH_TOP_LEVEL_ERROR_VERSION || !TOP_LEVEL_FETCH_ERRORS.contains(error);
             case METADATA -> {
@@ -75,7 +108,7 @@ public final class ErrorResponses {
     }
 
     /** Builds the error response to the request that was most recently passed to {@link #onRequest}. */
-    public InjectedError refuse(Errors error, ApiKeys api, short version, Readable body) {
+    public InjectedError reject(Errors error, ApiKeys api, short version, Readable body) {
         return switch (api) {
             case FETCH -> rejectFetch(error, version, new FetchRequestData(body, version));
             case SHARE_FETCH -> rejectShareFetch(error, version, new ShareFetchRequestData(body, version));

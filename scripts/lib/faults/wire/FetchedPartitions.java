@@ -1,6 +1,7 @@
 package scripts.lib.faults.wire;
 
-import java.util.*;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;

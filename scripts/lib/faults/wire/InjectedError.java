@@ -14,7 +14,7 @@ import org.apache.kafka.common.requests.RequestHeader;
  * @param responseMapper turns the broker's response into the error response; it ignores its argument if
  *     {@code brokerRequest} is null
  */
-public record InjectedError(ApiMessage brokerRequest, short version, UnaryOperator<ApiMessage> answer) {
+public record InjectedError(ApiMessage brokerRequest, short version, UnaryOperator<ApiMessage> responseMapper) {
     /** Each frame starts with the size of the rest of the frame. */
     static final int SIZE_PREFIX_BYTES = Integer.BYTES;
 
@@ -32,7 +32,7 @@ public record InjectedError(ApiMessage brokerRequest, short version, UnaryOperat
         ByteBuffer cursor = clientFrame.duplicate().position(SIZE_PREFIX_BYTES);
         RequestHeader.parse(cursor);
 
-        return framed(clientFrame.slice(0, cursor.position()), brokerRequest, version);
+        return toFrame(clientFrame.slice(0, cursor.position()), brokerRequest, version);
     }
 
     /**
@@ -40,7 +40,7 @@ public record InjectedError(ApiMessage brokerRequest, short version, UnaryOperat
      *
      * @param header a size prefix, whose value is ignored, followed by a request header or a response header
      */
-    public static ByteBuffer framed(ByteBuffer header, ApiMessage message, short version) {
+    public static ByteBuffer toFrame(ByteBuffer header, ApiMessage message, short version) {
         ByteBuffer body = MessageUtil.toByteBufferAccessor(message, version).buffer();
         int frameBytes = header.remaining() + body.remaining();
 

@@ -1,9 +1,11 @@
 package scripts.lib.faults.wire;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.*;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.faults.wire.WireFault.Kind;
 
 /**
@@ -13,7 +15,7 @@ import scripts.lib.faults.wire.WireFault.Kind;
  * @param release completes when the request may be sent to the broker
  * @param injectedError the error for the client, or null if the request isn't rejected
  */
-public record RequestAction(Kind kind, CompletableFuture<Void> time, InjectedError refusal) {
+public record RequestAction(Kind kind, CompletableFuture<Void> release, InjectedError injectedError) {
     public static final RequestAction NONE = new RequestAction(null, WireQueue.IMMEDIATELY, null);
 
     /** In a request frame, the correlation ID follows the size prefix, the API key and the API version. */
@@ -42,17 +44,17 @@ public record RequestAction(Kind kind, CompletableFuture<Void> time, InjectedErr
     }
 
     /** Returns true if the proxy forwards nothing on the connection after this request. */
-    public boolean isLast() {
+    public boolean endsConnection() {
         return kind != null && kind.endsConnection();
     }
 
     /** Returns the frame that the proxy sends to the broker for the client's frame. */
-    public ByteBuffer request(ByteBuffer clientFrame) {
+    public ByteBuffer frameForBroker(ByteBuffer clientFrame) {
         if (kind != Kind.DROP && kind != Kind.REFUSE) {
             return clientFrame;
         }
-        if (refusal != null && refusal.needsBroker()) {
-            return refusal.replaceBody(clientFrame);
+        if (injectedError != null && injectedError.needsBroker()) {
+            return injectedError.replaceBody(clientFrame);
         }
         return placeholderRequest(clientFrame.getInt(CORRELATION_ID_OFFSET));
     }

@@ -1,6 +1,8 @@
 package scripts.lib.faults.wire;
 
-import java.util.*;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 
@@ -44,7 +46,7 @@ public final class WireApis {
      *
      * @return true if the response was changed
      */
-    public static boolean limit(ApiVersionsResponseData response) {
+    public static boolean limitVersions(ApiVersionsResponseData response) {
         boolean changed = false;
         for (var api : response.apiKeys()) {
             if (!ApiKeys.hasId(api.apiKey())) {

@@ -1,7 +1,12 @@
 package scripts.lib.faults.wire;
 
 import java.time.Duration;
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import picocli.CommandLine.TypeConversionException;
@@ -166,7 +171,7 @@ public final class WireFaultParser {
     private Duration parseDuration(String token) {
         boolean unitFollows = !tokens.isEmpty() && tokens.peek().matches("(?i)ms|s|sec|m|min|h");
         try {
-            Duration parsed = InputParser.duration(unitFollows ? token + tokens.remove() : token);
+            Duration parsed = InputParser.parseDuration(unitFollows ? token + tokens.remove() : token);
             if (!parsed.isZero()) {
                 return parsed;
             }

@@ -1,6 +1,8 @@
 package scripts.lib.faults.wire;
 
-import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -18,31 +20,31 @@ public final class WireFaults {
         this.common = common;
     }
 
-    public ActiveWireFault apply(WireFault fault) {
+    public ActiveWireFault inject(WireFault fault) {
         ActiveWireFault activeFault = new ActiveWireFault(fault, common);
         activeFaults.add(activeFault);
         activeFault.whenStopped().thenRun(() -> activeFaults.remove(activeFault));
         return activeFault;
     }
 
-    public void end() {
-        activeFaults.forEach(ActiveWireFault::end);
+    public void stopAll() {
+        activeFaults.forEach(ActiveWireFault::stop);
     }
 
     /** Records the brokers' addresses, so that a fault can select a broker by its node ID. */
-    public void learn(MetadataResponseData metadata) {
+    public void recordBrokers(MetadataResponseData metadata) {
         for (var broker : metadata.brokers()) {
             nodeIdsByAddress.put(broker.host() + ":" + broker.port(), broker.nodeId());
         }
     }
 
     /** Returns the first fault that hits the request. The request doesn't advance the schedules of later faults. */
-    public Optional<ActiveWireFault> hitting(WireRequest request) {
+    public Optional<ActiveWireFault> tryHit(WireRequest request) {
         return firstHit(request, kind -> true);
     }
 
     /** Returns the first {@code silence} fault that hits a response or a request that can't be parsed. */
-    public Optional<ActiveWireFault> silencing(WireRequest message) {
+    public Optional<ActiveWireFault> trySilence(WireRequest message) {
         return firstHit(message, kind -> kind == WireFault.Kind.SILENCE);
     }
 

@@ -4,7 +4,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
-import java.util.concurrent.*;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Sends one connection's requests to the broker in order, and holds back the requests that a fault delays. If too many
@@ -72,7 +77,7 @@ public final class WireQueue {
     }
 
     /** Shuts down the output to the broker after all held requests have been sent. */
-    public void end() {
+    public void shutdownOutput() {
         lastWrite.thenRun(() -> {
             try {
                 broker.shutdownOutput();

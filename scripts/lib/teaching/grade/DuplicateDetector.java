@@ -1,6 +1,11 @@
 package scripts.lib.teaching.grade;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Finds runs that were submitted more than once, even if names and some events were edited in the copy. */

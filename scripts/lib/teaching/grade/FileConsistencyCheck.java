@@ -3,7 +3,12 @@ package scripts.lib.teaching.grade;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.os.ChecksumFile;
@@ -38,11 +43,11 @@ final class FileConsistencyCheck {
     }
 
     private void checkChecksums() throws IOException {
-        Map<String, String> checksums = ChecksumFile.noted(directory);
-        for (String name : ChecksumFile.changed(directory, checksums, RunFiles.IMMUTABLE)) {
+        Map<String, String> checksums = ChecksumFile.read(directory);
+        for (String name : ChecksumFile.findChanged(directory, checksums, RunFiles.IMMUTABLE)) {
             remarks.add(Remark.disagrees("changed", name));
         }
-        for (String name : ChecksumFile.changed(directory, checksums, RunFiles.EDITABLE)) {
+        for (String name : ChecksumFile.findChanged(directory, checksums, RunFiles.EDITABLE)) {
             remarks.add(Remark.note("edited", name));
         }
 

@@ -8,7 +8,11 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.report.Html;
@@ -168,11 +172,11 @@ public final class GradePage {
         Map<String, List<String>> wrongAnswersByQuestion = new LinkedHashMap<>();
         for (Grades.Entry entry : grades.entries) {
             for (MysteryAnswers.GradedAnswer answer : entry.run().answers()) {
-                String question = answer.questionIn(messages);
+                String question = answer.translateQuestion(messages);
                 answerCounts.merge(question, 1, Integer::sum);
                 List<String> wrongAnswers = wrongAnswersByQuestion.computeIfAbsent(question, key -> new ArrayList<>());
                 if (!answer.isRight()) {
-                    wrongAnswers.add(entry.name() + ": " + answer.line(messages));
+                    wrongAnswers.add(entry.name() + ": " + answer.describe(messages));
                 }
             }
         }

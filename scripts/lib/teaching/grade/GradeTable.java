@@ -1,6 +1,8 @@
 package scripts.lib.teaching.grade;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -24,7 +26,7 @@ public final class GradeTable {
     public String format(int width) {
         String details = grades.entries.stream()
                 .flatMap(entry -> details(entry).stream())
-                .map(line -> TerminalWidth.fold(Cli.printable(line), width) + "\n")
+                .map(line -> TerminalWidth.wrap(Cli.printable(line), width) + "\n")
                 .collect(Collectors.joining());
 
         StringBuilder text = new StringBuilder();
@@ -32,8 +34,8 @@ public final class GradeTable {
         if (!details.isEmpty()) {
             text.append(details).append('\n');
         }
-        text.append(TerminalWidth.fold(messages.text("grade.limits"), width)).append('\n');
-        text.append(TerminalWidth.fold(summary(), width)).append('\n');
+        text.append(TerminalWidth.wrap(messages.text("grade.limits"), width)).append('\n');
+        text.append(TerminalWidth.wrap(summary(), width)).append('\n');
         return text.toString();
     }
 
@@ -108,7 +110,7 @@ public final class GradeTable {
         }
         entry.run().answers().stream()
                 .filter(answer -> !answer.isRight())
-                .map(answer -> answer.line(messages))
+                .map(answer -> answer.describe(messages))
                 .forEach(lines::add);
 
         return lines.stream().map(line -> entry.name() + ": " + line).toList();

@@ -5,7 +5,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.core.cli.Messages;
@@ -167,7 +171,7 @@ record GradedRun(
 
     /** Returns the guesses whose solution is known from the run. */
     private static List<GradedAnswer> solvedGuesses(Path eventsFile) throws IOException {
-        return Guesses.judge(eventsFile.toFile()).stream()
+        return Guesses.gradeAll(eventsFile.toFile()).stream()
                 .filter(guess -> !guess.solution().isEmpty())
                 .toList();
     }
@@ -185,7 +189,7 @@ record GradedRun(
         List<Map<String, Object>> faults =
                 events.faults.stream().map(Event::fields).toList();
         List<GradedAnswer> regradedAnswers = new MysteryAnswers(messages)
-                .judgeAgain(storedAnswers, faults, lostRecords)
+                .regrade(storedAnswers, faults, lostRecords)
                 .orElse(storedAnswers);
 
         List<Remark> remarks = new ArrayList<>();

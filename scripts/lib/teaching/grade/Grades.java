@@ -4,7 +4,10 @@ package scripts.lib.teaching.grade;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.cli.Cli;

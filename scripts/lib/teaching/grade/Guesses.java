@@ -3,7 +3,15 @@ package scripts.lib.teaching.grade;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
@@ -109,14 +117,14 @@ public final class Guesses {
 
     private static double parseNumber(Question question, String guess) {
         return switch (question) {
-            case WAIT -> InputParser.duration(guess).toMillis() / MS_PER_SECOND;
-            case CONTROLLER -> Integer.parseInt(NodeName.id(guess));
+            case WAIT -> InputParser.parseDuration(guess).toMillis() / MS_PER_SECOND;
+            case CONTROLLER -> Integer.parseInt(NodeName.toId(guess));
             default -> Double.parseDouble(guess.replaceAll(THOUSANDS_SEPARATOR, ""));
         };
     }
 
     /** Grades the guesses in an event file. A guess has an empty solution if the run hasn't revealed it yet. */
-    public static List<GradedAnswer> judge(File eventsFile) throws IOException {
+    public static List<GradedAnswer> gradeAll(File eventsFile) throws IOException {
         Guesses grader = new Guesses();
         OutageStream outageStream = new OutageStream();
         try (InputStream in = TextFile.open(eventsFile)) {

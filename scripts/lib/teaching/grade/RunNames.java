@@ -1,6 +1,10 @@
 package scripts.lib.teaching.grade;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
 

@@ -8,7 +8,16 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -34,7 +43,7 @@ final class SafeZipExtractor implements Closeable {
     static {
         EXTRACTED_FILES.addAll(RunFiles.IMMUTABLE);
         EXTRACTED_FILES.addAll(RunFiles.EDITABLE);
-        EXTRACTED_FILES.add(ChecksumFile.NAME);
+        EXTRACTED_FILES.add(ChecksumFile.FILE_NAME);
     }
 
     private final ZipFile zip;

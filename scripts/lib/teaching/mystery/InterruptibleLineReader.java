@@ -1,9 +1,13 @@
 package scripts.lib.teaching.mystery;
 
-import java.io.*;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.concurrent.*;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** Reads lines on a background thread, so that Ctrl-C can interrupt a caller that is waiting for input. */
 final class InterruptibleLineReader {

@@ -5,7 +5,13 @@ package scripts.lib.teaching.mystery;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
-import java.util.*;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -21,7 +27,7 @@ public final class MysteryAnswers {
      */
     public record GradedAnswer(String question, String answer, boolean isRight, String solution, String reason) {
         /** Formats the outcome and the reason as one line. */
-        public String line(Messages messages) {
+        public String describe(Messages messages) {
             return (outcome(messages) + " " + reason).strip();
         }
 
@@ -35,7 +41,7 @@ public final class MysteryAnswers {
         }
 
         /** Translates a mystery question into the language of {@code messages}. Returns other questions unchanged. */
-        public String questionIn(Messages messages) {
+        public String translateQuestion(Messages messages) {
             for (String language : List.of("en", "ru")) {
                 Messages original = Messages.of(language, "mystery-messages");
                 for (Question candidate : Question.values()) {
@@ -89,7 +95,7 @@ public final class MysteryAnswers {
      *
      * @param lostRecords the number of acknowledged records that the checks didn't find
      */
-    public List<GradedAnswer> judge(MysteryFacts facts, long lostRecords) {
+    public List<GradedAnswer> grade(MysteryFacts facts, long lostRecords) {
         return Arrays.stream(Question.values())
                 .map(question -> gradeAnswer(question, facts, lostRecords))
                 .toList();
@@ -101,7 +107,7 @@ public final class MysteryAnswers {
      * @param lostRecords the number of acknowledged records that the checks didn't find
      * @return empty if the stored texts or the events don't match the current questions and choices
      */
-    public Optional<List<GradedAnswer>> judgeAgain(
+    public Optional<List<GradedAnswer>> regrade(
             List<GradedAnswer> stored, List<Map<String, Object>> faultEvents, long lostRecords) {
         Question[] questions = Question.values();
         if (stored.size() != questions.length || faultEvents.isEmpty()) {
@@ -122,7 +128,7 @@ public final class MysteryAnswers {
             }
             recordAnswer(questions[i], answer.get());
         }
-        return Optional.of(judge(facts, lostRecords));
+        return Optional.of(grade(facts, lostRecords));
     }
 
     private void recordAnswer(Question question, String answer) {

@@ -1,7 +1,11 @@
 package scripts.lib.teaching.mystery;
 
 import java.time.Instant;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Extracts the solution of a mystery from the events of the run: the affected nodes and the time of the fault. */
 public final class MysteryFacts {

@@ -64,12 +64,12 @@ public enum MysteryFault {
      * @param delaySeconds how long the cluster stays healthy before the fault
      * @param acks the producer's {@code acks} setting
      */
-    public record Drawn(MysteryFault riddle, int delaySeconds, String acks) {
+    public record Drawn(MysteryFault fault, int delaySeconds, String acks) {
         /** Returns the steps of a scenario that injects the fault and leaves it in place. */
         public List<String> scenario() {
             List<String> steps = new ArrayList<>();
             steps.add("wait " + delaySeconds + "s");
-            steps.addAll(riddle.steps);
+            steps.addAll(fault.steps);
             steps.add("wait " + OBSERVATION_SECONDS + "s");
             return steps;
         }

@@ -16,7 +16,7 @@ public final class MysteryOptions {
     @Option(
             names = "--mystery",
             description = "Break something without saying what, and ask about it (docs/mystery.md).")
-    public boolean isOn;
+    public boolean isEnabled;
 
     @Option(names = "--seed", paramLabel = "N", description = "Draw the same mystery again (default: a new one).")
     Long seed;
@@ -35,26 +35,26 @@ public final class MysteryOptions {
     String student;
 
     /** Rejects invalid combinations of options. */
-    public void requirePossible(ParseResult commandLine) {
-        if (!isOn && (seed != null || level != null)) {
+    public void validate(ParseResult commandLine) {
+        if (!isEnabled && (seed != null || level != null)) {
             throw new Cli.Exit(Cli.USAGE, "--seed and --level choose a mystery: add --mystery.");
         }
-        if (isOn && commandLine.hasMatchedOption("--scenario")) {
+        if (isEnabled && commandLine.hasMatchedOption("--scenario")) {
             throw new Cli.Exit(Cli.USAGE, "--mystery chooses what happens itself: drop it, or --scenario.");
         }
-        if (isOn && commandLine.hasMatchedOption("--dashboard")) {
+        if (isEnabled && commandLine.hasMatchedOption("--dashboard")) {
             throw new Cli.Exit(Cli.USAGE, "--dashboard would show what is broken: drop it, or --mystery.");
         }
     }
 
     /** Returns the number of records for the load test. An explicit {@code --records} always takes precedence. */
-    public long records(ParseResult commandLine, long configuredRecords) {
-        return isOn && !commandLine.hasMatchedOption("--records") ? DEFAULT_LOAD_TEST_RECORDS : configuredRecords;
+    public long loadTestRecords(ParseResult commandLine, long configuredRecords) {
+        return isEnabled && !commandLine.hasMatchedOption("--records") ? DEFAULT_LOAD_TEST_RECORDS : configuredRecords;
     }
 
     /** Chooses the mystery, with a random seed if none was given. Returns null without {@code --mystery}. */
     public MysteryFault.Drawn draw(KillNode.RuntimeKind runtime) {
-        if (!isOn) {
+        if (!isEnabled) {
             return null;
         }
 
@@ -70,7 +70,7 @@ public final class MysteryOptions {
     }
 
     /** Returns the shell arguments that reproduce this mystery, with a leading space. */
-    public String command() {
+    public String reproductionArguments() {
         String levelOption = level == null ? "" : " --level " + level;
         String studentOption = student == null ? "" : " --student '" + student.replace("'", "'\\''") + "'";
         return " --mystery --seed " + seed + levelOption + studentOption;

@@ -4,8 +4,16 @@ import java.io.PrintWriter;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.*;
-import java.util.concurrent.*;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Messages;
 
@@ -81,7 +89,7 @@ public final class MysteryRates implements AutoCloseable {
     }
 
     /** Stops the periodic output, and prints the maximum latency of each partition within the summary window. */
-    public synchronized void end() {
+    public synchronized void stopAndSummarize() {
         close();
 
         String latencies = maxLatenciesMsByPartition.entrySet().stream()

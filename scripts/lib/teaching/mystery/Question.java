@@ -1,9 +1,18 @@
 package scripts.lib.teaching.mystery;
 
-import java.time.*;
-import java.util.*;
-import java.util.regex.*;
-import java.util.stream.*;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The questions of a mystery, in the order in which the lab asks them. The default methods handle multiple-choice

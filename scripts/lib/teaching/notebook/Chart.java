@@ -1,8 +1,10 @@
 package scripts.lib.teaching.notebook;
 
 import java.io.IOException;
-import java.util.*;
-import java.util.stream.*;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
 
 /** A chart in a notebook. Markdown notebooks use Mermaid, which Git hosts render, and Jupyter notebooks use PNG. */
 public interface Chart {

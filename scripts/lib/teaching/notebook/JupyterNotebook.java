@@ -2,7 +2,9 @@ package scripts.lib.teaching.notebook;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 
@@ -21,7 +23,7 @@ public final class JupyterNotebook {
 
     private JupyterNotebook() {}
 
-    public static String text(List<NotebookPart> parts) throws IOException {
+    public static String render(List<NotebookPart> parts) throws IOException {
         JupyterNotebook notebook = new JupyterNotebook();
         for (NotebookPart part : parts) {
             notebook.add(part);

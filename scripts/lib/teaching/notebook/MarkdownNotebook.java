@@ -8,7 +8,7 @@ import scripts.lib.core.cli.Cli;
 public final class MarkdownNotebook {
     private MarkdownNotebook() {}
 
-    public static String text(List<NotebookPart> parts) {
+    public static String render(List<NotebookPart> parts) {
         return parts.stream().map(MarkdownNotebook::renderPart).collect(Collectors.joining("\n"));
     }
 

@@ -1,9 +1,13 @@
 package scripts.lib.teaching.notebook;
 
 import java.io.IOException;
-import java.time.*;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 
 /** A Gantt chart with one row per fault, which shows the phases of that fault's longest write stall. */
 public record PhaseChart(String title, List<Row> rows) implements Chart {
@@ -23,10 +27,10 @@ public record PhaseChart(String title, List<Row> rows) implements Chart {
 
     /** The reason why writes were blocked during a phase. It determines the color of the bar. */
     public enum Kind {
-        BROKEN("crit, ", "#c0392b"),
+        UNAVAILABLE("crit, ", "#c0392b"),
         ELECTION("active, ", "#e08e2b"),
         WAIT("", "#8a9bb5"),
-        LAST("done, ", "#5b8c5a");
+        ACKNOWLEDGEMENT("done, ", "#5b8c5a");
 
         private final String mermaidTag;
         private final String pngColor;

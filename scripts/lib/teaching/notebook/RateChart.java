@@ -2,8 +2,13 @@ package scripts.lib.teaching.notebook;
 
 import java.awt.geom.Path2D;
 import java.io.IOException;
-import java.util.*;
-import java.util.stream.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.LongStream;
 import scripts.lib.teaching.notebook.PngCanvas.Alignment;
 
 /**

@@ -1,9 +1,12 @@
 package scripts.lib.analysis.outage;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.util.*;
-import org.junit.jupiter.api.*;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 
 /** Tests that the outage analysis reports cut and slow links as faults, and measures their impact. */
 @Order(14)

@@ -1,8 +1,16 @@
 package scripts.lib.analysis.outage;
 
 import java.time.Instant;
-import java.util.*;
-import java.util.stream.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.OutageModel.Downtime;
 import scripts.lib.analysis.outage.OutageModel.Fault;
 import scripts.lib.analysis.outage.OutageModel.Stall;

@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -22,7 +23,7 @@ class CheckResultsTest {
     }
 
     private void assertHeadline(Severity severity, String sentence, String details) {
-        ReportRun report = run.live();
+        ReportRun report = run.toLiveRun();
         Headline headline = summarize(report).headline();
         Stream<String> statusLines = headline.statusLines().stream().map(StatusLine::text);
         String actualDetails =
@@ -97,7 +98,7 @@ class CheckResultsTest {
     void failsIfLoadCheckFailedWithoutDataLoss() {
         run.load("fail", 1_000, 0).with("phantoms", 3);
 
-        assertEquals(Severity.FAIL, summarize(run.live()).headline().severity());
+        assertEquals(Severity.FAIL, summarize(run.toLiveRun()).headline().severity());
     }
 
     @Test
@@ -153,7 +154,7 @@ class CheckResultsTest {
         run.ack(0, 3, 3).with("producer", "p").links(4, "cut", 0, "3->1").led(12, 0, 1, 3, 1, 2);
         run.stall(0, 4, 13.5).ack(0, 14, 14).with("producer", "p");
 
-        Incident incident = summarize(run.live()).incidents().get(0);
+        Incident incident = summarize(run.toLiveRun()).incidents().get(0);
         List<String> phases =
                 incident.phases().stream().map(Incident.Phase::description).toList();
 

@@ -1,10 +1,14 @@
 package scripts.lib.analysis.report;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.*;
-import java.util.*;
-import org.junit.jupiter.api.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import support.PlantedRun;
 
@@ -27,7 +31,7 @@ class EndedRunTest {
     @Test
     void ignoresOtherFilesInRunDirectory() throws Exception {
         new PlantedRun("en")
-                .begin("default", "all", 0)
+                .boot("default", "all", 0)
                 .writes(10)
                 .kill(1, 5)
                 .writes(5)
@@ -49,7 +53,7 @@ class EndedRunTest {
     @Test
     void reportsNodeThatIsRestoredAfterOutageAnalysis() throws Exception {
         PlantedRun planted = new PlantedRun("en")
-                .begin("default", "all", 0)
+                .boot("default", "all", 0)
                 .writes(10)
                 .kill(1, 5)
                 .writes(5);

@@ -1,6 +1,7 @@
 package scripts.lib.analysis.report;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ class PageStatesTest {
     }
 
     private static PlantedRun startRun(String language, int controllers) {
-        return new PlantedRun(language).begin("default", "all", controllers);
+        return new PlantedRun(language).boot("default", "all", controllers);
     }
 
     private static PlantedRun passedRun(String language) {
@@ -84,12 +85,12 @@ class PageStatesTest {
                 .writes(15)
                 .start(1)
                 .writes(6)
-                .checked(0, 0);
+                .finishWithChecks(0, 0);
     }
 
     private static PlantedRun runWithDataLoss(String language) {
-        PlantedRun run = new PlantedRun(language).begin("fast", "1", 0);
-        return run.writes(25).kill(1, 4).writes(15).start(1).writes(6).checked(160, 20_000);
+        PlantedRun run = new PlantedRun(language).boot("fast", "1", 0);
+        return run.writes(25).kill(1, 4).writes(15).start(1).writes(6).finishWithChecks(160, 20_000);
     }
 
     private static PlantedRun runWithPowerCut(String language) {
@@ -98,11 +99,11 @@ class PageStatesTest {
                 .cutPower(14)
                 .start(1, 2, 3)
                 .writes(9)
-                .checked(90, 0);
+                .finishWithChecks(90, 0);
     }
 
     private static PlantedRun runWithKilledConsumer(String language) throws Exception {
-        PlantedRun run = startRun(language, 0).writes(16).memberKilled().checked(0, 0);
+        PlantedRun run = startRun(language, 0).writes(16).memberKilled().finishWithChecks(0, 0);
         return run.processing("pass", "at-least-once", "processedTwice", 5);
     }
 
@@ -115,18 +116,21 @@ class PageStatesTest {
     /** Maps the name of each final state to the runs that its report shows. */
     static Map<String, List<ReportRun>> finishedRuns(String language, Path directory) throws Exception {
         Map<String, List<ReportRun>> pages = new LinkedHashMap<>();
-        pages.put("passed", List.of(passedRun(language).in(directory.resolve("passed"))));
-        pages.put("lost", List.of(runWithDataLoss(language).in(directory.resolve("slower"))));
+        pages.put("passed", List.of(passedRun(language).writeAndRead(directory.resolve("passed"))));
+        pages.put("lost", List.of(runWithDataLoss(language).writeAndRead(directory.resolve("slower"))));
 
         String abortMessage = language.equals("ru")
                 ? "\u041f\u0440\u0435\u0440\u0432\u0430\u043d\u043e \u043d\u0430 \u0448\u0430\u0433\u0435" + " 3."
                 : "Interrupted in step 3: nothing is proved.";
-        pages.put("incomplete", List.of(incompleteRun(language).in(directory.resolve("incomplete"))));
+        pages.put("incomplete", List.of(incompleteRun(language).writeAndRead(directory.resolve("incomplete"))));
         PlantedRun interrupted = startRun(language, 0).writes(10).kill(1, 11).writes(2);
-        pages.put("interrupted", List.of(interrupted.brokeOff(abortMessage).in(directory.resolve("interrupted"))));
+        pages.put(
+                "interrupted",
+                List.of(interrupted.aborted(abortMessage).writeAndRead(directory.resolve("interrupted"))));
 
-        pages.put("power cut", List.of(runWithPowerCut(language).in(directory.resolve("power-cut"))));
-        pages.put("members killed", List.of(runWithKilledConsumer(language).in(directory.resolve("members"))));
+        pages.put("power cut", List.of(runWithPowerCut(language).writeAndRead(directory.resolve("power-cut"))));
+        pages.put(
+                "members killed", List.of(runWithKilledConsumer(language).writeAndRead(directory.resolve("members"))));
 
         PlantedRun dedicated = startRun(language, 3)
                 .writes(10)
@@ -134,7 +138,9 @@ class PageStatesTest {
                 .writes(10)
                 .start(101)
                 .writes(9);
-        pages.put("dedicated controllers", List.of(dedicated.checked(0, 0).in(directory.resolve("dedicated"))));
+        pages.put(
+                "dedicated controllers",
+                List.of(dedicated.finishWithChecks(0, 0).writeAndRead(directory.resolve("dedicated"))));
 
         pages.put(
                 "compared",
@@ -146,14 +152,14 @@ class PageStatesTest {
     static Map<String, ReportRun> runsInProgress(String language) {
         Instant start = Instant.now().minusSeconds(33);
         ReportRun blocked = new PlantedRun(start, language)
-                .begin("default", "all", 0)
+                .boot("default", "all", 0)
                 .writes(18)
                 .kill(1, 0)
-                .live();
+                .toLiveRun();
 
-        PlantedRun frozen = new PlantedRun(start, language).begin("default", "all", 0);
+        PlantedRun frozen = new PlantedRun(start, language).boot("default", "all", 0);
         frozen.writes(8).kill(1, 9).loseQuorum(2);
-        ReportRun quorumLost = frozen.live();
+        ReportRun quorumLost = frozen.toLiveRun();
         quorumLost.cluster(HeadlineTest.cluster(frozen.ts(26.5), frozen.ts(26.5)));
         return Map.of("writes blocked", blocked, "quorum lost", quorumLost);
     }
@@ -254,10 +260,7 @@ class PageStatesTest {
             browser.open(live.address());
             assertEquals("en", browser.js("return document.documentElement.lang"));
 
-            new PlantedRun(Instant.now(), "ru")
-                    .begin("default", "all", 0)
-                    .events
-                    .forEach(run);
+            new PlantedRun(Instant.now(), "ru").boot("default", "all", 0).events.forEach(run);
             TestCluster.await(
                     "the Russian page",
                     () -> browser.js("return document.documentElement.lang").equals("ru"));

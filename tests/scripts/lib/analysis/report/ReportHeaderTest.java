@@ -1,6 +1,9 @@
 package scripts.lib.analysis.report;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -33,7 +36,7 @@ class ReportHeaderTest {
     Path directory;
 
     private String headerText(PlantedRun run) throws IOException {
-        return headerText(run.in(directory.resolve("run")));
+        return headerText(run.writeAndRead(directory.resolve("run")));
     }
 
     /** Returns the text of the report's header, with one line for each block element. */
@@ -58,11 +61,13 @@ class ReportHeaderTest {
 
     @Test
     void reportsDelayOfSlowLink() throws Exception {
-        PlantedRun run = new PlantedRun().begin("fast", "all", 0).writes(3).links(12, "slow", 800, "1->2");
+        PlantedRun run = new PlantedRun().boot("fast", "all", 0).writes(3).links(12, "slow", 800, "1->2");
         run.ack(0, 12.1, 14.1).ack(0, 14.2, 14.3).links(15, "up", 0, "1->2").stall(0, 12, 14.1);
 
         assertContainsInOrder(
-                headerText(run.checked(0, 0)), "Writes waited up to ", "when links between nodes were slow by 800 ms");
+                headerText(run.finishWithChecks(0, 0)),
+                "Writes waited up to ",
+                "when links between nodes were slow by 800 ms");
     }
 
     @Test
@@ -140,13 +145,13 @@ class ReportHeaderTest {
     @Test
     void explainsWhyRunWasAborted() throws Exception {
         PlantedRun interrupted = new PlantedRun().ack(0, 0.9995, 1);
-        interrupted.brokeOff("Interrupted in step 7: nothing is proved.");
+        interrupted.aborted("Interrupted in step 7: nothing is proved.");
 
         assertContainsInOrder(
                 headerText(interrupted), "Interrupted in step 7: nothing is proved.", "1 record acknowledged");
 
         PlantedRun died = new PlantedRun().ack(0, 0.9995, 1);
-        died.brokeOff("Step 3 (Load test) did not end: kafka02 ended by itself.");
+        died.aborted("Step 3 (Load test) did not end: kafka02 ended by itself.");
 
         assertContainsInOrder(headerText(died), "Step 3 (Load test) did not end: kafka02 ended by itself.");
         assertContainsInOrder(headerText(died.delivery("fail", 982, 160)), "160 acknowledged records are lost.");
@@ -255,7 +260,7 @@ class ReportHeaderTest {
     }
 
     private void assertLongestGap(String expected, PlantedRun run) throws Exception {
-        ReportRun report = run.in(directory.resolve("run"));
+        ReportRun report = run.writeAndRead(directory.resolve("run"));
         assertContainsInOrder(
                 headerText(report, report), "Longest time without any acknowledgement: " + expected + " in run");
     }
@@ -333,7 +338,7 @@ class ReportHeaderTest {
     }
 
     private Map<?, ?> lostRecords(PlantedRun run) throws IOException {
-        ReportRun report = run.in(directory.resolve("run"));
+        ReportRun report = run.writeAndRead(directory.resolve("run"));
         return (Map<?, ?>) report.forPage(ReportTranslator.ENGLISH).data().get("lostRecords");
     }
 
@@ -405,17 +410,18 @@ class ReportHeaderTest {
     @Test
     void comparesSettingsBeforeResults() throws Exception {
         PlantedRun slow = new PlantedRun().experiment("classic", "timeouts", "default");
-        ReportRun first = slow.delivery("pass", 10, 0).load("pass", 1_000, 0).in(directory.resolve("default"));
+        ReportRun first =
+                slow.delivery("pass", 10, 0).load("pass", 1_000, 0).writeAndRead(directory.resolve("default"));
         PlantedRun fast = new PlantedRun().experiment("classic", "timeouts", "fast");
         fast.delivery("pass", 10, 0).load("pass", 500, 0);
 
         assertContainsInOrder(
-                headerText(first, fast.in(directory.resolve("fast"))),
+                headerText(first, fast.writeAndRead(directory.resolve("fast"))),
                 "These runs differ in timeouts (default; fast) and load (1,000 records; 500 records).",
                 "Records lost: 0 in default, 0 in fast.");
 
-        fast.brokeOff("Interrupted in step 7: nothing is proved.");
-        String header = headerText(first, fast.in(directory.resolve("fast")));
+        fast.aborted("Interrupted in step 7: nothing is proved.");
+        String header = headerText(first, fast.writeAndRead(directory.resolve("fast")));
 
         assertContainsInOrder(header, "fast broke off: its figures are no match for the others.");
         assertFalse(header.contains("0 in fast"), header);
@@ -424,7 +430,7 @@ class ReportHeaderTest {
     /** The end event must carry the final state, because the browser can't fetch it after the server stops. */
     @Test
     void sendsFinalStateWhenDashboardCloses() throws Exception {
-        ReportRun run = new PlantedRun().delivery("pass", 982, 0).in(directory);
+        ReportRun run = new PlantedRun().delivery("pass", 982, 0).writeAndRead(directory);
         LivePage page = new LivePage(List.of(run), 0);
         HttpRequest changes =
                 HttpRequest.newBuilder(URI.create(page.address() + "changes")).build();
@@ -443,7 +449,7 @@ class ReportHeaderTest {
 
     @Test
     void showsMysteryAnswersWithSolutions() throws Exception {
-        ReportRun run = new PlantedRun().delivery("pass", 982, 0).in(directory.resolve("run"));
+        ReportRun run = new PlantedRun().delivery("pass", 982, 0).writeAndRead(directory.resolve("run"));
         Files.writeString(directory.resolve("run/verdict.json"), """
             {"verdict": "fail", "sentence": "1 of 3 answers is right.", "answers": [
               {"question": "What happened?", "answer": "A node died", "right": true, "reason": "It is gone."},

@@ -1,6 +1,8 @@
 package scripts.lib.analysis.report;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.Files;
@@ -107,7 +109,7 @@ class ReportTranslatorTest {
                 1_000_982L, "\u0437\u0430\u043f\u0438\u0441\u0438");
 
         formsByCount.forEach((count, form) -> {
-            String translated = russian.say(text, count);
+            String translated = russian.translate(text, count);
             assertTrue(translated.endsWith(" " + form), translated);
         });
 
@@ -118,6 +120,6 @@ class ReportTranslatorTest {
     }
 
     private static String english(String text, long count) {
-        return ReportTranslator.ENGLISH.say(text, count);
+        return ReportTranslator.ENGLISH.translate(text, count);
     }
 }

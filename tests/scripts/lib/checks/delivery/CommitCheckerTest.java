@@ -1,10 +1,14 @@
 package scripts.lib.checks.delivery;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -28,7 +32,7 @@ class CommitCheckerTest {
         Path file = directory.resolve("ledger");
         Files.writeString(file, String.join("", lines));
         ConsumerLedger ledger = ConsumerLedger.read(List.of(file.toFile()));
-        return new CommitChecker(ledger.committed().get(0), ledger);
+        return new CommitChecker(ledger.commits().get(0), ledger);
     }
 
     /** Returns the verdict for a log that has a record at every offset from start (inclusive) to end (exclusive). */

@@ -1,7 +1,11 @@
 package scripts.lib.checks.delivery;
 
 import java.io.File;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.checks.log.TopicReader;
@@ -17,7 +21,8 @@ public final class ModelledVerdicts {
      * @param isTopicDeleted whether the topic was deleted before the check
      * @param counts the nonzero counts, by the name of the anomaly's enum constant
      */
-    public record Said(String what, boolean isGone, String verdict, Map<String, Long> counts, List<String> incomplete) {
+    public record VerdictSummary(
+            String subject, boolean isTopicDeleted, String verdict, Map<String, Long> counts, List<String> incomplete) {
         public long count(String anomaly) {
             return counts.getOrDefault(anomaly, 0L);
         }
@@ -26,8 +31,8 @@ public final class ModelledVerdicts {
     private ModelledVerdicts() {}
 
     /** Returns the verdicts for all producers, followed by the verdicts for all groups. */
-    public static List<Said> of(File ledger, Map<String, ModelledTopic> topicsByName) throws Exception {
-        List<Said> summaries = new ArrayList<>();
+    public static List<VerdictSummary> check(File ledger, Map<String, ModelledTopic> topicsByName) throws Exception {
+        List<VerdictSummary> summaries = new ArrayList<>();
 
         Map<List<String>, DeliveryChecker> checkers = new LinkedHashMap<>();
         for (ProducerLedger producer : LedgerReader.read(ledger)) {
@@ -40,7 +45,7 @@ public final class ModelledVerdicts {
         }
 
         ConsumerLedger consumers = ConsumerLedger.read(List.of(ledger));
-        for (ConsumerLedger.GroupCommits commits : consumers.committed()) {
+        for (ConsumerLedger.GroupCommits commits : consumers.commits()) {
             CommitChecker checker = new CommitChecker(commits, consumers);
             if (checker.hasNothingToCheck()) {
                 continue;
@@ -67,7 +72,7 @@ public final class ModelledVerdicts {
         }
     }
 
-    private static <K extends Enum<K> & Findings.Kind> Said summarize(
+    private static <K extends Enum<K> & Findings.Kind> VerdictSummary summarize(
             String subject, boolean isDeleted, Verdict<K> verdict) {
         Map<String, Long> counts = new TreeMap<>();
         verdict.outcome().findings().counts().forEach((kind, count) -> {
@@ -75,6 +80,6 @@ public final class ModelledVerdicts {
                 counts.put(kind.name(), count);
             }
         });
-        return new Said(subject, isDeleted, verdict.verdict(), counts, verdict.incomplete());
+        return new VerdictSummary(subject, isDeleted, verdict.verdict(), counts, verdict.incomplete());
     }
 }

@@ -1,6 +1,10 @@
 package scripts.lib.checks.delivery;
 
-import java.util.*;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
@@ -68,7 +72,7 @@ public final class PlantedVerdicts {
         long found = acknowledged - lost;
         LoadVerdict.Counts counts = new LoadVerdict.Counts(acknowledged, found, 0, 0, found, 0);
         return new LoadVerdict(
-                outcome(lost), topic, List.of("r"), counts, Diagnosis.ofLoss(lost, "1", mayAllHaveLostPower));
+                outcome(lost), topic, List.of("r"), counts, Diagnosis.diagnoseLoss(lost, "1", mayAllHaveLostPower));
     }
 
     private static Verdict.Outcome<Anomaly> outcome(long lost) {

@@ -1,10 +1,14 @@
 package scripts.lib.checks.delivery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
-import java.util.*;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -32,7 +36,8 @@ class WitnessedCheckTest extends CheckerFixture {
 
     /** Returns the ledger line for one record, which was acknowledged at the offset or got {@link #NO_RESPONSE}. */
     private static String recordLine(int producer, long offset, String key, String value) {
-        ByteBuffer record = ByteBuffer.allocate(Long.BYTES).putLong(0, Checksum.of(checksum(key), checksum(value)));
+        ByteBuffer record =
+                ByteBuffer.allocate(Long.BYTES).putLong(0, Checksum.combine(checksum(key), checksum(value)));
         String outcome = offset < 0 ? "'outcome':'indeterminate'" : "'offset':" + offset;
         return "{'seq':1,'count':1,'partition':0," + outcome + ",'at':1764000000200000,'latencyUs':1,'by':" + producer
                 + ",'records':'" + Base64.getEncoder().withoutPadding().encodeToString(record.array()) + "'}";

@@ -2,12 +2,22 @@ package scripts.lib.checks.processing;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.checks.processing.SimulatedGroup.*;
+import scripts.lib.checks.processing.SimulatedGroup.Action;
+import scripts.lib.checks.processing.SimulatedGroup.LogEntry;
+import scripts.lib.checks.processing.SimulatedGroup.Position;
+import scripts.lib.checks.processing.SimulatedGroup.Processing;
+import scripts.lib.checks.processing.SimulatedGroup.Step;
 import scripts.lib.clients.group.ProcessingMode;
 import support.Shrinking;
 

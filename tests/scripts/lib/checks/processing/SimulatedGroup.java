@@ -2,7 +2,15 @@ package scripts.lib.checks.processing;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.*;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import scripts.lib.clients.group.MemberLedger;
 import scripts.lib.clients.group.ProcessingMode;
 

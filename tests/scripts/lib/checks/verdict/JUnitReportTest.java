@@ -1,15 +1,24 @@
 package scripts.lib.checks.verdict;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.w3c.dom.*;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 
@@ -102,7 +111,7 @@ class JUnitReportTest {
 
     @Test
     void lossFailsOnlyItsTestCase() throws Exception {
-        junit.of("check", () -> List.of(new StubVerdict(Map.of(Kind.LOST, 2, Kind.REPEATED, 1))));
+        junit.run("check", () -> List.of(new StubVerdict(Map.of(Kind.LOST, 2, Kind.REPEATED, 1))));
 
         assertEquals(
                 List.of(
@@ -117,7 +126,7 @@ class JUnitReportTest {
 
     @Test
     void reportsIncompleteVerdictAsError() throws Exception {
-        junit.of("check", () -> List.of(new StubVerdict(Map.of(), "partition 3 has no leader")));
+        junit.run("check", () -> List.of(new StubVerdict(Map.of(), "partition 3 has no leader")));
 
         assertTrue(results().get("check.orders: everything is known").startsWith("error: 5 acknowledged"));
     }
@@ -125,7 +134,7 @@ class JUnitReportTest {
     /** Expired records make a verdict incomplete, but they appear as findings and not as a reason. */
     @Test
     void reportsIncompleteVerdictWithoutReasonAsError() throws Exception {
-        junit.of("check", () -> List.of(new StubVerdict(Map.of(Kind.REPEATED, 1), "")));
+        junit.run("check", () -> List.of(new StubVerdict(Map.of(Kind.REPEATED, 1), "")));
 
         assertEquals(
                 1,
@@ -143,7 +152,7 @@ class JUnitReportTest {
 
         assertThrows(
                 Cli.Exit.class,
-                () -> junit.of("check", () -> {
+                () -> junit.run("check", () -> {
                     throw unreachable;
                 }));
         assertEquals(Map.of("check: everything is known", "error: No cluster at localhost:1."), results());
@@ -152,16 +161,16 @@ class JUnitReportTest {
     /** CI servers compare each build's test cases with the previous build's. */
     @Test
     void abortedCheckHasSameTestCasesAsCompletedCheck() throws Exception {
-        junit.of("check", () -> List.of(new StubVerdict(Map.of())));
+        junit.run("check", () -> List.of(new StubVerdict(Map.of())));
         Set<String> cases = results().keySet();
 
         JUnitReport abortedReport = new JUnitReport();
         abortedReport.file = junit.file;
-        abortedReport.expect(() -> JUnitReport.questions("check.orders", EnumSet.allOf(Kind.class)));
+        abortedReport.expect(() -> JUnitReport.testCases("check.orders", EnumSet.allOf(Kind.class)));
 
         assertThrows(
                 Cli.Exit.class,
-                () -> abortedReport.of("check", () -> {
+                () -> abortedReport.run("check", () -> {
                     throw new Cli.Exit(Cli.UNREACHABLE, "No cluster.");
                 }));
         assertEquals(cases, results().keySet());
@@ -170,7 +179,7 @@ class JUnitReportTest {
 
     @Test
     void mergesResultsOfRecreatedTopic() throws Exception {
-        junit.of("check", () -> List.of(new StubVerdict(Map.of(Kind.LOST, 1)), new StubVerdict(Map.of())));
+        junit.run("check", () -> List.of(new StubVerdict(Map.of(Kind.LOST, 1)), new StubVerdict(Map.of())));
 
         assertEquals(3, results().size());
         assertTrue(

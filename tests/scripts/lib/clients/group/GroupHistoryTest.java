@@ -1,8 +1,12 @@
 package scripts.lib.clients.group;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
 import support.PlantedRun;
@@ -45,40 +49,40 @@ class GroupHistoryTest {
     }
 
     private double longestStallSeconds() {
-        return history.longestWait().length() / 1e6;
+        return history.longestWait().durationMicros() / 1e6;
     }
 
     private double unassignedSeconds(int index) {
-        return history.ownerless().get(index).length() / 1e6;
+        return history.unassignedPeriods().get(index).durationMicros() / 1e6;
     }
 
     /** The first member owns every partition until others join. Starting a run then would change the experiment. */
     @Test
     void isBalancedWhenAsManyMembersAsPossibleOwnAPartition() {
         assignment(1, "m-1", 0, 1);
-        assertFalse(history.isShared(3));
+        assertFalse(history.isBalanced(3));
 
         assignment(2, "m-2", 1);
-        assertFalse(history.isShared(3), "m-1 hasn't released partition 1 yet");
+        assertFalse(history.isBalanced(3), "m-1 hasn't released partition 1 yet");
 
         assignment(3, "m-1", 0);
-        assertTrue(history.isShared(3));
-        assertEquals("m-1: 0, m-2: 1", history.ownersNow());
+        assertTrue(history.isBalanced(3));
+        assertEquals("m-1: 0, m-2: 1", history.describeAssignment());
     }
 
     @Test
     void rebalanceLastsUntilEveryPartitionHasAnOwner() {
         member(0, "m-1", "start");
         assignment(1, "m-1", 0, 1);
-        assertTrue(history.ownerless().get(0).isStart());
+        assertTrue(history.unassignedPeriods().get(0).isStartup());
 
         assignment(10, "m-1");
         assignment(12, "m-2", 1);
-        assertEquals(Optional.of(10.0), history.ownerlessSince().map(since -> since / 1e6 - micros(0) / 1e6));
+        assertEquals(Optional.of(10.0), history.unassignedSinceMicros().map(since -> since / 1e6 - micros(0) / 1e6));
 
         assignment(13, "m-1", 0);
         assertEquals(List.of(1.0, 3.0), List.of(unassignedSeconds(0), unassignedSeconds(1)));
-        assertFalse(history.ownerless().get(1).isStart());
+        assertFalse(history.unassignedPeriods().get(1).isStartup());
     }
 
     private long micros(double second) {
@@ -114,12 +118,13 @@ class GroupHistoryTest {
         assignment(9, "m-1");
         member(10, "m-1", "end");
 
-        assertEquals(1, history.ownerless().size(), "only the startup counts as unassigned");
-        assertEquals(micros(10), history.over());
-        assertFalse(history.owners().get(0).get(2).isNeeded());
+        assertEquals(1, history.unassignedPeriods().size(), "only the startup counts as unassigned");
+        assertEquals(micros(10), history.stopMicros());
+        assertFalse(history.owners().get(0).get(2).isGroupActive());
 
         member(11, "m-2", "killed");
-        assertEquals(List.of(micros(10), Optional.empty()), List.of(history.over(), history.ownerlessSince()));
+        assertEquals(
+                List.of(micros(10), Optional.empty()), List.of(history.stopMicros(), history.unassignedSinceMicros()));
     }
 
     @Test
@@ -127,7 +132,7 @@ class GroupHistoryTest {
         processed(0, 100, 109, 0, 1);
         processed(0, 105, 109, 0, 61); // No new records waited during this minute.
 
-        assertEquals(List.of(15L, 10L), List.of(records.count(), records.distinct()));
+        assertEquals(List.of(15L, 10L), List.of(records.count(), records.distinctCount()));
         assertEquals(0, longestStallSeconds());
 
         processed(0, 110, 119, 50, 62);
@@ -140,7 +145,7 @@ class GroupHistoryTest {
         leaderEpoch++;
         processed(0, 105, 109, 50, 61);
 
-        assertEquals(List.of(15L, 15L), List.of(records.count(), records.distinct()));
+        assertEquals(List.of(15L, 15L), List.of(records.count(), records.distinctCount()));
         assertEquals(11, longestStallSeconds());
     }
 

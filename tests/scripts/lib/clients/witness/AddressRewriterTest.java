@@ -1,12 +1,20 @@
 package scripts.lib.clients.witness;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.reflect.Method;
-import java.util.*;
-import java.util.stream.*;
-import org.apache.kafka.common.message.*;
-import org.apache.kafka.common.protocol.*;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.junit.jupiter.api.Test;
 
 /** Tests that clients never receive a broker's real address. */
@@ -33,9 +41,9 @@ class AddressRewriterTest {
         short version = ApiKeys.API_VERSIONS.latestVersion();
         try (var wire = new WireFixture();
                 var client = wire.client("new")) {
-            client.ask(ApiKeys.API_VERSIONS);
+            client.sendRequest(ApiKeys.API_VERSIONS);
             var versions = new ApiVersionsResponseData(
-                    new ByteBufferAccessor(client.answer().position(4)), version);
+                    new ByteBufferAccessor(client.readResponse().position(4)), version);
 
             assertEquals(
                     ApiKeys.METADATA.latestVersion(),

@@ -3,10 +3,13 @@ package scripts.lib.clients.witness;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
-import java.util.*;
-import org.junit.jupiter.api.*;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.clients.witness.SimulatedCluster.*;
+import scripts.lib.clients.witness.SimulatedCluster.Action;
+import scripts.lib.clients.witness.SimulatedCluster.Setup;
+import scripts.lib.clients.witness.SimulatedCluster.Step;
 
 /**
  * Tests the verdicts for scenarios in which a response is delayed, lost, or overtaken by another response. Each client
@@ -64,7 +67,7 @@ class DelayedResponsesTest {
     /** Finishes the scenario, and returns each verdict with its anomaly counts. */
     private List<String> verdicts() throws Exception {
         return cluster.finishAndCheck().stream()
-                .map(result -> result.what() + " " + result.verdict() + " " + result.counts())
+                .map(result -> result.subject() + " " + result.verdict() + " " + result.counts())
                 .toList();
     }
 

@@ -1,14 +1,21 @@
 package scripts.lib.clients.witness;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.apache.kafka.common.message.*;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.SaslAuthenticateRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,8 +32,8 @@ class LegacySaslTest {
             authenticate(client, mechanism, tokens);
 
             for (int i = 0; i < 2; i++) {
-                client.ask(ApiKeys.METADATA, VERSION_0, new MetadataRequestData().setTopics(List.of()));
-                ByteBuffer response = client.answer().position(4);
+                client.sendRequest(ApiKeys.METADATA, VERSION_0, new MetadataRequestData().setTopics(List.of()));
+                ByteBuffer response = client.readResponse().position(4);
                 var metadata = new MetadataResponseData(new ByteBufferAccessor(response), VERSION_0);
                 int port = metadata.brokers().iterator().next().port();
 
@@ -37,12 +44,12 @@ class LegacySaslTest {
 
     /** @param tokens the tokens, separated by semicolons, with an underscore in place of each NUL byte */
     private static void authenticate(WireClient client, String mechanism, String tokens) throws Exception {
-        client.ask(ApiKeys.SASL_HANDSHAKE, VERSION_0, new SaslHandshakeRequestData().setMechanism(mechanism));
-        client.answer();
+        client.sendRequest(ApiKeys.SASL_HANDSHAKE, VERSION_0, new SaslHandshakeRequestData().setMechanism(mechanism));
+        client.readResponse();
 
         for (String token : tokens.replace('_', '\0').split(";")) {
             WireClient.sendFrame(client.socket, ByteBuffer.wrap(token.getBytes(StandardCharsets.UTF_8)));
-            client.answer();
+            client.readResponse();
         }
     }
 
@@ -55,15 +62,15 @@ class LegacySaslTest {
                 var other = wire.client("other")) {
             authenticate(legacy, "PLAIN", "_user_password");
 
-            other.ask(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN"));
-            other.answer();
+            other.sendRequest(ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN"));
+            other.readResponse();
             byte[] token = "\0user\0password".getBytes(StandardCharsets.UTF_8);
-            other.ask(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData().setAuthBytes(token));
-            other.answer();
+            other.sendRequest(ApiKeys.SASL_AUTHENTICATE, new SaslAuthenticateRequestData().setAuthBytes(token));
+            other.readResponse();
 
             for (WireClient client : List.of(legacy, other)) {
-                client.ask(ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[1])));
-                client.answer();
+                client.sendRequest(ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[1])));
+                client.readResponse();
             }
         }
 

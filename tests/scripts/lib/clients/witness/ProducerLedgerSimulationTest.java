@@ -1,13 +1,21 @@
 package scripts.lib.clients.witness;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.lib.checks.delivery.ModelledVerdicts.Said;
-import scripts.lib.clients.witness.SimulatedCluster.*;
+import scripts.lib.checks.delivery.ModelledVerdicts.VerdictSummary;
+import scripts.lib.clients.witness.SimulatedCluster.Action;
+import scripts.lib.clients.witness.SimulatedCluster.SendResult;
 
 /**
  * Tests check-delivery against simulated runs whose ledgers use the format of resilient-producer. Each record has a
@@ -45,7 +53,7 @@ class ProducerLedgerSimulationTest {
                 continue;
             }
 
-            for (Said result : cluster.check(writeLedger(cluster), ProducerLedgerSimulationTest::key)) {
+            for (VerdictSummary result : cluster.check(writeLedger(cluster), ProducerLedgerSimulationTest::key)) {
                 assertMatchesSimulation(seed, result, cluster);
                 verdicts.add(result.verdict());
             }
@@ -110,14 +118,14 @@ class ProducerLedgerSimulationTest {
                 .formatted(result.record().id(), result.partition().partition(), outcome, headerNumber);
     }
 
-    private static void assertMatchesSimulation(long seed, Said result, SimulatedCluster cluster) {
+    private static void assertMatchesSimulation(long seed, VerdictSummary result, SimulatedCluster cluster) {
         if (result.verdict().equals("incomplete")) {
             // An inconclusive verdict can't be wrong.
             return;
         }
 
         SimulationOracle oracle = new SimulationOracle(cluster);
-        var topic = cluster.topics.get(result.what());
+        var topic = cluster.topics.get(result.subject());
         long lost = oracle.countLost(topic, false);
         String context = "seed " + seed + ": " + result;
 

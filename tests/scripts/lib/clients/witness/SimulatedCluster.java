@@ -1,16 +1,25 @@
 package scripts.lib.clients.witness;
 
-import java.io.*;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.*;
-import org.apache.kafka.common.*;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.*;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.checks.delivery.ModelledVerdicts;
-import scripts.lib.checks.delivery.ModelledVerdicts.Said;
+import scripts.lib.checks.delivery.ModelledVerdicts.VerdictSummary;
 import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.clients.witness.SimulatedLog.Record;
 import scripts.lib.clients.witness.SimulatedProducer.Config;
@@ -262,7 +271,7 @@ final class SimulatedCluster {
     }
 
     /** Stops the clients and checks the witness ledger. Returns no verdicts if the ledger is empty. */
-    List<Said> finishAndCheck() throws Exception {
+    List<VerdictSummary> finishAndCheck() throws Exception {
         clients.forEach(network::closeConnections);
         coordinator.abortOpenTransaction(); // An open transaction eventually times out.
         topics.values().forEach(topic -> topic.logs.forEach(SimulatedLog::replicate));
@@ -276,13 +285,13 @@ final class SimulatedCluster {
      *
      * @param keyOf returns the key that a record has in the log
      */
-    List<Said> check(Path file, Function<Record, String> keyOf) throws Exception {
+    List<VerdictSummary> check(Path file, Function<Record, String> keyOf) throws Exception {
         Map<String, ModelledTopic> contents = new HashMap<>();
         topics.forEach((name, topic) -> {
             var logs = topic.logs.stream().map(log -> log.contents(keyOf)).toList();
             contents.put(name, new ModelledTopic(name, topicId(name), logs));
         });
-        return ModelledVerdicts.of(file.toFile(), contents);
+        return ModelledVerdicts.check(file.toFile(), contents);
     }
 
     /** Returns false if the partition belongs to a topic that has been deleted. */

@@ -2,10 +2,12 @@ package scripts.lib.clients.witness;
 
 import static scripts.lib.clients.witness.SimulatedCluster.COORDINATOR;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.protocol.*;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
 import scripts.lib.clients.witness.SimulatedCluster.Action;
 
 /** A simulated group member or operator. A member can skip records, like a program with a bug. */

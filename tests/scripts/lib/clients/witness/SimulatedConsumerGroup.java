@@ -1,8 +1,12 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
-import org.apache.kafka.common.*;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 
 /** Holds a consumer group's coordinator state, and tracks which records the group really skipped. */
 final class SimulatedConsumerGroup {

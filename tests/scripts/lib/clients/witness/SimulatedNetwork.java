@@ -1,9 +1,15 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.*;
-import org.apache.kafka.common.protocol.*;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.MessageUtil;
 
 /**
  * Simulates the connections between clients and nodes, and passes their traffic to a real {@link RequestDispatcher}.

@@ -1,6 +1,9 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Coordinates the single transactional ID that all simulated transactional producers share. */

@@ -1,12 +1,16 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.*;
-import scripts.lib.checks.delivery.ModelledVerdicts.Said;
-import scripts.lib.clients.witness.SimulatedCluster.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.checks.delivery.ModelledVerdicts.VerdictSummary;
+import scripts.lib.clients.witness.SimulatedCluster.SendResult;
 import scripts.lib.clients.witness.SimulatedCluster.Topic;
-import scripts.lib.clients.witness.SimulatedLog.*;
+import scripts.lib.clients.witness.SimulatedLog.Entry;
 import scripts.lib.clients.witness.SimulatedLog.Record;
 
 /** Computes the real anomalies of a finished simulation, and compares them with the verdicts of the checks. */
@@ -47,21 +51,21 @@ record SimulationOracle(SimulatedCluster cluster) {
     }
 
     /** Describes the wrong verdicts, or returns an empty string. An incomplete verdict may overlook anomalies. */
-    String findMismatches(List<Said> results) {
+    String findMismatches(List<VerdictSummary> results) {
         Set<String> mismatches = new TreeSet<>();
         if (results.stream()
-                .anyMatch(result -> result.isGone() && result.verdict().equals("fail"))) {
+                .anyMatch(result -> result.isTopicDeleted() && result.verdict().equals("fail"))) {
             mismatches.add("false positive for a deleted topic");
         }
 
         for (Topic topic : cluster.topics.values()) {
-            for (Said result : resultsFor(results, topic.name(), topic)) {
+            for (VerdictSummary result : resultsFor(results, topic.name(), topic)) {
                 mismatches.add(compareProducerResult(result, topic));
             }
             for (SimulatedConsumerGroup group : cluster.groups) {
                 long minSkipped = countSkipped(group, topic, false);
                 long maxSkipped = countSkipped(group, topic, true);
-                for (Said result : resultsFor(results, group.name + " " + topic.name(), topic)) {
+                for (VerdictSummary result : resultsFor(results, group.name + " " + topic.name(), topic)) {
                     mismatches.add(compareCount(result, "SKIPPED", minSkipped, maxSkipped));
                 }
             }
@@ -75,23 +79,23 @@ record SimulationOracle(SimulatedCluster cluster) {
      * Returns the verdicts for a topic, or for a group and a topic. A missing verdict counts as a pass, unless the old
      * protocol prevents the proxy from distinguishing a recreated topic from its predecessor.
      */
-    private List<Said> resultsFor(List<Said> results, String subject, Topic topic) {
-        List<Said> matching = results.stream()
-                .filter(result -> !result.isGone() && result.what().equals(subject))
+    private List<VerdictSummary> resultsFor(List<VerdictSummary> results, String subject, Topic topic) {
+        List<VerdictSummary> matching = results.stream()
+                .filter(result -> !result.isTopicDeleted() && result.subject().equals(subject))
                 .toList();
 
         boolean isTopicAmbiguous = cluster.setup.usesOldProtocol() && topic.isRecreated();
         if (matching.isEmpty() && !isTopicAmbiguous) {
-            return List.of(new Said(subject, false, "pass", Map.of(), List.of()));
+            return List.of(new VerdictSummary(subject, false, "pass", Map.of(), List.of()));
         }
         return matching;
     }
 
-    private String compareProducerResult(Said result, Topic topic) {
+    private String compareProducerResult(VerdictSummary result, Topic topic) {
         // A confirmed commit is undone only if a delayed, earlier EndTxn request ends the transaction, which loses
         // records. Without such a loss, the check must not report acknowledged records as aborted.
         if (result.counts().containsKey("ABORTED") && countLost(topic, true) == 0) {
-            return result.what() + " wrongly reported as aborted";
+            return result.subject() + " wrongly reported as aborted";
         }
 
         // If an aborted record is visible, Kafka itself misbehaved, and the check may fail.
@@ -118,7 +122,7 @@ record SimulationOracle(SimulatedCluster cluster) {
      * A client retries if an acknowledgement doesn't reach it. The proxy has seen that acknowledgement, so it may count
      * the retry as a new, identical record instead of a duplicate.
      */
-    private String compareDuplicates(Said result, Topic topic) {
+    private String compareDuplicates(VerdictSummary result, Topic topic) {
         Set<Record> missedAcknowledgements = sendResults(topic)
                 .filter(sent -> sent.isAcknowledged() && !sent.reachedClient())
                 .map(SendResult::record)
@@ -127,21 +131,21 @@ record SimulationOracle(SimulatedCluster cluster) {
         long min = max - countDuplicates(topic, missedAcknowledgements::contains);
 
         long reported = result.count("DUPLICATE");
-        return reported >= min && reported <= max ? "" : result.what() + " wrong number of duplicates";
+        return reported >= min && reported <= max ? "" : result.subject() + " wrong number of duplicates";
     }
 
     /** Checks the verdict and the reported count of an anomaly against the bounds of its real count. */
-    private static String compareCount(Said result, String anomaly, long min, long max) {
+    private static String compareCount(VerdictSummary result, String anomaly, long min, long max) {
         if (result.verdict().equals("fail") && max == 0) {
-            return result.what() + " false positive: " + result.counts().keySet();
+            return result.subject() + " false positive: " + result.counts().keySet();
         }
         if (result.verdict().equals("pass") && min > 0) {
-            return result.what() + " false negative";
+            return result.subject() + " false negative";
         }
 
         long reported = result.count(anomaly);
         boolean isComplete = result.incomplete().isEmpty() && !result.counts().containsKey("EXPIRED");
-        return reported > max || (reported < min && isComplete) ? result.what() + " wrong count" : "";
+        return reported > max || (reported < min && isComplete) ? result.subject() + " wrong count" : "";
     }
 
     private Stream<SendResult> sendResults(Topic topic) {

@@ -1,20 +1,32 @@
 package scripts.lib.clients.witness;
 
-import java.io.*;
-import java.net.*;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.concurrent.*;
-import org.apache.kafka.common.message.*;
-import org.apache.kafka.common.protocol.*;
-import org.apache.kafka.common.requests.*;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.SaslHandshakeRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
+import org.apache.kafka.common.requests.ResponseHeader;
 
 /**
  * A fake broker that responds to every request immediately and without an error. It records the type of each request,
  * and advertises a Metadata version that is newer than the proxy supports.
  */
 public final class WireBroker implements AutoCloseable {
-    public static final int NODE = 7;
+    public static final int NODE_ID = 7;
 
     final BlockingQueue<ApiKeys> received = new LinkedBlockingQueue<>();
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
@@ -36,8 +48,8 @@ public final class WireBroker implements AutoCloseable {
     void warmUp() throws IOException {
         try (WireClient client = new WireClient("first", port())) {
             for (ApiKeys api : List.of(ApiKeys.API_VERSIONS, ApiKeys.METADATA)) {
-                client.ask(api);
-                client.answer();
+                client.sendRequest(api);
+                client.readResponse();
             }
         }
 
@@ -105,7 +117,7 @@ public final class WireBroker implements AutoCloseable {
         if (response instanceof MetadataResponseData metadata) {
             metadata.brokers()
                     .add(new MetadataResponseData.MetadataResponseBroker()
-                            .setNodeId(NODE)
+                            .setNodeId(NODE_ID)
                             .setHost("localhost")
                             .setPort(port()));
         }

@@ -1,16 +1,27 @@
 package scripts.lib.clients.witness;
 
-import java.io.*;
-import java.net.*;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.*;
-import org.apache.kafka.common.message.ProduceRequestData.*;
-import org.apache.kafka.common.protocol.*;
-import org.apache.kafka.common.record.internal.*;
-import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.requests.RequestUtils;
 
 /** A minimal client that can pipeline requests, and reads the responses one at a time. */
 public final class WireClient implements AutoCloseable {
@@ -42,31 +53,31 @@ public final class WireClient implements AutoCloseable {
         return data;
     }
 
-    void ask(ApiKeys api) throws IOException {
+    void sendRequest(ApiKeys api) throws IOException {
         ApiMessage request = api.messageType.newRequest();
         if (request instanceof ProduceRequestData produce) {
             produce.setAcks((short) -1);
         }
-        ask(api, request);
+        sendRequest(api, request);
     }
 
-    public void ask(ApiKeys api, ApiMessage request) throws IOException {
-        ask(api, api.latestVersion(), request);
+    public void sendRequest(ApiKeys api, ApiMessage request) throws IOException {
+        sendRequest(api, api.latestVersion(), request);
     }
 
-    public void ask(ApiKeys api, short version, ApiMessage request) throws IOException {
+    public void sendRequest(ApiKeys api, short version, ApiMessage request) throws IOException {
         RequestHeader header = new RequestHeader(api, version, clientId, ++lastCorrelationId);
         sendFrame(socket, RequestUtils.serialize(header.data(), header.headerVersion(), request, version));
     }
 
-    public ByteBuffer answer() throws IOException {
+    public ByteBuffer readResponse() throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());
         return ByteBuffer.wrap(in.readNBytes(in.readInt()));
     }
 
     /** Reads the response to the latest request into {@code response}. No other request may be outstanding. */
-    public <T extends ApiMessage> T answer(ApiKeys api, short version, T response) throws IOException {
-        ByteBuffer message = answer();
+    public <T extends ApiMessage> T readResponse(ApiKeys api, short version, T response) throws IOException {
+        ByteBuffer message = readResponse();
         if (message.getInt() != lastCorrelationId) {
             throw new IOException("the response belongs to another request");
         }
@@ -87,7 +98,7 @@ public final class WireClient implements AutoCloseable {
      */
     String readHeartbeat() throws IOException {
         try {
-            ByteBuffer response = answer();
+            ByteBuffer response = readResponse();
             int correlationId = response.getInt();
             response.get(); // Skip the empty tagged fields.
             short version = ApiKeys.HEARTBEAT.latestVersion();

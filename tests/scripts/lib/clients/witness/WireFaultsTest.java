@@ -1,16 +1,28 @@
 package scripts.lib.clients.witness;
 
-import static org.apache.kafka.common.protocol.ApiKeys.*;
-import static org.junit.jupiter.api.Assertions.*;
+import static org.apache.kafka.common.protocol.ApiKeys.API_VERSIONS;
+import static org.apache.kafka.common.protocol.ApiKeys.HEARTBEAT;
+import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
+import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.*;
-import org.apache.kafka.common.protocol.*;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.faults.wire.ActiveWireFault;
@@ -36,7 +48,7 @@ class WireFaultsTest {
 
     private static void sendHeartbeats(WireClient client, int count) throws IOException {
         for (int i = 0; i < count; i++) {
-            client.ask(HEARTBEAT);
+            client.sendRequest(HEARTBEAT);
         }
     }
 
@@ -74,10 +86,10 @@ class WireFaultsTest {
         inject("refuse produce with " + error);
 
         try (var client = wire.client("app")) {
-            client.ask(
+            client.sendRequest(
                     PRODUCE,
                     WireClient.produceRequest(-1, new SimpleRecord("refused".getBytes(StandardCharsets.UTF_8))));
-            client.answer();
+            client.readResponse();
         }
 
         assertReceived(API_VERSIONS);
@@ -108,7 +120,7 @@ class WireFaultsTest {
         inject("drop produce");
 
         try (var client = wire.client("app")) {
-            client.ask(PRODUCE, WireClient.produceRequest(0, new SimpleRecord(new byte[1])));
+            client.sendRequest(PRODUCE, WireClient.produceRequest(0, new SimpleRecord(new byte[1])));
             assertNull(client.readHeartbeat());
         }
 
@@ -169,7 +181,7 @@ class WireFaultsTest {
 
             sendHeartbeats(other, 1);
             assertEquals("1 NONE", other.readHeartbeat());
-            fault.end();
+            fault.stop();
             assertEquals("1 NONE", client.readHeartbeat());
         }
 
@@ -189,13 +201,13 @@ class WireFaultsTest {
     @Test
     void matchesNodeIdAfterMetadataResponse() throws Exception {
         inject("refuse heartbeat node 8 with NOT_COORDINATOR");
-        inject("refuse heartbeat node " + WireBroker.NODE + " with REBALANCE_IN_PROGRESS");
+        inject("refuse heartbeat node " + WireBroker.NODE_ID + " with REBALANCE_IN_PROGRESS");
 
         try (var client = wire.client("app")) {
             sendHeartbeats(client, 1);
             assertEquals("1 NONE", client.readHeartbeat(), "the proxy doesn't know the broker's node ID yet");
-            client.ask(METADATA);
-            client.answer();
+            client.sendRequest(METADATA);
+            client.readResponse();
         }
 
         try (var client = wire.client("app")) {
@@ -222,7 +234,7 @@ class WireFaultsTest {
                 }
             }
 
-            faults.forEach(ActiveWireFault::end);
+            faults.forEach(ActiveWireFault::stop);
             runs.add(responses);
         }
 
@@ -244,7 +256,7 @@ class WireFaultsTest {
             sendHeartbeats(client, 1);
             client.readHeartbeat();
         }
-        fault.end();
+        fault.stop();
 
         Map<String, Object> firstEvent = wire.events.get(0);
         assertEquals(

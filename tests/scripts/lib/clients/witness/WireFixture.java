@@ -2,8 +2,10 @@ package scripts.lib.clients.witness;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;

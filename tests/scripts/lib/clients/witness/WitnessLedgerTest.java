@@ -1,18 +1,23 @@
 package scripts.lib.clients.witness;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -89,8 +94,8 @@ class WitnessLedgerTest {
                     noClientReason.contains("$KAFKA_BOOTSTRAP, here localhost:" + wire.proxy.port()), noClientReason);
 
             try (var client = wire.client("app")) {
-                client.ask(ApiKeys.METADATA);
-                client.answer();
+                client.sendRequest(ApiKeys.METADATA);
+                client.readResponse();
             }
             String idleClientReason = wire.proxy.explainEmptyLedger();
             assertTrue(idleClientReason.startsWith("Clients connected (app), but sent no record"), idleClientReason);
@@ -106,7 +111,7 @@ class WitnessLedgerTest {
             produce.putShort((short) 2).putInt(1).putShort((short) -1);
             WireClient.sendFrame(client.socket, produce.flip());
 
-            assertThrows(IOException.class, client::answer);
+            assertThrows(IOException.class, client::readResponse);
             String reason = wire.proxy.explainEmptyLedger();
             assertTrue(reason.startsWith("A client is too old: it asks for Produce in version 2 (3 or newer)"), reason);
         }

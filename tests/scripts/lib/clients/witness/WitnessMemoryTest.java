@@ -1,8 +1,8 @@
 package scripts.lib.clients.witness;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.net.*;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -10,7 +10,11 @@ import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -38,7 +42,7 @@ class WitnessMemoryTest {
     @AfterEach
     void assertStillServesOtherClients() throws Exception {
         try (WireClient client = new WireClient("other", port)) {
-            client.ask(ApiKeys.HEARTBEAT);
+            client.sendRequest(ApiKeys.HEARTBEAT);
             assertEquals("1 NONE", client.readHeartbeat());
         } finally {
             witness.close();
@@ -50,8 +54,9 @@ class WitnessMemoryTest {
     void handlesRequestsOf90Megabytes() throws Exception {
         try (WireClient client = new WireClient("large", port)) {
             for (int i = 0; i < 3; i++) {
-                client.ask(ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[90 << 20])));
-                client.answer();
+                client.sendRequest(
+                        ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[90 << 20])));
+                client.readResponse();
             }
         }
     }
@@ -64,10 +69,10 @@ class WitnessMemoryTest {
                 SimpleRecord[] records = IntStream.range(firstValue, firstValue + 2_000)
                         .mapToObj(i -> new SimpleRecord(("" + i).getBytes(StandardCharsets.UTF_8)))
                         .toArray(SimpleRecord[]::new);
-                client.ask(ApiKeys.PRODUCE, WireClient.produceRequest(0, records));
+                client.sendRequest(ApiKeys.PRODUCE, WireClient.produceRequest(0, records));
             }
 
-            client.ask(ApiKeys.HEARTBEAT);
+            client.sendRequest(ApiKeys.HEARTBEAT);
             assertEquals("1001 NONE", client.readHeartbeat());
         }
     }

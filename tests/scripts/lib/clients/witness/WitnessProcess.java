@@ -1,11 +1,13 @@
 package scripts.lib.clients.witness;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
+import java.io.IOException;
 import java.net.ServerSocket;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import scripts.Witness;
 import support.ChildArchive;
 import support.TestCluster;

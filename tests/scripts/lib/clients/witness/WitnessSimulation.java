@@ -1,10 +1,18 @@
 package scripts.lib.clients.witness;
 
 import java.nio.file.Path;
-import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import scripts.lib.checks.delivery.ModelledVerdicts.Said;
-import scripts.lib.clients.witness.SimulatedCluster.*;
+import scripts.lib.checks.delivery.ModelledVerdicts.VerdictSummary;
+import scripts.lib.clients.witness.SimulatedCluster.Action;
+import scripts.lib.clients.witness.SimulatedCluster.Setup;
+import scripts.lib.clients.witness.SimulatedCluster.Step;
 import support.Shrinking;
 
 /**
@@ -69,10 +77,10 @@ final class WitnessSimulation {
         SimulatedCluster cluster = new SimulatedCluster(ledgerFile, setup, trace);
         steps.forEach(cluster::run);
 
-        List<Said> results = cluster.finishAndCheck();
-        for (Said result : results) {
+        List<VerdictSummary> results = cluster.finishAndCheck();
+        for (VerdictSummary result : results) {
             trace.accept("verdict", result);
-            boolean isProducerVerdict = result.what().length() == 1; // Topic names are single letters.
+            boolean isProducerVerdict = result.subject().length() == 1; // Topic names are single letters.
             verdictCounts.merge((isProducerVerdict ? "producers " : "group ") + result.verdict(), 1, Integer::sum);
         }
 

@@ -1,10 +1,15 @@
 package scripts.lib.cluster.embedded;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.io.*;
-import java.nio.file.*;
-import java.util.*;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.network.LinkRules;
@@ -30,7 +35,7 @@ class ClusterLinksTest {
     }
 
     private Map<String, String> readHostsFile(int node) throws IOException {
-        List<String> options = new ClusterLinks(dataDir).options(node);
+        List<String> options = new ClusterLinks(dataDir).jvmOptions(node);
         assertEquals(1, options.size(), options.toString());
 
         Map<String, String> hosts = new TreeMap<>();
@@ -43,14 +48,15 @@ class ClusterLinksTest {
 
     @Test
     void eachNodeResolvesLocalhostToItsOwnAddress() throws Exception {
-        assertEquals(List.of(), new ClusterLinks(dataDir).options(3), "a cluster without links needs no JVM options");
+        assertEquals(
+                List.of(), new ClusterLinks(dataDir).jvmOptions(3), "a cluster without links needs no JVM options");
 
         enableLinks();
         assertEquals("127.0.3.3", readHostsFile(3).get("localhost"));
 
         Files.delete(dataDir.resolve(LinkRules.DIRECTORY).resolve(LinkRules.RULES_FILE));
         assertEquals(
-                List.of(), new ClusterLinks(dataDir).options(3), "the options should disappear with the rules file");
+                List.of(), new ClusterLinks(dataDir).jvmOptions(3), "the options should disappear with the rules file");
     }
 
     @Test

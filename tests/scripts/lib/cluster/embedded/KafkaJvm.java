@@ -18,7 +18,7 @@ public final class KafkaJvm {
         archive.settleClassPath();
 
         List<String> command = new ArrayList<>(List.of(ClassArchive.java(), "-Xmx256m"));
-        command.addAll(Jvm.LIGHT);
+        command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         // The options of node 1 would also record the class list for a new archive.
         command.addAll(archive.options(new LocalCluster(unusedDataDir).node(2)));
         command.add("kafka.Kafka");

@@ -1,11 +1,25 @@
 package scripts.lib.cluster.embedded;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
-import java.net.*;
-import java.nio.file.*;
-import java.util.*;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -88,9 +102,10 @@ class NodePortsTest {
 
             StringWriter stderr = new StringWriter();
             Cli.Common common = Connection.of("test", new PrintWriter(stderr, true), event -> {}, List.of());
-            int base = NodePorts.chooseOthers(requested.nodes(), common).orElseThrow();
+            int base =
+                    NodePorts.chooseAlternativeBase(requested.nodes(), common).orElseThrow();
 
-            assertEquals(NodePorts.freeBase(), base);
+            assertEquals(NodePorts.findFreeBase(), base);
             assertTrue(
                     stderr.toString().endsWith(". This cluster has other ports, from " + base + " on.\n"), "" + stderr);
         }
@@ -98,16 +113,16 @@ class NodePortsTest {
 
     @Test
     void portConflictNamesThePortAndSuggestsAFreePortBase() throws Exception {
-        int freeBase = NodePorts.freeBase();
+        int freeBase = NodePorts.findFreeBase();
 
         try (ServerSocket blocker = new ServerSocket()) {
             blocker.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), freeBase + 100));
-            int nextFreeBase = NodePorts.freeBase();
+            int nextFreeBase = NodePorts.findFreeBase();
             assertNotEquals(freeBase, nextFreeBase);
 
             ClusterShape requested = options("--port-base", "" + freeBase).make();
-            Cli.Exit conflict =
-                    assertThrows(Cli.Exit.class, () -> NodePorts.requireFree(requested.nodes(), NodePorts.OTHERS));
+            Cli.Exit conflict = assertThrows(
+                    Cli.Exit.class, () -> NodePorts.requireFree(requested.nodes(), NodePorts.NEW_CLUSTER_ADVICE));
 
             assertTrue(
                     conflict.getMessage().startsWith("Port " + (freeBase + 100) + " is in use by "),
@@ -123,7 +138,7 @@ class NodePortsTest {
     @Test
     void stoppedClusterKeepsItsDataIfItsPortsAreInUse() throws Exception {
         HomeTest.plant(dataDir);
-        int freeBase = NodePorts.freeBase();
+        int freeBase = NodePorts.findFreeBase();
         new LocalCluster(dataDir).reshape(options("--port-base", "" + freeBase).make());
 
         try (ServerSocket blocker = new ServerSocket()) {
@@ -148,14 +163,14 @@ class NodePortsTest {
     /** Nodes take seconds to bind their ports. Without a claim, the ports would look free during that time. */
     @Test
     void claimReservesThePortBaseUntilItIsClosed() throws Exception {
-        int freeBase = NodePorts.freeBase();
+        int freeBase = NodePorts.findFreeBase();
 
         try (ServerSocket claim = NodePorts.claim(freeBase).orElseThrow()) {
             assertTrue(claim.isBound());
-            assertNotEquals(freeBase, NodePorts.freeBase());
+            assertNotEquals(freeBase, NodePorts.findFreeBase());
             assertEquals(Optional.empty(), NodePorts.claim(freeBase));
         }
 
-        assertEquals(freeBase, NodePorts.freeBase());
+        assertEquals(freeBase, NodePorts.findFreeBase());
     }
 }

@@ -1,16 +1,33 @@
 package scripts.lib.cluster.network;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
-import java.net.*;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.*;
-import org.junit.jupiter.api.condition.*;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import support.TestCluster;
 
@@ -106,7 +123,7 @@ class LinkForwarderTest {
     }
 
     private void heal() throws Exception {
-        changeRules(current -> current.heal(current.broken()));
+        changeRules(current -> current.heal(current.faultedLinks()));
     }
 
     private Socket connect(Link link) throws IOException {
@@ -238,7 +255,7 @@ class LinkForwarderTest {
                 && disconnected.isCut(new Link(1, 2))
                 && disconnected.isCut(new Link(Link.CLIENTS, 2)));
         assertFalse(disconnected.isCut(new Link(1, 3)) || disconnected.isCut(new Link(Link.CLIENTS, 3)));
-        assertEquals(List.of(), disconnected.table());
+        assertEquals(List.of(), disconnected.tableRows());
     }
 
     @Test
@@ -250,7 +267,7 @@ class LinkForwarderTest {
         assertEquals(text, parsed.text());
         assertEquals(
                 List.of(List.of("LINK", "STATE"), List.of("1->11", "cut"), List.of("11->1", "slow by 200 ms")),
-                parsed.table());
+                parsed.tableRows());
         assertEquals("127.0.1.1", new Link(1, 11).address());
         assertEquals("127.0.0.1", new Link(Link.CLIENTS, 11).address());
     }

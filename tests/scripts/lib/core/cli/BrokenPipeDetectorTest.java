@@ -1,7 +1,8 @@
 package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.PrintWriter;
 import java.io.Writer;
@@ -16,7 +17,7 @@ class BrokenPipeDetectorTest {
     /** Runs in the child JVM. It starts the detector, prints its state, and exits. */
     public static void main(String... args) {
         System.out.println(
-                BrokenPipeDetector.isGone(new PrintWriter(Writer.nullWriter())).getAsBoolean());
+                BrokenPipeDetector.monitor(new PrintWriter(Writer.nullWriter())).getAsBoolean());
     }
 
     /** Python's subprocess.run reads stdout to the end before it reaps the child. This parent never reaps it. */

@@ -1,10 +1,15 @@
 package scripts.lib.core.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
-import java.nio.file.*;
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +35,7 @@ class InputParserTest {
 
     private static CommandLine commandLine(Options options) {
         CommandLine commandLine = new CommandLine(options);
-        Numbers.readBy(commandLine);
+        Numbers.registerConverters(commandLine);
         return commandLine;
     }
 
@@ -80,13 +85,13 @@ class InputParserTest {
                 "1e3 | 1000"
             })
     void parsesSizesWithBinaryUnits(String argument, long bytes) {
-        assertEquals(bytes, ByteSize.bytes(argument));
+        assertEquals(bytes, ByteSize.parseBytes(argument));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "k", "16x", "16 bits", "1.5", "9999999999g"})
     void rejectsInvalidSizes(String argument) {
-        Exception error = assertThrows(TypeConversionException.class, () -> ByteSize.bytes(argument));
+        Exception error = assertThrows(TypeConversionException.class, () -> ByteSize.parseBytes(argument));
 
         assertEquals("'" + argument + "' is not a size such as 1000, 16KiB or 1GB", error.getMessage());
     }
@@ -94,18 +99,18 @@ class InputParserTest {
     @ParameterizedTest
     @ValueSource(strings = {"1", "01", "kafka01", "KAFKA01", "kafka1", "node1"})
     void extractsIdFromNodeNames(String argument) {
-        assertEquals("1", NodeName.id(argument));
+        assertEquals("1", NodeName.toId(argument));
     }
 
     @Test
     void preservesOtherWordsAndSignificantZeros() {
         String[] words = {"controller", "kafka", "kafka01x", "mykafka1", "kafka-1", "broker1", "-1", "leader:t-1"};
         for (String word : words) {
-            assertEquals(word, NodeName.id(word));
+            assertEquals(word, NodeName.toId(word));
         }
 
-        assertEquals("0", NodeName.id("0"));
-        assertEquals("10", NodeName.id("kafka10"));
+        assertEquals("0", NodeName.toId("0"));
+        assertEquals("10", NodeName.toId("kafka10"));
     }
 
     /** The file is sparse, so it doesn't use disk space. */

@@ -1,18 +1,30 @@
 package scripts.lib.core.cli;
 
-import static java.nio.charset.StandardCharsets.*;
-import static org.junit.jupiter.api.Assertions.*;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_16LE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import java.io.*;
+import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
-import java.nio.file.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.*;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import scripts.PerfTest;
 
 /** Tests that text is read correctly in each supported encoding, from gzip files, and from pipes. */
@@ -54,7 +66,7 @@ class TextFileTest {
         File pipe = createPipe("ledger");
         Process writer = new ProcessBuilder("sh", "-c", "echo once > '" + pipe + "'").start();
         for (int i = 0; i < 2; i++) {
-            try (BufferedReader in = TextFile.lines(pipe)) {
+            try (BufferedReader in = TextFile.newReader(pipe)) {
                 assertEquals("once", in.readLine());
             }
         }
@@ -62,8 +74,8 @@ class TextFileTest {
 
         pipe = createPipe("properties");
         writer = new ProcessBuilder("sh", "-c", "echo 'password=x' > '" + pipe + "'").start();
-        assertEquals("x", InputParser.config(pipe.toPath()).get("password"));
-        assertEquals("x", InputParser.config(pipe.toPath()).get("password"));
+        assertEquals("x", InputParser.readProperties(pipe.toPath()).get("password"));
+        assertEquals("x", InputParser.readProperties(pipe.toPath()).get("password"));
         assertEquals(0, writer.waitFor());
 
         // find-max-rate reads the payload file again for each load test.
@@ -89,7 +101,7 @@ class TextFileTest {
 
         try {
             for (int i = 0; i < 2; i++) {
-                try (BufferedReader in = TextFile.lines(pipe)) {
+                try (BufferedReader in = TextFile.newReader(pipe)) {
                     assertEquals("y", in.readLine());
                 }
             }
@@ -119,7 +131,7 @@ class TextFileTest {
             }
         };
 
-        assertEquals("monday\ntuesday\n", new String(TextFile.plain(slow).readAllBytes(), UTF_8));
+        assertEquals("monday\ntuesday\n", new String(TextFile.decode(slow).readAllBytes(), UTF_8));
     }
 
     /** perf must send binary and Latin-1 payloads unchanged. It converts only UTF-16 with a byte order mark. */
@@ -152,8 +164,8 @@ class TextFileTest {
             }
         };
 
-        Cli.Exit error =
-                assertThrows(Cli.Exit.class, () -> TextFile.plain(endless).transferTo(OutputStream.nullOutputStream()));
+        Cli.Exit error = assertThrows(
+                Cli.Exit.class, () -> TextFile.decode(endless).transferTo(OutputStream.nullOutputStream()));
 
         assertEquals("The input has a line of more than 16 MB: it is a file of another kind.", error.getMessage());
     }

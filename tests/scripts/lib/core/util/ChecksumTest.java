@@ -1,6 +1,8 @@
 package scripts.lib.core.util;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.Random;
@@ -29,9 +31,9 @@ class ChecksumTest {
     void distinguishesRecordsWithoutKeys() {
         long nullKey = Checksum.of(null);
 
-        assertEquals(RECORDS, countDistinct(valueChecksum -> Checksum.of(nullKey, valueChecksum)));
+        assertEquals(RECORDS, countDistinct(valueChecksum -> Checksum.combine(nullKey, valueChecksum)));
         assertTrue(
-                countDistinct(valueChecksum -> Checksum.inHalves(nullKey, valueChecksum)) < RECORDS,
+                countDistinct(valueChecksum -> Checksum.combineLegacy(nullKey, valueChecksum)) < RECORDS,
                 "the legacy checksum should have collisions");
     }
 
@@ -40,7 +42,7 @@ class ChecksumTest {
         long first = Checksum.of(ByteBuffer.wrap(new byte[] {1}));
         long second = Checksum.of(ByteBuffer.wrap(new byte[] {2}));
 
-        assertNotEquals(Checksum.of(first, second), Checksum.of(second, first));
+        assertNotEquals(Checksum.combine(first, second), Checksum.combine(second, first));
         assertNotEquals(Checksum.of(ByteBuffer.allocate(0)), Checksum.of(null));
     }
 }

@@ -1,6 +1,6 @@
 package scripts.lib.experiments.lab;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -18,16 +18,16 @@ class CpuSaturationMonitorTest {
     @Test
     void ignoresShortDelaysAndSmallTotals() {
         recordTicks(1_000, 150);
-        assertEquals(Duration.ZERO, monitor.late());
+        assertEquals(Duration.ZERO, monitor.totalDelay());
 
         recordTicks(3, 900);
-        assertEquals(Duration.ZERO, monitor.late(), "the total delay is below three seconds");
+        assertEquals(Duration.ZERO, monitor.totalDelay(), "the total delay is below three seconds");
     }
 
     @Test
     void sumsTheDelaysOfLateTicks() {
         recordTicks(8, 600);
 
-        assertEquals(Duration.ofSeconds(4), monitor.late());
+        assertEquals(Duration.ofSeconds(4), monitor.totalDelay());
     }
 }

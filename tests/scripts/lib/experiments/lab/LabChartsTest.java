@@ -48,7 +48,7 @@ public class LabChartsTest {
             parts.addAll(List.of(new NotebookPart.Drawing(each.chart()), new NotebookPart.Prose(each.meaning())));
             assertPicture(each.chart());
         }
-        return MarkdownNotebook.text(parts);
+        return MarkdownNotebook.render(parts);
     }
 
     /** Fails unless something is drawn in the picture, and stays within its borders. */

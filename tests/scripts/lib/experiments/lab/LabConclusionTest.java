@@ -1,6 +1,7 @@
 package scripts.lib.experiments.lab;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -78,6 +79,6 @@ class LabConclusionTest {
     }
 
     private static String conclusion(List<Outage> outages, String language) {
-        return new LabConclusion(LabJournal.messages(language)).of(outages);
+        return new LabConclusion(LabJournal.messages(language)).toMarkdown(outages);
     }
 }

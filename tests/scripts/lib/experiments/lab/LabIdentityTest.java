@@ -31,12 +31,12 @@ class LabIdentityTest {
 
     @Test
     void consecutiveRunsHaveDifferentIds() throws Exception {
-        LabIdentity first = LabIdentity.of(" Ann ");
+        LabIdentity first = LabIdentity.forNewRun(" Ann ");
         Thread.sleep(1);
-        LabIdentity second = LabIdentity.of("Ann");
+        LabIdentity second = LabIdentity.forNewRun("Ann");
 
-        assertNotEquals(first.run(), second.run());
-        assertTrue(first.run().matches("\\d{8}T\\d{12}"), first.run());
+        assertNotEquals(first.runId(), second.runId());
+        assertTrue(first.runId().matches("\\d{8}T\\d{12}"), first.runId());
         assertEquals("Ann", first.student());
     }
 
@@ -46,7 +46,7 @@ class LabIdentityTest {
             LabJournal journal = journal(language);
             LabNotebook.Head header =
                     new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
-            String notebook = MarkdownNotebook.text(LabNotebook.parts(header, journal, ReportRun.ofEnded(directory)));
+            String notebook = MarkdownNotebook.render(LabNotebook.parts(header, journal, ReportRun.ofEnded(directory)));
 
             for (String expected : List.of("Ann", "20261222T101112123456", "lab-7")) {
                 assertTrue(notebook.contains(expected), notebook);
@@ -66,7 +66,7 @@ class LabIdentityTest {
     void htmlReportContainsEscapedIdentity(@TempDir Path directory) throws Exception {
         PlantedRun run = PlantedRun.controllerKilled().experiment("classic", "run", "r1", "student", "Ann <b>");
 
-        String html = ReportPage.html(List.of(run.validate().in(directory)));
+        String html = ReportPage.html(List.of(run.validate().writeAndRead(directory)));
 
         assertTrue(html.contains(">Ann &lt;b&gt;: run r1 on ?</p>"), "the student's name must be HTML-escaped");
     }

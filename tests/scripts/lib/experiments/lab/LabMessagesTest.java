@@ -87,7 +87,8 @@ class LabMessagesTest {
     /** Returns the text of the sources and scenarios that may use the lab's messages. */
     private static String source() throws Exception {
         String classes = ".*/(Lab|Scenario|Probe|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
-        String packages = ".*/lib/(experiments/(lab|workload)|cluster/runtime|faults/node|teaching/mystery|checks/delivery)/\\w+\\.java";
+        String packages =
+                ".*/lib/(experiments/(lab|workload)|cluster/runtime|faults/node|teaching/mystery|checks/delivery)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
 
         StringBuilder text = new StringBuilder();
@@ -366,12 +367,16 @@ class LabMessagesTest {
             assertTrue(isRussian(ru.title) && !isRussian(en.title), ru.title + "; " + en.title);
             assertEquals(
                     en.actions.stream()
-                            .map(a ->
-                                    a.word() + a.target() + a.time() + a.place().turn())
+                            .map(a -> a.keyword()
+                                    + a.target()
+                                    + a.duration()
+                                    + a.position().iteration())
                             .toList(),
                     ru.actions.stream()
-                            .map(a ->
-                                    a.word() + a.target() + a.time() + a.place().turn())
+                            .map(a -> a.keyword()
+                                    + a.target()
+                                    + a.duration()
+                                    + a.position().iteration())
                             .toList());
             for (ScenarioAction a : ru.actions)
                 if (a.text() != null && !a.isTorn()) assertTrue(isRussian(a.text()), a.toString());

@@ -44,7 +44,7 @@ class LabNotebookTest {
         LabNotebook.Run run = new LabNotebook.Run(FORGED, "lab --scenario " + FORGED, false, 3);
         LabNotebook.Head head = new LabNotebook.Head(run, "INCOMPLETE: " + FORGED, FORGED);
         List<NotebookPart> parts = LabNotebook.parts(head, journal, ReportRun.ofEnded(folder));
-        String notebook = MarkdownNotebook.text(parts);
+        String notebook = MarkdownNotebook.render(parts);
         List<String> headings =
                 notebook.lines().filter(line -> line.startsWith("#")).toList();
         assertEquals(2, headings.size(), "the title and one step: " + notebook);
@@ -65,7 +65,7 @@ class LabNotebookTest {
         ReportRun run = ReportRun.ofEnded(folder);
         run.readNew();
         LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
-        Map<String, Object> notebook = JSON.std.mapFrom(JupyterNotebook.text(LabNotebook.parts(head, journal, run)));
+        Map<String, Object> notebook = JSON.std.mapFrom(JupyterNotebook.render(LabNotebook.parts(head, journal, run)));
         assertEquals(List.of(4, 5), List.of(notebook.get("nbformat"), notebook.get("nbformat_minor")));
         List<Map<String, Object>> cells = cells(notebook);
         Map<String, Object> create = cells.stream()

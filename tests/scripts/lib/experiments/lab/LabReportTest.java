@@ -1,8 +1,12 @@
 package scripts.lib.experiments.lab;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,13 +20,13 @@ import support.PlantedRun;
 class LabReportTest {
     @Test
     void terminalShowsVerdictThenChecksThenStallBars(@TempDir Path directory) throws Exception {
-        PlantedRun run = new PlantedRun().begin("default", "all", 0).writes(10).kill(1, 11);
+        PlantedRun run = new PlantedRun().boot("default", "all", 0).writes(10).kill(1, 11);
         run.writes(15).start(1).writes(6).kill(2, 5).writes(15).start(2).write(directory);
         Cli.Common common = new Cli.Common();
         StringWriter stdout = new StringWriter();
         common.out = new PrintWriter(stdout, true);
 
-        new PlantedEnd(common, LabJournal.messages("en"), directory).checked(79, 0, 0);
+        new PlantedLabResult(common, LabJournal.messages("en"), directory).printCompleted(79, 0, 0);
 
         String output = stdout.toString();
         List<String> lines = output.strip().lines().toList();
@@ -56,7 +60,7 @@ class LabReportTest {
         };
         common.out = new PrintWriter(brokenPipe, false, StandardCharsets.UTF_8);
 
-        new PlantedEnd(common, LabJournal.messages("en"), directory).checked(TerminalWidth.NO_LIMIT, 0, 0);
+        new PlantedLabResult(common, LabJournal.messages("en"), directory).printCompleted(TerminalWidth.NO_LIMIT, 0, 0);
 
         List<String> lines = stderr.toString().lines().toList();
         assertTrue(lines.contains("Run: " + directory), stderr.toString());

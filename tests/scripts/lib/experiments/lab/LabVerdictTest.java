@@ -1,15 +1,28 @@
 package scripts.lib.experiments.lab;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.Writer;
-import java.nio.file.*;
-import java.time.*;
-import java.util.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import scripts.ResilientProducer;
@@ -137,10 +150,10 @@ class LabVerdictTest {
         verdict.load = PlantedVerdicts.load("test_topic");
 
         verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(0)));
-        assertEquals(List.of("said", Cli.OK), List.of(verdict.group.meaning(), verdict.exitCode()), finalLine());
+        assertEquals(List.of("said", Cli.OK), List.of(verdict.group.explanationKey(), verdict.exitCode()), finalLine());
 
         verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(4)));
-        assertEquals(List.of("unsaid", Cli.ANOMALY), List.of(verdict.group.meaning(), verdict.exitCode()));
+        assertEquals(List.of("unsaid", Cli.ANOMALY), List.of(verdict.group.explanationKey(), verdict.exitCode()));
         String expectedStart = "FAIL: your consumers committed 4 records that they do not say to have processed (";
         assertTrue(finalLine().startsWith(expectedStart), finalLine());
     }

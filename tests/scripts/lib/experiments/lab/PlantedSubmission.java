@@ -41,13 +41,13 @@ public final class PlantedSubmission {
         identity = new LabIdentity("20261123T" + (120_000_000_000L + variant), student, "lab-" + variant);
     }
 
-    public PlantedSubmission lost(long records) {
+    public PlantedSubmission withLostRecords(long records) {
         lostRecords = records;
         return this;
     }
 
     /** Simulates a run that was interrupted before its checks finished. */
-    public PlantedSubmission brokenOff() {
+    public PlantedSubmission aborted() {
         isAborted = true;
         return this;
     }
@@ -59,7 +59,7 @@ public final class PlantedSubmission {
                 .filter(event -> event.get("type").equals("ack"))
                 .toList();
 
-        LabVerdict verdict = PlantedEnd.uncheckedVerdict(acks.size());
+        LabVerdict verdict = PlantedLabResult.uncheckedVerdict(acks.size());
         verdict.hasBrokenOff = isAborted;
         if (!isAborted) {
             addCheckResults(verdict, run, acks.size());
@@ -74,8 +74,8 @@ public final class PlantedSubmission {
     private PlantedRun generateEvents() {
         boolean usesDefaultTimeouts = variant % 2 == 0;
         PlantedRun run = new PlantedRun(START.plusSeconds(1000L * variant).plusNanos(variant * 7_000L), language);
-        run.begin(usesDefaultTimeouts ? "default" : "fast", "all", 0).writes(10);
-        run.kill(1, usesDefaultTimeouts ? 11 : 4).writes(15).start(1).writes(6).checked(0, 0);
+        run.boot(usesDefaultTimeouts ? "default" : "fast", "all", 0).writes(10);
+        run.kill(1, usesDefaultTimeouts ? 11 : 4).writes(15).start(1).writes(6).finishWithChecks(0, 0);
 
         // Later steps generate these events, so that they agree with this submission's verdict.
         run.events.removeIf(event -> ("" + event.get("type")).matches("outage|phase|.*verdict"));
@@ -95,7 +95,7 @@ public final class PlantedSubmission {
     private void addCheckResults(LabVerdict verdict, PlantedRun run, int acknowledged) {
         verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.lost("critical_data", lostRecords, acknowledged)));
         verdict.load = PlantedVerdicts.load("test_topic", 0, LOAD_RECORDS);
-        verdict.group = LabGroupResult.of(PlantedEnd.passingGroupVerdict(acknowledged));
+        verdict.group = LabGroupResult.of(PlantedLabResult.passingGroupVerdict(acknowledged));
 
         addVerdictEvent(run, "verdict", verdict.delivery.worst());
         addVerdictEvent(run, "load-verdict", verdict.load);
@@ -116,7 +116,8 @@ public final class PlantedSubmission {
 
     private void writeLedgers(Path directory, List<Map<String, Object>> acks) throws IOException {
         List<String> lines = new ArrayList<>();
-        lines.add("{\"ledger\":2,\"run\":\"" + identity.run() + "\",\"producer\":\"p1\",\"topic\":\"critical_data\"}");
+        lines.add(
+                "{\"ledger\":2,\"run\":\"" + identity.runId() + "\",\"producer\":\"p1\",\"topic\":\"critical_data\"}");
         for (Map<String, Object> ack : acks) {
             lines.add(String.format(
                     "{\"seq\":%s,\"partition\":%s,\"offset\":%s,\"at\":1,\"latencyUs\":%s}",

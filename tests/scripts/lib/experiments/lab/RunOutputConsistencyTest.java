@@ -1,13 +1,29 @@
 package scripts.lib.experiments.lab;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.*;
-import java.nio.file.*;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.*;
-import org.junit.jupiter.api.*;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import scripts.Outages;
@@ -184,7 +200,7 @@ class RunOutputConsistencyTest {
         run.member(20, "m-2", "member", "state", "killed").assignment(29.9, "m-3", "assigned", 0);
         run.processed(30.1, 10, 0, 200);
 
-        List<Incident> faults = run.in(directory).incidents();
+        List<Incident> faults = run.writeAndRead(directory).incidents();
 
         assertEquals(
                 List.of(10L, 20L),
@@ -197,7 +213,7 @@ class RunOutputConsistencyTest {
         PlantedRun run = new PlantedRun().experiment("majority").phase(3, "Kill the majority", "start");
         run.controller(1, 1, 7).fault(4, 1, "kill").controller(6, 2, 8).fault(7, 2, "kill");
 
-        Incident incident = run.in(directory).incidents().get(0);
+        Incident incident = run.writeAndRead(directory).incidents().get(0);
 
         assertEquals("when 2 of 3 nodes were down", incident.state());
     }
@@ -237,14 +253,14 @@ class RunOutputConsistencyTest {
                 GroupEvent.of(new Event(event)).ifPresent(history::accept);
             }
 
-            double longestStallSeconds = history.longestWait().length() / 1e6;
+            double longestStallSeconds = history.longestWait().durationMicros() / 1e6;
             assertEquals(11.3, longestStallSeconds, 0.001);
             assertEquals(longestStallSeconds, report.get("longestStall"));
             assertEquals(longestStallSeconds, longestGroupStallMs(outputs.directory) / 1e3, 0.001);
 
-            List<Double> unassignedSeconds = history.ownerless().stream()
-                    .filter(period -> !period.isStart())
-                    .map(period -> period.length() / 1e6)
+            List<Double> unassignedSeconds = history.unassignedPeriods().stream()
+                    .filter(period -> !period.isStartup())
+                    .map(period -> period.durationMicros() / 1e6)
                     .toList();
             List<Double> reportRebalanceSeconds = ReportTest.list(report.get("rebalances")).stream()
                     .map(span -> ReportTest.list(span))
@@ -311,7 +327,7 @@ class RunOutputConsistencyTest {
     }
 
     private static PlantedRun startedRun(String language) {
-        return new PlantedRun(language).begin("default", "all", 0).writes(10);
+        return new PlantedRun(language).boot("default", "all", 0).writes(10);
     }
 
     private static PlantedRun nodeKilled(String language) {
@@ -348,17 +364,17 @@ class RunOutputConsistencyTest {
     private static Fixture completed(
             PlantedRun run, DeliveryVerdict producer, long producerLost, long loadLost, String advice) {
         boolean isPowerCut = advice.contains("flush.messages=1");
-        LabVerdict verdict = PlantedEnd.uncheckedVerdict(ACKNOWLEDGED_RECORDS);
+        LabVerdict verdict = PlantedLabResult.uncheckedVerdict(ACKNOWLEDGED_RECORDS);
         verdict.delivery = new LabDelivery(List.of(producer));
         verdict.load = PlantedVerdicts.load("test_topic", loadLost, LOAD_RECORDS, isPowerCut);
-        verdict.group = LabGroupResult.of(PlantedEnd.passingGroupVerdict(ACKNOWLEDGED_RECORDS));
+        verdict.group = LabGroupResult.of(PlantedLabResult.passingGroupVerdict(ACKNOWLEDGED_RECORDS));
 
-        run.checked(0, 0);
+        run.finishWithChecks(0, 0);
         return new Fixture(run, verdict, "", producerLost + loadLost, advice);
     }
 
     private static Fixture aborted(String messageKey, Object... arguments) {
-        LabVerdict verdict = PlantedEnd.uncheckedVerdict(ACKNOWLEDGED_RECORDS);
+        LabVerdict verdict = PlantedLabResult.uncheckedVerdict(ACKNOWLEDGED_RECORDS);
         verdict.hasBrokenOff = true;
 
         String abortMessage = LabJournal.messages("en").text(messageKey, arguments);

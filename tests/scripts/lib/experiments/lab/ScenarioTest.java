@@ -40,13 +40,14 @@ class ScenarioTest {
 
     private static List<String> read(String text) {
         return scenario(text).actions.stream()
-                .map(a -> a.place().line() + " " + a.word() + (a.target() == null ? "" : " " + a.target())
+                .map(a -> a.position().line() + " " + a.keyword() + (a.target() == null ? "" : " " + a.target())
                         + (a.name() == null ? "" : " as " + a.name())
-                        + (a.time() == null ? "" : " for " + a.time().toMillis())
+                        + (a.duration() == null ? "" : " for " + a.duration().toMillis())
                         + (a.text() == null ? "" : " '" + a.text() + "'")
-                        + (a.place().turns() == 0
+                        + (a.position().iterations() == 0
                                 ? ""
-                                : " (" + a.place().turn() + " of " + a.place().turns() + ")"))
+                                : " (" + a.position().iteration() + " of "
+                                        + a.position().iterations() + ")"))
                 .toList();
     }
 
@@ -507,7 +508,7 @@ class ScenarioTest {
     @Test
     void linksAreNamedAsInScenarios() {
         Set<Link> links = new TreeSet<>(List.of(new Link(1, 2), new Link(2, 1), new Link(3, 1)));
-        assertEquals("1-2, 3->1", Link.names(links));
+        assertEquals("1-2, 3->1", Link.format(links));
     }
 
     @Test

@@ -1,6 +1,6 @@
 package scripts.lib.experiments.workload;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;

@@ -1,10 +1,13 @@
 package scripts.lib.experiments.workload;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static scripts.lib.experiments.workload.WitnessedWrites.WHOLE_TOPIC;
 
 import java.time.Instant;
-import java.util.*;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the producer statistics that are derived from the witness proxy's events. */

@@ -1,19 +1,56 @@
 package scripts.lib.faults.wire;
 
-import static org.apache.kafka.common.protocol.ApiKeys.*;
-import static org.junit.jupiter.api.Assertions.*;
+import static org.apache.kafka.common.protocol.ApiKeys.API_VERSIONS;
+import static org.apache.kafka.common.protocol.ApiKeys.FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
+import static org.apache.kafka.common.protocol.ApiKeys.OFFSET_FETCH;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_ACKNOWLEDGE;
+import static org.apache.kafka.common.protocol.ApiKeys.SHARE_FETCH;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.*;
-import java.util.stream.*;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.FetchSessionHandler;
-import org.apache.kafka.common.*;
-import org.apache.kafka.common.message.*;
-import org.apache.kafka.common.message.FetchRequestData.*;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.DescribeAclsRequestData;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchRequestData.ForgottenTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
-import org.apache.kafka.common.protocol.*;
-import org.apache.kafka.common.requests.*;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeResponseData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.ByteBufferAccessor;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.protocol.MessageUtil;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.internals.LogContext;
-import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.clients.witness.WireBroker;
@@ -38,13 +75,13 @@ class ErrorResponsesTest {
     }
 
     private InjectedError inject(Errors error, ApiKeys api, short version, ApiMessage request) {
-        errorResponses.note(api, version, serialize(request, version));
-        return errorResponses.refuse(error, api, version, serialize(request, version));
+        errorResponses.onRequest(api, version, serialize(request, version));
+        return errorResponses.reject(error, api, version, serialize(request, version));
     }
 
     /** Returns the response that the client gets if the broker's response is empty. */
     private ApiMessage errorResponse(Errors error, ApiKeys api, short version, ApiMessage request) {
-        return inject(error, api, version, request).answer().apply(api.messageType.newResponse());
+        return inject(error, api, version, request).responseMapper().apply(api.messageType.newResponse());
     }
 
     private static void assertError(Errors expected, int code) {
@@ -112,18 +149,18 @@ class ErrorResponsesTest {
         short version = FETCH.latestVersion();
         try (var wire = new WireFixture();
                 var client = wire.client("app")) {
-            client.ask(FETCH, fetchRequest(0, 0, 0, 1, 2));
-            client.answer();
+            client.sendRequest(FETCH, fetchRequest(0, 0, 0, 1, 2));
+            client.readResponse();
 
             var request = fetchRequest(SESSION_ID, 1, 3);
             request.forgottenTopicsData()
                     .add(new ForgottenTopic().setTopicId(TOPIC_ID).setPartitions(List.of(1)));
-            client.ask(FETCH, request);
-            client.answer();
+            client.sendRequest(FETCH, request);
+            client.readResponse();
 
             wire.proxy.apply(WireFaultParser.parse("refuse fetch with NOT_LEADER_OR_FOLLOWER once"));
-            client.ask(FETCH, fetchRequest(SESSION_ID, 2));
-            var response = client.answer(FETCH, version, new FetchResponseData());
+            client.sendRequest(FETCH, fetchRequest(SESSION_ID, 2));
+            var response = client.readResponse(FETCH, version, new FetchResponseData());
 
             assertEquals(Set.of(0, 2, 3), errorsByPartition(response).keySet());
             assertEquals(
@@ -159,9 +196,9 @@ class ErrorResponsesTest {
     @Test
     void javaClientAcceptsTheErrorsAndStartsANewSession() {
         short version = FETCH.latestVersion();
-        var client = new FetchSessionHandler(new LogContext(), WireBroker.NODE);
+        var client = new FetchSessionHandler(new LogContext(), WireBroker.NODE_ID);
         FetchRequestData fullRequest = nextFetchRequest(client, version);
-        errorResponses.note(FETCH, version, serialize(fullRequest, version));
+        errorResponses.onRequest(FETCH, version, serialize(fullRequest, version));
         var partitions = new LinkedHashMap<TopicIdPartition, FetchResponseData.PartitionData>();
         for (int partition : new int[] {0, 1}) {
             partitions.put(
@@ -188,7 +225,7 @@ class ErrorResponsesTest {
 
         assertError(Errors.FETCH_SESSION_ID_NOT_FOUND, response.errorCode());
         assertEquals(List.of(), response.responses());
-        assertFalse(ErrorResponses.isPossible(
+        assertFalse(ErrorResponses.canCarryError(
                 Errors.FETCH_SESSION_ID_NOT_FOUND, FETCH, (short) 4, serialize(fetchRequest(0, -1, 0), (short) 4)));
     }
 
@@ -211,7 +248,7 @@ class ErrorResponsesTest {
         assertTrue(brokerRequest.topics().find(TOPIC_ID).partitions().stream()
                 .allMatch(partition -> partition.acknowledgementBatches().isEmpty()));
 
-        var response = (ShareFetchResponseData) injected.answer().apply(new ShareFetchResponseData());
+        var response = (ShareFetchResponseData) injected.responseMapper().apply(new ShareFetchResponseData());
         for (var partition : response.responses().find(TOPIC_ID).partitions()) {
             assertError(Errors.NOT_LEADER_OR_FOLLOWER, partition.errorCode());
             assertError(
@@ -234,7 +271,8 @@ class ErrorResponsesTest {
         assertEquals(3, brokerRequest.shareSessionEpoch());
         assertTrue(brokerRequest.topics().isEmpty());
 
-        var response = (ShareAcknowledgeResponseData) injected.answer().apply(new ShareAcknowledgeResponseData());
+        var response =
+                (ShareAcknowledgeResponseData) injected.responseMapper().apply(new ShareAcknowledgeResponseData());
         var partition = response.responses().find(TOPIC_ID).partitions().get(0);
         assertEquals(4, partition.partitionIndex());
         assertError(Errors.INVALID_RECORD_STATE, partition.errorCode());
@@ -255,9 +293,9 @@ class ErrorResponsesTest {
         try (var wire = new WireFixture();
                 var client = wire.client("app")) {
             wire.proxy.apply(WireFaultParser.parse("refuse metadata with LEADER_NOT_AVAILABLE"));
-            client.ask(METADATA, version, metadataRequest("orders", "bills"));
-            response = client.answer(METADATA, version, new MetadataResponseData());
-            var broker = response.brokers().find(WireBroker.NODE);
+            client.sendRequest(METADATA, version, metadataRequest("orders", "bills"));
+            response = client.readResponse(METADATA, version, new MetadataResponseData());
+            var broker = response.brokers().find(WireBroker.NODE_ID);
             assertNotEquals(
                     wire.broker.port(), broker.port(), "the broker's real port would let the client bypass the proxy");
         }
@@ -287,7 +325,7 @@ class ErrorResponsesTest {
                 inject(Errors.TOPIC_AUTHORIZATION_FAILED, METADATA, version, new MetadataRequestData().setTopics(null));
         assertNull(((MetadataRequestData) injected.brokerRequest()).topics());
 
-        var response = (MetadataResponseData) injected.answer().apply(brokerResponse);
+        var response = (MetadataResponseData) injected.responseMapper().apply(brokerResponse);
         assertError(
                 Errors.TOPIC_AUTHORIZATION_FAILED,
                 response.topics().find("orders").errorCode());
@@ -303,12 +341,12 @@ class ErrorResponsesTest {
             ActiveWireFault activeFault =
                     wire.proxy.apply(WireFaultParser.parse("refuse metadata with INVALID_TOPIC_EXCEPTION once"));
 
-            client.ask(METADATA, metadataRequest());
-            client.answer();
+            client.sendRequest(METADATA, metadataRequest());
+            client.readResponse();
             assertEquals(0, activeFault.hits());
 
-            client.ask(METADATA, metadataRequest("orders"));
-            var response = client.answer(METADATA, version, new MetadataResponseData());
+            client.sendRequest(METADATA, metadataRequest("orders"));
+            var response = client.readResponse(METADATA, version, new MetadataResponseData());
             assertError(
                     Errors.INVALID_TOPIC_EXCEPTION,
                     response.topics().find("orders").errorCode());
@@ -323,7 +361,7 @@ class ErrorResponsesTest {
                 (MetadataResponseData) errorResponse(Errors.REBOOTSTRAP_REQUIRED, METADATA, version, metadataRequest());
 
         assertError(Errors.REBOOTSTRAP_REQUIRED, response.errorCode());
-        assertFalse(ErrorResponses.isPossible(
+        assertFalse(ErrorResponses.canCarryError(
                 Errors.REBOOTSTRAP_REQUIRED, METADATA, (short) 12, serialize(metadataRequest("orders"), (short) 12)));
     }
 
@@ -345,7 +383,7 @@ class ErrorResponsesTest {
 
         var partition = new OffsetFetchResponseData.OffsetFetchResponsePartition().setCommittedOffset(9);
         var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic().setPartitions(List.of(partition));
-        injected.answer().apply(new OffsetFetchResponseData().setTopics(List.of(topic)));
+        injected.responseMapper().apply(new OffsetFetchResponseData().setTopics(List.of(topic)));
         assertError(Errors.UNSTABLE_OFFSET_COMMIT, partition.errorCode());
         assertEquals(-1, partition.committedOffset());
 

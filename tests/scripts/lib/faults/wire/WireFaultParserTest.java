@@ -1,15 +1,20 @@
 package scripts.lib.faults.wire;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
-import java.util.*;
-import org.apache.kafka.common.protocol.*;
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.faults.wire.WireFault.*;
+import scripts.lib.faults.wire.WireFault.Kind;
+import scripts.lib.faults.wire.WireFault.Schedule;
+import scripts.lib.faults.wire.WireFault.Target;
 
 /** Tests the syntax of wire faults, and the error messages for invalid faults. */
 class WireFaultParserTest {

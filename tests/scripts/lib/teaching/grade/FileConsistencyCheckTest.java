@@ -53,7 +53,7 @@ class FileConsistencyCheckTest {
     @Test
     void acceptsSecondProducerInSameRun() throws Exception {
         Files.write(run.resolve("events.jsonl"), otherProducerEvents("app#1"), StandardOpenOption.APPEND);
-        Files.delete(run.resolve(ChecksumFile.NAME));
+        Files.delete(run.resolve(ChecksumFile.FILE_NAME));
 
         assertConsistent();
     }
@@ -64,7 +64,7 @@ class FileConsistencyCheckTest {
         List<String> events = new ArrayList<>(otherProducerEvents("p0"));
         events.addAll(Files.readAllLines(run.resolve("events.jsonl")));
         Files.write(run.resolve("events.jsonl"), events);
-        Files.delete(run.resolve(ChecksumFile.NAME));
+        Files.delete(run.resolve(ChecksumFile.FILE_NAME));
 
         assertConsistent();
     }
@@ -82,7 +82,7 @@ class FileConsistencyCheckTest {
             String changed = written.replace(Markdown.sentence(text), Markdown.sentence(textWithMarkup));
             Files.writeString(run.resolve(name), changed);
         }
-        Files.delete(run.resolve(ChecksumFile.NAME));
+        Files.delete(run.resolve(ChecksumFile.FILE_NAME));
 
         assertConsistent();
     }

@@ -9,7 +9,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.*;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -56,10 +60,10 @@ class GradeTest {
         for (int i = 1; i <= STUDENTS; i++) {
             PlantedSubmission run = new PlantedSubmission(i, String.format("Student%02d", i), "en");
             if (i == 11 || i == 19) {
-                run.lost(40);
+                run.withLostRecords(40);
             }
             if (i == 9) {
-                run.brokenOff();
+                run.aborted();
             }
             run.write(runOf(i));
         }
@@ -95,7 +99,7 @@ class GradeTest {
     private static void edit(Path path, UnaryOperator<String> change) throws IOException {
         try (Stream<Path> files = Files.walk(path)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                if (file.endsWith(ChecksumFile.NAME)) {
+                if (file.endsWith(ChecksumFile.FILE_NAME)) {
                     continue;
                 }
                 Files.writeString(file, change.apply(Files.readString(file)));
@@ -142,7 +146,7 @@ class GradeTest {
     void reportsAlteredRunsWithoutChecksums() throws Exception {
         Map<Path, String> checksums = new HashMap<>();
         for (int i = 1; i <= STUDENTS; i++) {
-            Path file = runOf(i).resolve(ChecksumFile.NAME);
+            Path file = runOf(i).resolve(ChecksumFile.FILE_NAME);
             checksums.put(file, Files.readString(file));
             Files.delete(file);
         }
@@ -191,8 +195,8 @@ class GradeTest {
     /** The number of records read still reveals the loss. */
     @Test
     void detectsHiddenLossEvenIfEveryLostCountWasEdited() throws Exception {
-        Path run = new PlantedSubmission(98, "Zoe", "en").lost(40).write(directory.resolve("zoe"));
-        Files.delete(run.resolve(ChecksumFile.NAME));
+        Path run = new PlantedSubmission(98, "Zoe", "en").withLostRecords(40).write(directory.resolve("zoe"));
+        Files.delete(run.resolve(ChecksumFile.FILE_NAME));
         edit(run, text -> text.replace("FAIL", "PASS").replace("fail", "pass").replaceAll("\\b40\\b", "0"));
 
         String found = "" + disagreements(Grades.read(List.of(run)));

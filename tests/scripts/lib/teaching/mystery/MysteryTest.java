@@ -1,12 +1,23 @@
 package scripts.lib.teaching.mystery;
 
-import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.*;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.*;
-import java.util.stream.*;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +46,7 @@ class MysteryTest {
         List<Set<MysteryFault>> faultsByLevel = IntStream.rangeClosed(1, 3)
                 .mapToObj(level -> LongStream.range(0, 100)
                         .mapToObj(seed ->
-                                MysteryFault.draw(seed, "", EMBEDDED, level).riddle())
+                                MysteryFault.draw(seed, "", EMBEDDED, level).fault())
                         .collect(Collectors.toSet()))
                 .toList();
 
@@ -53,7 +64,7 @@ class MysteryTest {
     @Test
     void drawsAllFaultsAboutEquallyOften() {
         Map<MysteryFault, Long> counts = LongStream.range(0, 700)
-                .mapToObj(seed -> MysteryFault.draw(seed, "", EMBEDDED, null).riddle())
+                .mapToObj(seed -> MysteryFault.draw(seed, "", EMBEDDED, null).fault())
                 .collect(Collectors.groupingBy(fault -> fault, Collectors.counting()));
 
         assertEquals(Set.of(MysteryFault.values()), counts.keySet());
@@ -66,7 +77,7 @@ class MysteryTest {
         Set<MysteryFault> withAcks1 = LongStream.range(0, 200)
                 .mapToObj(seed -> MysteryFault.draw(seed, "", EMBEDDED, null))
                 .filter(drawn -> drawn.acks().equals("1"))
-                .map(MysteryFault.Drawn::riddle)
+                .map(MysteryFault.Drawn::fault)
                 .collect(Collectors.toSet());
 
         assertEquals(Set.of(MysteryFault.CUT_OFF), withAcks1);
@@ -111,12 +122,12 @@ class MysteryTest {
         MysteryAnswers answers = new MysteryAnswers(ENGLISH);
         InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
         answers.ask(in, new PrintWriter(Writer.nullWriter()), List.of(1, 2, 3));
-        return answers.judge(facts, lostRecords);
+        return answers.grade(facts, lostRecords);
     }
 
     private static String outcomes(List<MysteryAnswers.GradedAnswer> answers) {
         return answers.stream()
-                .map(answer -> answer.line(ENGLISH).split(":")[0].toLowerCase(Locale.ROOT))
+                .map(answer -> answer.describe(ENGLISH).split(":")[0].toLowerCase(Locale.ROOT))
                 .collect(Collectors.joining(" "));
     }
 
@@ -160,8 +171,8 @@ class MysteryTest {
         Messages messages = Messages.of(language, "mystery-messages");
         for (MysteryFault fault : MysteryFault.values()) {
             MysteryAnswers answers = new MysteryAnswers(messages);
-            for (MysteryAnswers.GradedAnswer graded : answers.judge(facts(fault, List.of(faultEvent(1))), 0)) {
-                String line = graded.line(messages);
+            for (MysteryAnswers.GradedAnswer graded : answers.grade(facts(fault, List.of(faultEvent(1))), 0)) {
+                String line = graded.describe(messages);
                 assertTrue(line.contains(graded.solution()) && line.endsWith("."), line);
             }
         }

@@ -20,7 +20,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 
 /** Prints a lab's final summary from the events in a run directory and from synthetic check results. */
-public final class PlantedEnd {
+public final class PlantedLabResult {
     private static final int ACKNOWLEDGED_RECORDS = 982;
     private static final int LOAD_RECORDS = 1_000_000;
 
@@ -29,7 +29,7 @@ public final class PlantedEnd {
     private final LabFolder directory;
     private final LabVerdict verdict = uncheckedVerdict(ACKNOWLEDGED_RECORDS);
 
-    public PlantedEnd(Cli.Common common, Messages messages, Path runDirectory) {
+    public PlantedLabResult(Cli.Common common, Messages messages, Path runDirectory) {
         this.common = common;
         this.messages = messages;
         directory = new LabFolder(runDirectory);
@@ -59,7 +59,7 @@ public final class PlantedEnd {
     }
 
     /** Prints the summary of a run that completed all checks. */
-    public void checked(int width, long lostProducerRecords, long lostLoadRecords) throws Exception {
+    public void printCompleted(int width, long lostProducerRecords, long lostLoadRecords) throws Exception {
         verdict.delivery = new LabDelivery(
                 List.of(PlantedVerdicts.lost("critical_data", lostProducerRecords, ACKNOWLEDGED_RECORDS)));
         verdict.load = PlantedVerdicts.load("test_topic", lostLoadRecords, LOAD_RECORDS);
@@ -69,7 +69,7 @@ public final class PlantedEnd {
     }
 
     /** Prints the summary of a run that Ctrl-C interrupted in its third step. */
-    public void interrupted(int width) throws Exception {
+    public void printInterrupted(int width) throws Exception {
         print(width, messages.text("ended.interrupted", 3));
     }
 

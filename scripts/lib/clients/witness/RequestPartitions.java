@@ -1,13 +1,14 @@
 package scripts.lib.clients.witness;
 
-import java.util.*;
+import java.util.HashMap;
+import java.util.Map;
 import org.apache.kafka.common.Uuid;
 
 /**
  * The partitions of one request. The response is matched against them, because a topic name may refer to a recreated
  * topic by the time the response arrives.
  */
-final class NamedPartitions {
+final class RequestPartitions {
     private final Map<String, TopicIncarnation.Partition> partitions = new HashMap<>();
 
     /** Resolves a partition that the request lists, and remembers it. */

@@ -24,9 +24,9 @@ public final class StoredOptions {
     public Pattern idInValue;
 
     /**
-     * Validates the patterns before anything runs.
+     * Checks that each regular expression has a capturing group, and that the options make sense together.
      *
-     * @param isIdNeeded whether any requested check uses record IDs
+     * @param isIdNeeded whether a requested check uses record IDs; if none does, --id-in-value is a usage error
      */
     public void requireUsable(boolean isIdNeeded) {
         if (stored != null) {

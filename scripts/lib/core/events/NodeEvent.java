@@ -8,7 +8,8 @@ import java.util.List;
  *
  * @param node the ID of a node, or a list of IDs if the whole cluster was started or stopped
  * @param fault the mode of the fault that is active on the node, or null
- * @param roles the node's {@code process.roles}, or an empty string if they are unknown
+ * @param roles the node's {@code process.roles}, which only {@link #ofRuntime} sets; it is empty if the
+ *     runtime doesn't know the roles
  */
 public record NodeEvent(
         Object node,

@@ -16,10 +16,10 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
 /**
- * The result of the producer's delivery check. The built-in producer writes to one topic, but the user's producer may
- * write to several.
+ * The result of checking the records that one client wrote. The built-in producer writes to one topic, but the user's
+ * programs may write to several.
  *
- * @param verdicts one verdict per topic, with the worst verdict first
+ * @param verdicts one verdict per topic; {@link #worst} requires the worst verdict to be first
  */
 record LabDelivery(List<DeliveryVerdict> verdicts) {
     /** Limits the length of the lab's final line. */

@@ -52,7 +52,7 @@ public final class ScenarioRun {
     private final ScenarioLinks links;
     private final Duration wait;
     private final String probedTopic;
-    /** What each word of the language does; {@link LabScenario} has how it is read. */
+    /** The handler of each scenario keyword. {@code ScenarioReader} parses the keywords. */
     private final Map<String, Handler> words = new HashMap<>();
 
     private final Map<String, Handler> conditions = Map.of(

@@ -28,6 +28,8 @@ locate_cache_entry() {
   add_script_inputs
   checksum=$({
     printf '%s\n' "$kl_java" "${kl_inputs[@]}"
+    # The size and date of an installed JBang reveal an upgrade. Reading its whole jar would take too long.
+    [[ -z $kl_installed ]] || LC_ALL=C ls -lL -- "$kl_jar"
     for variable in "${!JBANG_@}"; do
       [[ $variable == JBANG_STDIN_NOTTY ]] || printf '%s=%s\n' "$variable" "${!variable}"
     done
@@ -118,9 +120,10 @@ store_command() {
 
 # Two builds at the same time would corrupt JBang's own cache. File descriptor 9 holds the lock until it is closed.
 lock_cache() {
-  { exec 9> "$kl_cache/lock"; } 2> /dev/null || die "cannot write to $kl_cache; set XDG_CACHE_HOME to a folder of yours"
+  { exec 9> "$kl_cache/lock"; } 2> /dev/null || return 1
   if [[ -n $kl_alias || ! -f $kl_jar ]]; then
     # macOS has no flock command, but it has Perl.
     { flock 9 || perl -e 'open my $lock, ">&=9"; flock $lock, 2'; } 2> /dev/null
   fi
+  return 0
 }

@@ -58,8 +58,9 @@ repair_dependency_cache() {
 }
 
 # Sets kl_printed_command. If JBang prints no command, as for 'jbang version' or a failed build, exits as JBang did.
+# JBang inherits a local variable if the caller exported its name, so these locals also start with kl_.
 run_jbang() {
-  local exit_code=0
+  local kl_exit_code=0
   choose_jbang_options
 
   if is_cacheable "$@"; then
@@ -68,17 +69,17 @@ run_jbang() {
   else
     capture_jbang_output ${kl_ref:+"$kl_ref"} "$@"
   fi
-  exit_code=$?
+  kl_exit_code=$?
 
-  if ((exit_code == kl_exit_with_command)); then
+  if ((kl_exit_code == kl_exit_with_command)); then
     [[ ! -f $kl_jbang_archive.$$ || -z $kl_jbang_archive ]] || mv -f "$kl_jbang_archive.$$" "$kl_jbang_archive"
     return
   fi
 
   [[ -z $kl_jbang_archive ]] || rm -f "$kl_jbang_archive.$$"
   [[ -z $kl_printed_command ]] || printf '%s\n' "$kl_printed_command"
-  ((exit_code == 0)) || [[ -z $kl_alias ]] || report_unwritable_directory
-  exit "$exit_code"
+  ((kl_exit_code == 0)) || [[ -z $kl_alias ]] || report_unwritable_directory
+  exit "$kl_exit_code"
 }
 
 choose_jbang_options() {
@@ -112,20 +113,20 @@ choose_jbang_options() {
 
 # A JRE can still run a script that was built before. If JBang needs the compiler, its error is replaced with ours.
 capture_jbang_output() {
-  local color=0 exit_code=0 errors=''
-  [[ ! -t 1 ]] || color=1
+  local kl_color=0 kl_exit_code=0 kl_errors=''
+  [[ ! -t 1 ]] || kl_color=1
 
   if has_compiler; then
-    kl_printed_command=$(CLICOLOR_FORCE=$color start_jbang "$@")
+    kl_printed_command=$(CLICOLOR_FORCE=$kl_color start_jbang "$@")
     return
   fi
 
-  kl_printed_command=$(CLICOLOR_FORCE=$color start_jbang "$@" 2> "$kl_cache/jbang.log")
-  exit_code=$?
-  errors=$(< "$kl_cache/jbang.log")
-  [[ $errors != */bin/javac* ]] || die_without_jdk
-  [[ -z $errors ]] || printf '%s\n' "$errors" >&2
-  return "$exit_code"
+  kl_printed_command=$(CLICOLOR_FORCE=$kl_color start_jbang "$@" 2> "$kl_cache/jbang.log")
+  kl_exit_code=$?
+  kl_errors=$(< "$kl_cache/jbang.log")
+  [[ $kl_errors != */bin/javac* ]] || die_without_jdk
+  [[ -z $kl_errors ]] || printf '%s\n' "$kl_errors" >&2
+  return "$kl_exit_code"
 }
 
 start_jbang() {

@@ -59,6 +59,22 @@ class EventRecordsTest {
         return records;
     }
 
+    /** Returns the types of the event records that a source file creates. The records' own files don't count. */
+    static Set<String> typesCreatedIn(Path source) throws Exception {
+        Set<String> types = new TreeSet<>();
+        if (source.startsWith(EVENTS_PACKAGE)) {
+            return types;
+        }
+
+        String code = Files.readString(source);
+        libraryRecords().forEach((type, definition) -> {
+            if (code.contains("new " + definition.getSimpleName() + "(")) {
+                types.add(type);
+            }
+        });
+        return types;
+    }
+
     static List<Class<?>> standaloneRecords() {
         return Stream.of(
                         CreateTopic.class,

@@ -185,11 +185,17 @@ class LauncherTest extends LauncherFixture {
         Ended first = run(environment, "", tiny);
         assertEquals("args\0a b\0", first.out(), first.err());
 
+        // Every JVM announces this variable on stderr, so the number of lines is the number of JVMs.
+        environment.put("JAVA_TOOL_OPTIONS", "-Dcounted");
+        Ended second = run(environment, "", tiny);
+        assertEquals(List.of(0, "args\0a b\0"), List.of(second.code(), second.out()));
+        assertEquals(1, second.err().lines().count(), second.err());
+
         Path installedJar = temp.resolve("installed/bin/jbang.jar");
         Files.delete(installedJar);
-        Files.writeString(installedJar, "A second run fails if it starts JBang.");
-        Ended second = run(environment, "", tiny);
-        assertEquals(List.of(0, "args\0a b\0", ""), List.of(second.code(), second.out(), second.err()));
+        Files.writeString(installedJar, "This replacement fails if the launcher runs it.");
+        Ended upgraded = run(environment, "", tiny);
+        assertTrue(upgraded.err().contains("dev.jbang.Main"), "the upgrade went unnoticed: " + upgraded);
     }
 
     @Test
@@ -209,7 +215,11 @@ class LauncherTest extends LauncherFixture {
                 Files.createDirectories(oddJava.resolve("bin")).resolve("java"), "#!/bin/sh\necho '\"x\"'; exit 255\n");
         executable(oddJava.resolve("bin/javac"), "#!/bin/sh\n");
         Files.writeString(oddJava.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        Path unlockable = Files.createDirectories(temp.resolve("unlockable/kraft-lab/lock"))
+                .getParent()
+                .getParent();
         for (Map<String, String> obstacle : List.of(
+                Map.of("XDG_CACHE_HOME", unlockable.toString()),
                 Map.of("JAVA_HOME", ""),
                 Map.of("JAVA_HOME", oddJava.toString()),
                 Map.of("XDG_CACHE_HOME", "/proc/none", "TMPDIR", "/proc/none"))) {

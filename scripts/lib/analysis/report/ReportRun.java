@@ -292,7 +292,8 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     public void accept(Map<String, Object> event) {
         try {
             event(new Event(event));
-        } catch (IllegalArgumentException e) {
+        } catch (RuntimeException e) {
+            // One bad event must not end the watcher that emitted it.
             damaged(new EventReader.Damage(1, e.getMessage()));
         }
     }

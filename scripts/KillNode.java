@@ -1608,7 +1608,7 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Converts a record into an event. The record's name gives the type, and its components are the fields, in order. */
+    /** Converts a record into an event. Its name gives the type, and its components are the fields, in order. */
     public static final class EventRecords {
         private record Layout(String type, List<RecordComponent> components) {}
 

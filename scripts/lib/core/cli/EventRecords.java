@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.*;
 import java.util.concurrent.*;
 
-/** Converts a record into an event. The record's name gives the type, and its components are the fields, in order. */
+/** Converts a record into an event. Its name gives the type, and its components are the fields, in order. */
 public final class EventRecords {
     private record Layout(String type, List<RecordComponent> components) {}
 

@@ -87,8 +87,7 @@ class LabMessagesTest {
     /** Returns the text of the sources and scenarios that may use the lab's messages. */
     private static String source() throws Exception {
         String classes = ".*/(Lab|Scenario|Probe|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
-        String packages =
-                ".*/lib/(experiments/(lab|workload)|cluster/runtime|faults/node|teaching/mystery|checks/delivery)/\\w+\\.java";
+        String packages = ".*/lib/\\w+/(lab|workload|runtime|node|mystery|delivery)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
 
         StringBuilder text = new StringBuilder();

@@ -35,6 +35,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Utils;
@@ -683,6 +684,11 @@ public class CreateTopic implements Callable<Integer> {
             return properties;
         }
 
+        /** Returns the clients' security.protocol. */
+        public String protocol() {
+            return client().getProperty("security.protocol", "PLAINTEXT");
+        }
+
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
@@ -863,9 +869,52 @@ public class CreateTopic implements Callable<Integer> {
                 "nothing listens there (name yours with --bootstrap-server, or run './jbang cluster up')";
         static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
 
+        /** The first version of the DescribeCluster request that can include fenced brokers. */
+        private static final short LISTS_FENCED_BROKERS = 2;
+
         /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
         public static boolean answers(String host, int port, int timeoutMs) {
             return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        }
+
+        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
+        public static boolean answersAs(Node node, int timeoutMs, String protocol) {
+            try {
+                return !isAnotherNode(node, timeoutMs, protocol);
+            } catch (IOException | RuntimeException e) {
+                return e instanceof SSLException;
+            }
+        }
+
+        /**
+         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
+         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
+         *
+         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
+         */
+        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
+            var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                return false;
+            }
+
+            try {
+                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
+                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+                Map<Integer, Node> brokers;
+                if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
+                    var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
+                    var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
+                    brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
+                } else {
+                    var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+                    brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+                }
+                return !brokers.isEmpty() && !brokers.containsKey(node.id());
+            } catch (IOException | RuntimeException e) {
+                // Kafka has responded once, and nothing proves that it is another node.
+                return false;
+            }
         }
 
         /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */

@@ -49,6 +49,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Utils;
@@ -102,6 +103,9 @@ public class KillNode implements Callable<Integer> {
         DOCKER,
         EXTERNAL
     }
+
+    private static final long QUORUM_QUERY_TIMEOUT_MS = 4_000;
+    private static final int QUORUM_QUERY_ATTEMPTS = 4;
 
     /** For clients that ask while nodes are paused: they give up soon and leave that node alone for a while. */
     public static final Object[] IMPATIENT = {
@@ -328,12 +332,9 @@ public class KillNode implements Callable<Integer> {
 
     /** Returns whether the Kafka at a node's port does not list it. Behind a login or TLS, any Kafka counts as it. */
     boolean isAnother(Target node) {
-        String protocol = common.client().getProperty("security.protocol", "PLAINTEXT");
-        if (!node.isBroker() || !protocol.equals("PLAINTEXT")) return false;
-        var brokers = new MetadataRequest.Builder(List.of(), true).build((short) 1);
         try {
-            var answer = (MetadataResponse) Endpoint.ask(new Node(node.id, node.host, node.port), brokers, 1000);
-            return !answer.brokersById().containsKey(node.id);
+            return node.isBroker()
+                    && Endpoint.isAnotherNode(new Node(node.id, node.host, node.port), 1000, common.protocol());
         } catch (IOException | RuntimeException unknown) {
             return false;
         }
@@ -349,7 +350,7 @@ public class KillNode implements Callable<Integer> {
                 case "all" -> chosen.addAll(known);
                 case "random" -> {
                     List<Target> free = new ArrayList<>(known);
-                    free.removeIf(node -> chosen.contains(node) || isGone(node));
+                    free.removeIf(node -> chosen.contains(node) || isGoneOrReplaced(node));
                     Collections.shuffle(free);
                     free.stream().findFirst().ifPresent(chosen::add);
                 }
@@ -441,11 +442,34 @@ public class KillNode implements Callable<Integer> {
 
     /** Asks the same of the cluster without those who are dead already, and without these nodes as well. */
     private List<Effect> impact(List<Target> known, List<Integer> nodes) throws Exception {
-        List<Integer> before = ids(known.stream().filter(KillNode::isGone).toList());
+        List<Integer> before = ids(known.stream().filter(this::isGoneOrReplaced).toList());
         List<Integer> after = new ArrayList<>(before);
         after.addAll(nodes);
-        Quorum quorum = Quorum.ask(common, Math.min(4000, common.timeout.toMillis()), known);
+        Quorum quorum = queryQuorum(known, before);
         return List.of(quorum.effect(nodes, after), partitions(quorum, before, after));
+    }
+
+    /**
+     * A client can spend a whole attempt on a paused node that isn't fenced yet. So the query is repeated if a node is
+     * gone although a majority of the voters is left.
+     */
+    private Quorum queryQuorum(List<Target> known, List<Integer> gone) throws Exception {
+        List<Integer> voters = ids(known.stream().filter(Target::isVoter).toList());
+        long votersLeft = voters.stream().filter(id -> !gone.contains(id)).count();
+        int attempts = !gone.isEmpty() && votersLeft * 2 > voters.size() ? QUORUM_QUERY_ATTEMPTS : 1;
+
+        long timeoutMs = Math.min(QUORUM_QUERY_TIMEOUT_MS, common.timeout.toMillis());
+        long deadline = System.nanoTime() + common.timeout.toNanos();
+        Quorum quorum;
+        do {
+            quorum = Quorum.ask(common, timeoutMs, known);
+        } while (quorum.leader == Quorum.NONE && --attempts > 0 && System.nanoTime() < deadline);
+        return quorum;
+    }
+
+    /** If no runtime knows the node's process, another Kafka node on its port means that the node is gone. */
+    boolean isGoneOrReplaced(Target node) {
+        return isGone(node) || node.state.equals("unknown") && isAnother(node);
     }
 
     private static List<Integer> ids(List<Target> nodes) {
@@ -1346,6 +1370,11 @@ public class KillNode implements Callable<Integer> {
             return properties;
         }
 
+        /** Returns the clients' security.protocol. */
+        public String protocol() {
+            return client().getProperty("security.protocol", "PLAINTEXT");
+        }
+
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
@@ -1526,9 +1555,52 @@ public class KillNode implements Callable<Integer> {
                 "nothing listens there (name yours with --bootstrap-server, or run './jbang cluster up')";
         static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
 
+        /** The first version of the DescribeCluster request that can include fenced brokers. */
+        private static final short LISTS_FENCED_BROKERS = 2;
+
         /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
         public static boolean answers(String host, int port, int timeoutMs) {
             return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        }
+
+        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
+        public static boolean answersAs(Node node, int timeoutMs, String protocol) {
+            try {
+                return !isAnotherNode(node, timeoutMs, protocol);
+            } catch (IOException | RuntimeException e) {
+                return e instanceof SSLException;
+            }
+        }
+
+        /**
+         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
+         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
+         *
+         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
+         */
+        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
+            var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                return false;
+            }
+
+            try {
+                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
+                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+                Map<Integer, Node> brokers;
+                if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
+                    var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
+                    var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
+                    brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
+                } else {
+                    var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+                    brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+                }
+                return !brokers.isEmpty() && !brokers.containsKey(node.id());
+            } catch (IOException | RuntimeException e) {
+                // Kafka has responded once, and nothing proves that it is another node.
+                return false;
+            }
         }
 
         /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */

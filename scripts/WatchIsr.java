@@ -37,6 +37,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.*;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Utils;
@@ -137,7 +138,9 @@ public class WatchIsr implements Callable<Integer> {
     public Integer call() throws Exception {
         if (once) return printOnce();
         screen = common.json ? StatusArea.none() : StatusArea.on(common.out);
-        if (until == null) isUnread = BrokenPipeDetector.monitor(common.out);
+        if (until == null) {
+            isUnread = BrokenPipeDetector.monitor(common.out, common.json)::isBroken;
+        }
         if (StatusArea.COLOR_ENABLED) screen.colorizer = WatchIsr::paint;
         common.out = screen.writerAbove(common.out, line -> StatusArea.truncate(line, screen.width()));
         try {
@@ -452,6 +455,7 @@ public class WatchIsr implements Callable<Integer> {
         private final Map<Integer, Poll<Boolean>> ports = new TreeMap<>();
         private final Map<Integer, String> states = new TreeMap<>();
         private volatile String brokers = usable(), controllers = ""; // those that answer
+        private final String protocol = common.protocol();
         private volatile long offset = -1;
         private int clientsTried;
         private long advancedAt = System.nanoTime();
@@ -638,10 +642,15 @@ public class WatchIsr implements Callable<Integer> {
             return poll.client;
         }
 
-        /** Throws ConnectException if the node is not there, also if another program has its port. */
-        private static boolean isAnswering(Node node) throws IOException {
+        /**
+         * Throws ConnectException if nothing listens on the node's port, or if the listener isn't Kafka. Any other
+         * exception means that the node is silent, which includes a response from a different Kafka node.
+         */
+        private boolean isAnswering(Node node) throws IOException {
             try {
-                Endpoint.ask(node, new ApiVersionsRequest.Builder().build((short) 0), 1_000);
+                if (Endpoint.isAnotherNode(node, 1_000, protocol)) {
+                    throw new IOException("another Kafka node answers");
+                }
             } catch (ProtocolException e) {
                 throw new ConnectException(e.getMessage());
             } catch (SSLException e) {
@@ -991,6 +1000,11 @@ public class WatchIsr implements Callable<Integer> {
             return properties;
         }
 
+        /** Returns the clients' security.protocol. */
+        public String protocol() {
+            return client().getProperty("security.protocol", "PLAINTEXT");
+        }
+
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
@@ -1171,9 +1185,52 @@ public class WatchIsr implements Callable<Integer> {
                 "nothing listens there (name yours with --bootstrap-server, or run './jbang cluster up')";
         static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
 
+        /** The first version of the DescribeCluster request that can include fenced brokers. */
+        private static final short LISTS_FENCED_BROKERS = 2;
+
         /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
         public static boolean answers(String host, int port, int timeoutMs) {
             return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        }
+
+        /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
+        public static boolean answersAs(Node node, int timeoutMs, String protocol) {
+            try {
+                return !isAnotherNode(node, timeoutMs, protocol);
+            } catch (IOException | RuntimeException e) {
+                return e instanceof SSLException;
+            }
+        }
+
+        /**
+         * Returns true if the Kafka on the node's port doesn't list the node's ID among its brokers. Only a
+         * plaintext broker listener can be queried without a client, so any other listener counts as the node.
+         *
+         * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
+         */
+        public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
+            var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
+                return false;
+            }
+
+            try {
+                // A fenced broker is missing from its own metadata. Since Kafka 4.0, DescribeCluster can list it.
+                var describeCluster = apis.apiVersion(ApiKeys.DESCRIBE_CLUSTER.id);
+                Map<Integer, Node> brokers;
+                if (describeCluster != null && describeCluster.maxVersion() >= LISTS_FENCED_BROKERS) {
+                    var withFenced = new DescribeClusterRequestData().setIncludeFencedBrokers(true);
+                    var request = new DescribeClusterRequest.Builder(withFenced).build(LISTS_FENCED_BROKERS);
+                    brokers = ((DescribeClusterResponse) ask(node, request, timeoutMs)).nodes();
+                } else {
+                    var request = new MetadataRequest.Builder(List.of(), true).build((short) 1);
+                    brokers = ((MetadataResponse) ask(node, request, timeoutMs)).brokersById();
+                }
+                return !brokers.isEmpty() && !brokers.containsKey(node.id());
+            } catch (IOException | RuntimeException e) {
+                // Kafka has responded once, and nothing proves that it is another node.
+                return false;
+            }
         }
 
         /** Returns addresses by obstacle. Each has a thread: one that waits for a dead host delays no other. */
@@ -1373,29 +1430,95 @@ public class WatchIsr implements Callable<Integer> {
 
     // ---- Common to the steps that watch. Edit in scripts/lib/core/cli. ----
 
-    /** Detects that the reader of stdout has closed the pipe. */
+    /**
+     * Detects that the reader of stdout has closed the pipe, even while the script prints nothing. Java notices that
+     * only when it writes, so a helper process watches the pipe. If no helper is installed, JSON output gets spaces.
+     */
     public static final class BrokenPipeDetector {
         private static final int SIGPIPE_EXIT_CODE = 128 + 13;
+        private static final long SPACE_INTERVAL_NANOS = 200_000_000;
 
-        /**
-         * Starts monitoring stdout, and returns a supplier that reports whether the pipe is broken. This works even
-         * while the script prints nothing, because GNU tail exits as soon as its output has no reader.
-         */
-        public static BooleanSupplier monitor(PrintWriter out) {
-            String pidOption = "--pid=" + ProcessHandle.current().pid();
-            ProcessBuilder command = new ProcessBuilder("tail", pidOption, "-f", "/dev/null")
-                    .redirectOutput(Redirect.INHERIT)
-                    .redirectError(Redirect.DISCARD);
+        /** The write end of a pipe becomes readable when its reader is gone. The script also exits if the JVM dies. */
+        private static final String PERL_WATCHER = "exit 0 unless -p STDOUT; $jvm = getppid; vec($stdout, 1, 1) = 1;"
+                + " while (getppid == $jvm) { exit " + SIGPIPE_EXIT_CODE
+                + " if select($ready = $stdout, undef, undef, 0.5) > 0 }";
 
+        private final PrintWriter out;
+        private volatile boolean helperSawBrokenPipe;
+        private volatile boolean writesSpaces;
+        private long lastSpaceNanos = System.nanoTime();
+        private Process helper;
+        private boolean isShuttingDown;
+
+        private BrokenPipeDetector(PrintWriter out) {
+            this.out = out;
+        }
+
+        /** Starts watching stdout. Spaces are harmless between JSON objects, but they would corrupt lines of text. */
+        public static BrokenPipeDetector monitor(PrintWriter out, boolean isJson) {
+            BrokenPipeDetector detector = new BrokenPipeDetector(out);
             try {
-                Process tail = command.start();
-                // Without this hook, tail keeps stdout open until the parent process reaps the JVM. A parent that
-                // first reads stdout to the end would wait forever.
-                Runtime.getRuntime().addShutdownHook(new Thread(tail::destroy));
-                return () -> out.checkError() || (!tail.isAlive() && tail.exitValue() == SIGPIPE_EXIT_CODE);
-            } catch (IOException | IllegalStateException e) {
-                // Without tail, the next write reveals the broken pipe.
-                return out::checkError;
+                Runtime.getRuntime().addShutdownHook(new Thread(detector::stopHelper));
+            } catch (IllegalStateException alreadyShuttingDown) {
+                return detector;
+            }
+
+            Thread watcher = new Thread(() -> detector.runHelpers(isJson), "broken-pipe-detector");
+            watcher.setDaemon(true);
+            watcher.start();
+            return detector;
+        }
+
+        /** Call this regularly from the thread that prints, and only between lines. */
+        public boolean isBroken() {
+            if (writesSpaces && System.nanoTime() - lastSpaceNanos > SPACE_INTERVAL_NANOS) {
+                out.print(' ');
+                lastSpaceNanos = System.nanoTime();
+            }
+            return out.checkError() || helperSawBrokenPipe;
+        }
+
+        /** Perl comes with macOS and most Linux systems. Only GNU's version of tail watches its output. */
+        private void runHelpers(boolean isJson) {
+            String pidOption = "--pid=" + ProcessHandle.current().pid();
+            for (String[] command :
+                    new String[][] {{"perl", "-e", PERL_WATCHER}, {"tail", pidOption, "-f", "/dev/null"}}) {
+                int exitCode = run(command).orElse(1);
+                if (exitCode == 0 || exitCode == SIGPIPE_EXIT_CODE) {
+                    helperSawBrokenPipe = exitCode == SIGPIPE_EXIT_CODE;
+                    return;
+                }
+            }
+
+            // Windows has no test command. Extra spaces do no harm there if stdout is a file.
+            OptionalInt pipeTest = run("test", "-p", "/dev/stdout");
+            writesSpaces = isJson && (pipeTest.isPresent() ? pipeTest.getAsInt() == 0 : System.console() == null);
+        }
+
+        /** Runs a command with the JVM's stdout. Returns its exit code, or nothing if it can't be started. */
+        private OptionalInt run(String... command) {
+            ProcessBuilder builder =
+                    new ProcessBuilder(command).redirectOutput(Redirect.INHERIT).redirectError(Redirect.DISCARD);
+            Process process;
+            synchronized (this) {
+                if (isShuttingDown) {
+                    return OptionalInt.empty();
+                }
+                try {
+                    process = builder.start();
+                } catch (IOException notInstalled) {
+                    return OptionalInt.empty();
+                }
+                helper = process;
+            }
+            return OptionalInt.of(process.onExit().join().exitValue());
+        }
+
+        /** A helper that outlives the JVM keeps stdout open, so a parent that reads stdout to the end would hang. */
+        private synchronized void stopHelper() {
+            isShuttingDown = true;
+            if (helper != null) {
+                helper.destroy();
             }
         }
     }

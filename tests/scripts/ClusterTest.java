@@ -49,7 +49,7 @@ class ClusterTest {
                                     + NodeSpec.clientPort(id) + " .*")),
                     status.out());
         assertEquals(
-                List.of("running", "running", "running"),
+                List.of("up", "up", "up"),
                 cluster(TestCluster.DATA, "status", "--json").events().stream()
                         .map(e -> e.get("state"))
                         .toList());
@@ -280,7 +280,6 @@ class ClusterTest {
     }
 
     /** The archive comes from a node's first run, is created when no node runs, and leaves other files alone. */
-    @Tag("soak")
     @Test
     @Order(20)
     void theClassArchiveIsCreatedInTheBackgroundAfterDown() throws Exception {

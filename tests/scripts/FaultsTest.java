@@ -50,7 +50,7 @@ class FaultsTest {
         killControllers(1);
     }
 
-    @Tag("soak")
+    @Tag("soak") // This repeats the kill of the controller 20 times.
     @Test
     void findControllerAgreesWithTheBrokersLogsThroughManyKills() throws Exception {
         killControllers(20);
@@ -285,7 +285,6 @@ class FaultsTest {
      * A client may first connect to the paused node, which is still in the metadata: it must turn to another one and
      * not report the quorum as lost.
      */
-    @Tag("soak")
     @Test
     @Order(7)
     void aNodeThatWasJustPausedCanBeKilled() throws Exception {
@@ -350,7 +349,6 @@ class FaultsTest {
      * A paused node does not handle SIGTERM until it resumes, and a controller drains: the interrupt may come in the
      * middle of the stop.
      */
-    @Tag("soak") // CI has a stop, and Ctrl-C during a kill
     @Test
     @Order(9)
     void anInterruptedStopForAWhileIsUndoneToo() throws Exception {
@@ -400,7 +398,6 @@ class FaultsTest {
     }
 
     /** A program took a dead node's port while it was down; and the disk with the events is full. */
-    @Tag("soak")
     @Test
     @Order(14)
     void whatAnswersAtADeadNodesPortIsNotTakenForTheNode() throws Exception {
@@ -431,6 +428,7 @@ class FaultsTest {
             assertTrue(run.err().contains("does not answer yet") && run.out().isEmpty(), run.toString());
             run = TestCluster.run(WatchIsr::run, "--once");
             assertTrue(run.out().matches("(?s).*\nbrokers [^" + id + "\n]+\n.*"), run.toString());
+            assertTrue(run.out().contains("silent " + id), run.toString());
         }
         TestCluster.Run run = TestCluster.startNode(node, "--events", "/dev/full");
         assertTrue(run.err().contains(NodeSpec.name(id) + " is restored, but: " + full), run.toString());

@@ -342,7 +342,6 @@ class KillNodeTest {
         assertEquals(List.of("left"), lines(child).subList(3, 4));
     }
 
-    /** FaultsTest has the whole command, in the soak. */
     @Test
     void aKafkaThatDoesNotListANodeIsNotThatNode() throws Exception {
         KillNode script = new KillNode();
@@ -351,6 +350,8 @@ class KillNodeTest {
             int port = sevenAndEight.server.getLocalPort();
             assertTrue(script.isAnother(KillNode.External.target(3, "localhost", port, "broker")));
             assertFalse(script.isAnother(KillNode.External.target(7, "localhost", port, "broker")));
+            assertTrue(script.isGoneOrReplaced(KillNode.External.target(3, "localhost", port, "broker")));
+            assertFalse(script.isGoneOrReplaced(KillNode.External.target(7, "localhost", port, "broker")));
         }
     }
 }

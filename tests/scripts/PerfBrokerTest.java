@@ -57,6 +57,7 @@ class PerfBrokerTest {
         double start = startMs(log);
         double[] truth = appended(topic, n);
         TestCluster.deleteTopics(List.of(topic));
+        double latestMax = latestPossibleMaxMs(truth, start);
         for (int i = 0; i < n; i++) truth[i] -= start + i;
         Arrays.sort(truth);
         double mean = Arrays.stream(truth).average().orElseThrow(),
@@ -66,10 +67,30 @@ class PerfBrokerTest {
         // The acknowledgement comes some milliseconds after the append.
         assertEquals(mean, s.response().getMean() / 1000, Math.max(10, mean / 100), "mean");
         assertEquals(p95, s.response().getValueAtPercentile(95) / 1000.0, p95 / 100 + 10, "p95");
-        assertEquals(max, s.response().getMaxValue() / 1000.0, max / 100 + 10, "max");
+        double measuredMax = s.response().getMaxValue() / 1000.0;
+        double tolerance = max / 100 + 10;
+        assertTrue(
+                measuredMax >= max - tolerance && measuredMax <= latestMax + tolerance,
+                "max " + measuredMax + " isn't between " + max + " and " + latestMax);
         assertTrue(
                 s.service().getMean() / 1000 < mean / 2,
                 "without the wait before send(): " + s.service().getMean() / 1000 + " of " + mean);
+    }
+
+    /**
+     * Returns an upper bound for the maximum latency. A broker that has just been resumed can take long to respond
+     * after an append. But it handles a connection's requests one at a time, so it responds before the next append.
+     */
+    private static double latestPossibleMaxMs(double[] appendedMs, double startMs) {
+        double maxMs = 0;
+        double nextAppendMs = appendedMs[appendedMs.length - 1];
+        for (int i = appendedMs.length - 2; i >= 0; i--) {
+            if (appendedMs[i + 1] > appendedMs[i]) {
+                nextAppendMs = appendedMs[i + 1];
+            }
+            maxMs = Math.max(maxMs, nextAppendMs - (startMs + i));
+        }
+        return maxMs;
     }
 
     private static double startMs(Path log) throws IOException {

@@ -78,6 +78,19 @@ class QuorumLossTest {
     }
 
     @Test
+    @Order(1)
+    void findControllerDoesNotCountAnotherKafkaAsAVoter() throws Exception {
+        int deadPort = NodeSpec.clientPort(survivor % 3 + 1);
+        try (var other = new ReachTest.Planted(ReachTest.Kind.LOST, "nowhere.invalid", deadPort)) {
+            String bootstrap = "localhost:" + NodeSpec.clientPort(survivor);
+
+            TestCluster.Run run = TestCluster.run(FindController::run, "-b", bootstrap, "--timeout", "4s", "--json");
+
+            assertEquals(List.of(survivor), run.exits(11).event("controller").get("answering"), run.toString());
+        }
+    }
+
+    @Test
     @Order(2)
     void watchIsrShowsFrozenMetadata() throws Exception {
         TestCluster.Run once = TestCluster.run(WatchIsr::run, "--once", "--topic", "test_topic");

@@ -31,7 +31,7 @@ public final class ClusterStatus {
         for (LocalNode node : cluster.nodes()) {
             Optional<ProcessHandle> process = node.process();
             String state = process.isEmpty() ? "down" : stateOf(node);
-            if (state.equals("running")) up++;
+            if (state.equals("up")) up++;
             rows.add(report(node, process, state));
         }
         if (!common.json) common.out.print(TextTable.of(rows));
@@ -63,7 +63,7 @@ public final class ClusterStatus {
         if (mode.equals("disconnect")) return "disconnected";
         if (mode.equals("isolate")) return "isolated";
         if (!LocalNode.isOpen(running.port)) return "starting";
-        return Endpoint.answers("127.0.0.1", running.port, 1500) ? "running" : "paused";
+        return Endpoint.answers("127.0.0.1", running.port, 1500) ? "up" : "paused";
     }
 
     /** Emits the state of a node. Returns its row of the table. */

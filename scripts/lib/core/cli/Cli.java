@@ -282,6 +282,11 @@ public class Cli {
             return properties;
         }
 
+        /** Returns the clients' security.protocol. */
+        public String protocol() {
+            return client().getProperty("security.protocol", "PLAINTEXT");
+        }
+
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();

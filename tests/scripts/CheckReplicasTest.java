@@ -184,7 +184,6 @@ class CheckReplicasTest {
     }
 
     /** The checksum does not cover the leader's epoch, in which logs part after an unclean election. */
-    @Tag("soak")
     @Test
     void anotherEpochIsFound() throws Exception {
         assertFound("different", 0, (log, third, damaged) -> {

@@ -166,7 +166,7 @@ class ClusterShapesTest {
     }
 
     /** By the bounds of docs/clusters.md; a busy machine is not what is measured, so a slow kill is repeated. */
-    @Tag("soak")
+    @Tag("soak") // Repeats the kill ten times.
     @Test
     void tenDeathsOfDedicatedControllersCostNothing() throws Exception {
         List<Long> gaps = new ArrayList<>();

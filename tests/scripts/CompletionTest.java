@@ -205,7 +205,6 @@ class CompletionTest {
     }
 
     @Tag("screen")
-    @Tag("soak")
     @Test
     void nodesTopicsAndPartitionsOfTheClusterAreOffered() throws Exception {
         TestCluster.healthy();

@@ -270,7 +270,6 @@ class ComposeTest {
     }
 
     /** Recreates containers on the same volumes in several ways, with Kafka's default timeouts and with fast ones. */
-    @Tag("soak")
     @Test
     @Order(20)
     void dataSurvivesStopAndDownAndOtherTimeoutsAndAnotherClusterIdIsRefused() throws Exception {
@@ -282,6 +281,13 @@ class ComposeTest {
         TestCluster.createTopic(topic, "--partitions", "3");
         write(topic, 30);
         stopsAndFreesItsPorts();
+        assertEquals(0, TestEngine.compose("start").code());
+        TestCluster.await(
+                "three nodes after start",
+                () -> NODES.stream()
+                        .allMatch(n -> TestEngine.inspect(n, "{{.State.Health.Status}}")
+                                .equals("healthy")));
+        assertEquals(30, read(topic));
         assertEquals(0, TestEngine.compose("down", "-t", "0").code());
 
         TestCluster.Run other = TestEngine.tryUp(Map.of("CLUSTER_ID", "AAAAAAAAAAAAAAAAAAAAAQ"));
@@ -320,7 +326,6 @@ class ComposeTest {
         }
     }
 
-    @Tag("soak")
     @Test
     @Order(24)
     void aKilledNodeStaysDeadUntilUpMendsItOnItsData() throws Exception {
@@ -374,28 +379,6 @@ class ComposeTest {
         });
         assertEquals(
                 "exited 137 0", TestEngine.inspect(name, "{{.State.Status}} {{.State.ExitCode}} {{.RestartCount}}"));
-    }
-
-    /** Starts the whole cluster again on its volumes, from stopped containers and from new ones. */
-    @Test
-    @Tag("soak")
-    @Order(26)
-    void dataSurvivesStopAndStartAndDownAndUp() throws Exception {
-        TestEngine.up();
-        String topic = "compose-survives";
-        TestCluster.createTopic(topic, "--partitions", "3");
-        write(topic, 40);
-        stopsAndFreesItsPorts();
-        assertEquals(0, TestEngine.compose("start").code());
-        TestCluster.await(
-                "three nodes after start",
-                () -> NODES.stream()
-                        .allMatch(n -> TestEngine.inspect(n, "{{.State.Health.Status}}")
-                                .equals("healthy")));
-        assertEquals(40, read(topic));
-        assertEquals(0, TestEngine.compose("down", "-t", "2").code());
-        TestEngine.up();
-        assertEquals(40, read(topic));
     }
 
     @Test

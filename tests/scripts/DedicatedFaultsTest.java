@@ -157,7 +157,6 @@ class DedicatedFaultsTest {
                         + " partitions 0 fall under min ISR, 0 go offline.");
     }
 
-    @Tag("soak")
     @Test
     @Order(3)
     void aDedicatedControllerIsKilledAndStarted() throws Exception {

@@ -296,7 +296,6 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
      * With acks=1 and both followers dead, records that the leader acknowledged are above the high watermark and cannot
      * be read until the followers are back.
      */
-    @Tag("soak") // CheckerTest plants it
     @Test
     @Order(11)
     void acknowledgedAboveTheHighWatermarkIsUnseenUntilTheFollowersAreBack() throws Exception {

@@ -116,7 +116,6 @@ class DeliveryTest extends DeliveryFixture {
 
     // ---- Many producers, and high rates ----
 
-    @Tag("soak")
     @Test
     @Order(12)
     void fourProducersAt20000ASecondThroughAKillHaveOneLedgerAndNoFalseAlarm() throws Exception {
@@ -148,7 +147,6 @@ class DeliveryTest extends DeliveryFixture {
         for (Anomaly a : Anomaly.values()) assertEquals(0, verdict.get(a.field()), a.field());
     }
 
-    @Tag("soak")
     @Test
     @Order(13)
     void atAHighRateALineASecondIsPrintedAndEventsAreAllThereWhenAskedFor() throws Exception {
@@ -224,7 +222,7 @@ class DeliveryTest extends DeliveryFixture {
         killProducers(-600, 0, 500);
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the kill at 61 moments.
     @Test
     void producersKilledAtAnyMomentLeaveALedgerThatCanBeReadOrNone() throws Exception {
         killProducers(
@@ -333,14 +331,13 @@ class DeliveryTest extends DeliveryFixture {
         assertFalse(over.err().contains("kept as"), "a ledger with its end is replaced: " + over.err());
     }
 
-    @Tag("soak")
     @Test
     @Order(16)
     void aCheckKilledWhileItReadsLeavesNothingBehind() throws Exception {
         killChecks(700, 1100);
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the kill at 30 moments.
     @Test
     void checksKilledAtAnyMomentLeaveNothingBehind() throws Exception {
         killChecks(IntStream.range(0, 30).map(i -> 100 + i * 50).toArray());

@@ -198,7 +198,6 @@ class DockerFaultsTest {
         comesBack(id);
     }
 
-    @Tag("soak") // FaultsTest has the same with processes
     @Test
     @Order(4)
     void aPausedNodeLeavesTheIsrAndComesBack() throws Exception {
@@ -236,14 +235,6 @@ class DockerFaultsTest {
         isUndoneOnCtrlC("disconnect");
     }
 
-    /** A soak test, because the test of an interrupted stop also covers starting a node again. */
-    @Test
-    @Tag("soak")
-    @Order(6)
-    void aKillForAWhileIsUndoneOnCtrlCToo() throws Exception {
-        isUndoneOnCtrlC("kill");
-    }
-
     private static void isUndoneOnCtrlC(String mode) throws Exception {
         int id = TestCluster.follower();
         String name = NodeSpec.name(id), state = "{{.State.Status}} {{gt (len .NetworkSettings.Networks) 0}}";
@@ -259,7 +250,6 @@ class DockerFaultsTest {
         TestCluster.awaitInSync();
     }
 
-    @Tag("soak")
     @Test
     @Order(7)
     void anInterruptedStopIsUndoneToo() throws Exception {
@@ -297,7 +287,6 @@ class DockerFaultsTest {
      * Files of an embedded cluster that was shut down do not select the embedded runtime; files of one with a broken
      * node do. Nodes that were paused or disconnected can be killed, and start again after both.
      */
-    @Tag("soak")
     @Test
     @Order(8)
     void ofTwoDeadClustersTheOneThatWasBrokenIsMeant() throws Exception {

@@ -14,8 +14,8 @@ import support.TestEngine;
 import toolkit.NotebookTest;
 
 /**
- * Runs the whole experiment on containers: by lab, by lab with hooks on a cluster that it did not start, and, as soak,
- * by hand after docs/notebook.md.
+ * Runs the whole experiment on containers: by lab, by lab with hooks on a cluster that it did not start, and by hand
+ * after docs/notebook.md.
  */
 @Tag("docker")
 @Order(99)
@@ -63,7 +63,6 @@ class DockerLabTest {
     }
 
     /** Uses the fault that only containers support, which also needs no node start. */
-    @Tag("soak")
     @Test
     @Order(4)
     void theLabOnContainersItStartedLeavesNothing() throws Exception {
@@ -77,8 +76,8 @@ class DockerLabTest {
                         "await in-sync"));
     }
 
+    @Tag("soak") // This repeats the classic lab of LabTest on a second runtime.
     @Test
-    @Tag("soak")
     @Order(5)
     void theClassicLabOnContainersItStartedLeavesNothing() throws Exception {
         leavesNothing(2);
@@ -98,7 +97,6 @@ class DockerLabTest {
         });
     }
 
-    @Tag("soak")
     @Test
     @Order(2)
     void theLabOnAClusterOfTheUsersIsDrivenByHooks() throws Exception {
@@ -125,7 +123,6 @@ class DockerLabTest {
         assertTrue(unsaid.err().contains("--kill-command and --start-command"), unsaid.err());
     }
 
-    @Tag("soak")
     @Test
     @Order(3)
     void containersThatWereUpAreLeftUpAndOtherTimeoutsAreRefused() throws Exception {
@@ -160,7 +157,6 @@ class DockerLabTest {
 
     /** The classic scenario also kills a broker there, since no producer notices the controllers. */
     @Test
-    @Tag("soak")
     @Order(7)
     void theClassicLabOnDedicatedControllersInContainers() throws Exception {
         TestEngine.requireEngine();
@@ -180,7 +176,7 @@ class DockerLabTest {
     }
 
     @Test
-    @Tag("soak")
+    @Tag("soak") // Repeats NotebookTest's commands on a second runtime.
     @Order(6)
     void everyCommandOfTheNotebookRunsOnContainers() throws Exception {
         TestEngine.requireEngine();

@@ -218,7 +218,6 @@ class FailoverMatrixTest {
     }
 
     /** On a cluster of its own: one that is up may have others' records. */
-    @Tag("soak")
     @Test
     @Order(4)
     void withoutAFlushAPowerCutOfAllNodesTakesWhatWasAcknowledged() throws Exception {
@@ -235,7 +234,6 @@ class FailoverMatrixTest {
     }
 
     /** The matrix starts nodes with links for it, and others for the rest. */
-    @Tag("soak")
     @Test
     @Order(4)
     void aLeaderIsCutOffWithoutDocker() throws Exception {
@@ -252,7 +250,6 @@ class FailoverMatrixTest {
     }
 
     /** The last node in sync loses records that another one has: only with ELR does that one lead. */
-    @Tag("soak")
     @Test
     @Order(4)
     void eligibleLeadersKeepWhatTheLastReplicaInSyncLoses() throws Exception {
@@ -291,7 +288,6 @@ class FailoverMatrixTest {
                 run.toString());
     }
 
-    @Tag("soak")
     @Test
     @Order(3)
     void aKilledMembersPartitionsAreProcessedByOthers() throws Exception {
@@ -331,7 +327,6 @@ class FailoverMatrixTest {
      * How long a paused leader acknowledges before it truncates is not controlled here: at a high rate at least one of
      * three pauses must lose records, and the matrix must find them.
      */
-    @Tag("soak")
     @Test
     @Order(4)
     void aLeaderThatWasPausedLosesWhatItAcknowledgesAfterwards() throws Exception {
@@ -359,7 +354,6 @@ class FailoverMatrixTest {
         assertTrue(table.contains("under pause-leader lost " + last.get("lost") + " acknowledged records"), table);
     }
 
-    @Tag("soak")
     @Test
     @Order(5)
     void ctrlCLeavesAWholeClusterAndWhatWasDone() throws Exception {
@@ -399,7 +393,6 @@ class FailoverMatrixTest {
      * Nodes that failover-matrix started are not restored before they end: with two of three killed, that would take
      * longer than the ten seconds that Ctrl-C allows.
      */
-    @Tag("soak")
     @Test
     @Order(6)
     void ctrlCEndsTheNodesOfItsOwn() throws Exception {

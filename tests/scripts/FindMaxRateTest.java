@@ -261,13 +261,18 @@ class FindMaxRateTest {
     }
 
     /** Noisy machines get an answer too, and a later run at that rate meets the objective. */
-    @Tag("soak")
+    @Tag("soak") // Repeats the search 800 times.
     @Test
     void anAnswerIsConfirmedByALaterRun() throws Exception {
         Random random = new Random(11);
         for (double noise : new double[] {0, 0.01, 0.05, 0.1, 0.4}) {
             for (boolean wanders : List.of(false, true)) assertConfirmed(noise, wanders, random);
         }
+    }
+
+    @Test
+    void anAnswerOnANoisyMachineIsConfirmedByALaterRun() throws Exception {
+        assertConfirmed(0.05, true, new Random(11));
     }
 
     private static void assertConfirmed(double noise, boolean wanders, Random random) throws Exception {

@@ -42,7 +42,6 @@ class KubernetesLoadTest {
     private static final int RECORDS_PER_POD = 20_000;
     private static final double MAX_START_SKEW_SECONDS = 0.02;
 
-    @Tag("soak")
     @Test
     void fourPodsStartTogetherAndProduceCombinedResult(@TempDir Path directory) throws Exception {
         TestRun.needs("cluster");

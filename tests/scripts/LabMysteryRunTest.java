@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +26,6 @@ import support.TestCluster;
 /** Solves each kind of mystery on a real cluster, using only the commands that are available to a student. */
 @Order(91)
 @Tag("lab")
-@Tag("soak")
 class LabMysteryRunTest {
     private final Path dataDir = TestCluster.HOME.resolve("mystery");
     private final StringWriter labOutput = new StringWriter();
@@ -36,10 +36,15 @@ class LabMysteryRunTest {
     /** The solver runs on another thread, so its failure is stored here for the test to report. */
     private volatile Throwable solverFailure;
 
+    @Test
+    void deadControllerCanBeFoundWithStudentCommands() throws Exception {
+        assertSolvable("24", "The active controller died", Cli.OK);
+    }
+
+    @Tag("soak") // Repeats the previous test for the other kinds of mystery.
     @ParameterizedTest
     @CsvSource({
         "8, A node died that was not, 0",
-        "24, The active controller died, 0",
         "13, A node froze, 0",
         "11, Two nodes died, 0",
         "20, A node was cut off, 0",
@@ -48,6 +53,10 @@ class LabMysteryRunTest {
         "23, The network between two nodes, 0"
     })
     void mysteryCanBeSolvedWithStudentCommands(String seed, String solution, int expectedExitCode) throws Exception {
+        assertSolvable(seed, solution, expectedExitCode);
+    }
+
+    private void assertSolvable(String seed, String solution, int expectedExitCode) throws Exception {
         TestCluster.down();
         Lab lab = new Lab();
         lab.answers = new SolverInput();

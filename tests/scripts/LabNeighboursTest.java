@@ -22,7 +22,7 @@ import support.TestCluster;
  * Runs lab after lab in one home, some of them ended by Ctrl-C or SIGKILL at a random moment, beside what belongs to
  * others: a cluster, a process that looks like a node but sees other files, and a folder in the home.
  */
-@Tag("soak")
+@Tag("soak") // Runs twenty labs in a row.
 @Tag("lab")
 class LabNeighboursTest {
     private static final Set<Integer> CTRL_C = Set.of(3, 7, 12, 16);

@@ -150,7 +150,6 @@ class LabProgramTest {
         assertFalse(isRunning(uniqueArgs));
     }
 
-    @Tag("soak")
     @Test
     void isolatedLeaderLosesRecordsWithAcks1() throws Exception {
         TestCluster.down(); // The lab must start its own cluster, with links that it can cut.
@@ -183,7 +182,6 @@ class LabProgramTest {
     }
 
     /** The built-in producer is idempotent, so the broker stores a retried batch only once. */
-    @Tag("soak")
     @Test
     void droppedProduceResponsesCauseNoDuplicates() throws Exception {
         TestCluster.healthy();
@@ -201,13 +199,14 @@ class LabProgramTest {
                 List.of("pass", 0), List.of(verdict().get("verdict"), verdict().get("duplicates")));
     }
 
-    @Tag("soak")
     @Test
     void isolatedLeaderLosesNoRecordsWithAcksAll() throws Exception {
         TestCluster.down();
         String[] args = labArgs(producerCommand("--rate 100"), "--scenario", "isolated-leader");
 
-        TestCluster.run(Lab::run, args).exits(Cli.OK);
+        TestCluster.Run run = TestCluster.run(Lab::run, args).exits(Cli.OK);
+
+        assertTrue(run.out().contains("   Links whole again at "), run.out());
 
         assertEquals(
                 List.of("pass", "all", 0),
@@ -217,7 +216,6 @@ class LabProgramTest {
                         verdict().get("lost")));
     }
 
-    @Tag("soak")
     @Test
     void checksUserGroupCommitsAgainstDeliveredRecords() throws Exception {
         TestCluster.healthy();
@@ -236,7 +234,6 @@ class LabProgramTest {
     }
 
     /** The consumers receive every record that they commit, so only their output reveals the unprocessed records. */
-    @Tag("soak")
     @Test
     void detectsCommittedRecordsNotReportedAsProcessed() throws Exception {
         TestCluster.healthy();
@@ -254,7 +251,7 @@ class LabProgramTest {
     }
 
     /** A client may run until the lab stops it, or may give up earlier. No acknowledged record may be lost. */
-    @Tag("soak")
+    @Tag("soak") // Repeats the same lab with four clients.
     @ParameterizedTest
     @ValueSource(strings = {"kcat", "kafka-python", "confluent", "kafkajs"})
     void thirdPartyClientsLoseNoRecordsInClassicScenario(String client) throws Exception {
@@ -272,7 +269,6 @@ class LabProgramTest {
     }
 
     /** A client that gives up loses no acknowledged records, but its exit counts as an impact of the fault. */
-    @Tag("soak")
     @Test
     void failsRunIfProgramExitsEarly() throws Exception {
         TestCluster.healthy();
@@ -289,7 +285,6 @@ class LabProgramTest {
         assertEquals(TIMEOUT_EXIT_CODE, ((Map<?, ?>) verdict().get("program")).get("exitCode"));
     }
 
-    @Tag("soak")
     @ParameterizedTest
     @ValueSource(strings = {"echo I am done; exit 3", "sleep 999999993"})
     void reportsProgramThatWritesNoRecords(String command) throws Exception {
@@ -301,7 +296,6 @@ class LabProgramTest {
         assertFalse(isRunning("sleep 999999993"));
     }
 
-    @Tag("soak")
     @Test
     void ctrlCStopsUserProgram() throws Exception {
         TestCluster.healthy();
@@ -317,7 +311,6 @@ class LabProgramTest {
         assertFalse(isRunning(uniqueArgs));
     }
 
-    @Tag("soak")
     @Test
     void failoverMatrixMeasuresUserProducerAfterLeaderKill() throws Exception {
         TestCluster.healthy();

@@ -66,6 +66,7 @@ public class LabTest {
         assertLoad((Map<?, ?>) verdict.get("load"), verdictLine);
         assertNotebook(run, verdictLine);
         assertEvents(verdict);
+        latestSeen(); // Fails unless the events show every election and ISR change in the survivor's log.
         List<Outage> outages =
                 OutageAnalysis.of(out.resolve("events.jsonl").toFile()).outages();
         assertOutages(outages);
@@ -262,7 +263,7 @@ public class LabTest {
     }
 
     /** A group works beside the producer: no run may report what did not happen. KRAFT_LAB_SOAK_RUNS: how many. */
-    @Tag("soak")
+    @Tag("soak") // Repeats the lab 100 times by default.
     @Test
     @Order(3)
     @Timeout(value = 5, unit = TimeUnit.HOURS)
@@ -279,7 +280,7 @@ public class LabTest {
     }
 
     /** What a survivor logged, as the notebook tells it, beside what was seen from outside every 250 ms. */
-    @Tag("soak")
+    @Tag("soak") // Repeats the classic lab up to three times to measure the delay.
     @Test
     @Order(4)
     void theSurvivorsLogAgreesWithTheStream() throws Exception {
@@ -342,7 +343,6 @@ public class LabTest {
                 .orElseThrow(() -> new AssertionError("nothing in the stream shows: " + line));
     }
 
-    @Tag("soak")
     @Test
     @Order(2)
     void ctrlCInTheMiddleLeavesNoProcessAndANotebook() throws Exception {
@@ -380,7 +380,6 @@ public class LabTest {
         nothingIsLeft();
     }
 
-    @Tag("soak")
     @Test
     @Order(5)
     void aSecondCtrlCEndsAtOnceAndSaysWhatIsLeft() throws Exception {

@@ -21,6 +21,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -52,6 +53,12 @@ class LinksTest {
         assertEquals(
                 Cli.OK,
                 TestCluster.run(CreateTopic::run, TOPIC, "--partitions", "1").code());
+    }
+
+    /** The previous test may have healed a link only a moment ago. */
+    @BeforeEach
+    void awaitFullIsrs() throws Exception {
+        TestCluster.awaitInSync();
     }
 
     @AfterAll
@@ -112,7 +119,6 @@ class LinksTest {
     }
 
     /** Killing the forwarder closes all connections, so the nodes have to reconnect. */
-    @Tag("soak")
     @Test
     void restartsTheForwarderAfterItIsKilled() throws Exception {
         long supervisorPid = Long.parseLong(
@@ -135,7 +141,6 @@ class LinksTest {
         assertEquals(Cli.OK, TestCluster.run(CreateTopic::run, "after-the-kill").code());
     }
 
-    @Tag("soak")
     @Test
     void disconnectedNodeKeepsRunningAndCanBeRestored() throws Exception {
         String[] nodeArgs = {"2", "--data-dir", dataDir.toString()};
@@ -173,7 +178,6 @@ class LinksTest {
      * Brokers forward DescribeQuorum requests to the isolated controller and wait 30 seconds for it. On a busy machine,
      * the response may arrive too late.
      */
-    @Tag("soak")
     @Test
     void isolatedControllerIsNotReportedAsALostQuorum() throws Exception {
         TestCluster.await(
@@ -201,10 +205,9 @@ class LinksTest {
     }
 
     /** The only connection of watch-isr goes to the isolated node, which keeps serving stale metadata. */
-    @Tag("soak")
     @Test
     void watchIsrSeesTheIsrShrinkWhenItsBootstrapNodeIsIsolated() throws Exception {
-        Cli.Common common = Connection.of("cluster", TestCluster.quiet(), events::add, List.of());
+        Cli.Common common = Connection.of("cluster", TestCluster.quiet(), event -> {}, List.of());
         ClusterLinks links = new ClusterLinks(dataDir);
         WatchIsr watch = new WatchIsr();
         watch.common.configure(
@@ -223,7 +226,6 @@ class LinksTest {
                     Duration.ofMinutes(1));
         } finally {
             links.change(rules -> rules.heal(rules.faultedLinks()), common);
-            events.clear();
         }
         TestCluster.await("a full ISR", () -> isr().size() == 3);
     }
@@ -232,7 +234,6 @@ class LinksTest {
         links.change(rules -> rules.cut(LinkFaultInjector.between(2, List.of(1, 3))), common);
     }
 
-    @Tag("soak")
     @Test
     void ctrlCHealsCutLinks() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("cut.txt"), "cut 1-2\ncut 2->3\nwait 60s\n");
@@ -244,25 +245,5 @@ class LinksTest {
 
         assertEquals(Cli.INTERRUPTED, child.interrupt(), child.text());
         assertFalse(status().contains("cut"), status());
-    }
-
-    @Tag("soak")
-    @Test
-    void isolatedLeaderIsReplacedAndRejoins() throws Exception {
-        Path out = TestCluster.HOME.resolve("isolated");
-
-        TestCluster.Run run = TestCluster.run(
-                Lab::run,
-                "--scenario",
-                "isolated-leader",
-                "--records",
-                "1000",
-                "--out",
-                "" + out,
-                "--data-dir",
-                "" + dataDir);
-
-        assertEquals(Cli.OK, run.code(), run.toString());
-        assertTrue(run.out().contains("   Links whole again at "), run.out());
     }
 }

@@ -225,7 +225,6 @@ class PerfDropInTest {
      * buffer.memory. The records that the blocked send() held up are late; Apache's tool times them only from when it
      * could send them.
      */
-    @Tag("soak") // PerfBrokerTest has the pause, against the broker's clock
     @Test
     void throughAPausedBrokerApachesMeanIsOffByThreeAndPerfsIsRight() throws Exception {
         int paused = TestCluster.follower(), n = 12_000;

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
@@ -195,6 +196,10 @@ class ProbeTest {
     /** Gives a healthy cluster the topic, and what a probe leaves. */
     static void probeAll() throws Exception {
         TestCluster.healthy();
+        // coordinatedBy needs every broker to coordinate some groups, even if an earlier test restarted it.
+        try (Admin admin = TestCluster.admin()) {
+            admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
+        }
         TestCluster.createTopic(TOPIC, "--partitions", "3", "--if-not-exists");
         // What --all leaves, as its description says: the transactional id, and the internal topics, which the
         // comparison from here on has.
@@ -233,7 +238,6 @@ class ProbeTest {
         }
     }
 
-    @Tag("soak") // CI has partitions without a leader, and a lost quorum
     @Test
     @Order(2)
     void withOneNodeKilledTheOthersDoIt() throws Exception {

@@ -192,7 +192,6 @@ class SecurityTest {
 
     /** The last one, since it replaces the cluster. */
     @Order(Integer.MAX_VALUE)
-    @Tag("soak")
     @Test
     void anExpiredCertificateIsNamed() {
         assertEquals(0, cluster(data, "down").code());

@@ -92,7 +92,6 @@ class SigkillTest {
             FIRST_KILL = "\"type\":\"fault\"",
             NO_QUORUM = "\"phase\":\"Two of three\",\"state\":\"end\"";
 
-    @Tag("soak")
     @Test
     void labsThatAreKilledLeaveAClusterForTheNextOne() throws Exception {
         killLabs(BOOTING, FIRST_KILL, NO_QUORUM);
@@ -181,7 +180,6 @@ class SigkillTest {
     }
 
     /** A paused node is the worst it can leave behind: only the next command would ever resume it. */
-    @Tag("soak")
     @Test
     @Order(2)
     void aMatrixThatIsKilledIsResumed() throws Exception {
@@ -241,14 +239,13 @@ class SigkillTest {
         return Files.readString(Path.of("/proc/" + pid + "/stat")).matches("(?s).*\\) [Tt] .*");
     }
 
-    @Tag("soak")
     @Test
     @Order(3)
     void aFaultForAWhileWhoseCommandIsKilledIsUndoneByStartNode() throws Exception {
         killFaultsForAWhile("pause");
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the previous test for each fault mode.
     @Test
     void faultsOfEachModeWhoseCommandIsKilledAreUndoneByStartNode() throws Exception {
         killFaultsForAWhile("kill", "pause", "stop");
@@ -268,14 +265,13 @@ class SigkillTest {
         TestCluster.awaitInSync();
     }
 
-    @Tag("soak")
     @Test
     @Order(4)
     void whoOnlyLooksOrLoadsLeavesNothing() throws Exception {
         killOnlookers(400);
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the previous test at seven moments.
     @Test
     void whoOnlyLooksOrLoadsLeavesNothingAtAnyMoment() throws Exception {
         killOnlookers(0, 100, 200, 400, 800, 1600, 3200);
@@ -339,7 +335,6 @@ class SigkillTest {
         TestCluster.run(PerfTest::run, (load + Cli.Common.LAB_NODES).split(" ")).exits(0);
     }
 
-    @Tag("soak")
     @Test
     @Order(5)
     void aTopicWhoseMakerIsKilledIsThereWholeOrNot() throws Exception {

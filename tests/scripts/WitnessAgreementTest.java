@@ -35,17 +35,26 @@ class WitnessAgreementTest {
     @TempDir
     Path directory;
 
-    @Tag("soak")
+    @Test
+    void bothLedgersAgreeWithAndWithoutALeaderKill() throws Exception {
+        compareLedgers(2, 2);
+    }
+
+    @Tag("soak") // Repeats the comparison 50 times.
     @Test
     void bothLedgersListTheSameAcknowledgedRecords() throws Exception {
+        compareLedgers(RUNS, RUNS_PER_LEADER_KILL);
+    }
+
+    private void compareLedgers(int runs, int runsPerLeaderKill) throws Exception {
         TestCluster.healthy();
-        TestCluster.createTopic(TOPIC, "--partitions", "3");
+        TestCluster.createTopic(TOPIC, "--partitions", "3", "--if-not-exists");
 
         int totalRecords = 0;
-        for (int run = 0; run < RUNS; run++) {
+        for (int run = 0; run < runs; run++) {
             Path producerLedger = directory.resolve("own-" + run);
             Path witnessLedger = directory.resolve("seen-" + run);
-            boolean killsLeader = run % RUNS_PER_LEADER_KILL == RUNS_PER_LEADER_KILL - 1;
+            boolean killsLeader = run % runsPerLeaderKill == runsPerLeaderKill - 1;
 
             produce(producerLedger, witnessLedger, killsLeader);
 
@@ -57,7 +66,7 @@ class WitnessAgreementTest {
             }
         }
 
-        assertEquals(RUNS * RECORDS_PER_RUN, totalRecords);
+        assertEquals(runs * RECORDS_PER_RUN, totalRecords);
     }
 
     private static void produce(Path producerLedger, Path witnessLedger, boolean killsLeader) throws Exception {

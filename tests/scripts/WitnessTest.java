@@ -156,7 +156,6 @@ class WitnessTest {
         assertNotEquals(0, countJavaProducerDuplicates(false));
     }
 
-    @Tag("soak")
     @Test
     void idempotentJavaProducerWritesNoDuplicates() throws Exception {
         assertEquals(0, countJavaProducerDuplicates(true));
@@ -211,7 +210,6 @@ class WitnessTest {
      * Briefly paused followers stay in the ISR. If the leader dies during the pause, exactly the records that it
      * acknowledged without replicating them are lost.
      */
-    @Tag("soak")
     @ParameterizedTest
     @ValueSource(strings = {"1", "all"})
     void unreplicatedRecordsAreLostOnlyWithAcks1(String acks) throws Exception {

@@ -140,7 +140,7 @@ class WitnessedConsumersTest {
         assertEquals(100, ((Map<?, ?>) examples.get(0)).get("offset"));
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the check of kcat and kafka-python with a client from npm.
     @Test
     void checksAnUnmodifiedKafkaJsConsumer() throws Exception {
         TestCluster.createTopic("of-kafkajs", "--partitions", "3");

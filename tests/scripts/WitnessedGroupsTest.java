@@ -39,7 +39,6 @@ import support.TestCluster;
 /** Tests that the witness proxy finds skipped records, and reports no false positives, when a group is disrupted. */
 @Order(63)
 @Tag("records")
-@Tag("soak")
 class WitnessedGroupsTest {
     @TempDir
     static Path directory;

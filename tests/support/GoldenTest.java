@@ -40,13 +40,12 @@ class GoldenTest {
     }
 
     @Tag("lab")
-    @Tag("soak")
     @Test
     void aLabThatCutsThePower() throws Exception {
         TestCluster.down();
         Path out = TestCluster.HOME.resolve("power-cut-one");
         String lab = "--scenario power-cut-one --timeouts fast --records 2000 --rate 50 --out " + out + " --data-dir "
-                + TestCluster.HOME.resolve("lab");
+                + TestCluster.HOME.resolve("power-cut-one-data");
         TestCluster.Run run = TestCluster.run(Lab::run, lab.split(" ")).exits(0);
         Golden.compare("lab-power-cut-one", run.code(), out);
     }

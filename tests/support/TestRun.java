@@ -1,24 +1,16 @@
 package support;
 
-import org.opentest4j.TestAbortedException;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
-/** What was asked for when the tests were started, and what came of them. */
+/** Keeps tests that need a cluster, Docker or a browser out of the unit tests. */
 public class TestRun {
-    /** Whether tests that need a cluster, Docker or a browser are left out. */
-    public static boolean fast;
-
-    public static final String LEFT_OUT = "With --fast there is no ";
+    /** Whether this JVM runs only unit tests. */
+    static volatile boolean areUnitTests;
 
     private TestRun() {}
 
-    /** Aborts a test that needs one of them. */
+    /** Fails a test that needs one of those things but lacks the tag that says so. */
     public static void needs(String what) {
-        if (fast) throw new TestAbortedException(LEFT_OUT + what + ".");
-    }
-
-    public static class Counts {
-        public int passed;
-        public int failed;
-        public int skipped;
+        assertFalse(areUnitTests, "A test that uses a " + what + " needs a tag from TestTier.Tags.");
     }
 }

@@ -17,6 +17,7 @@ import support.Repository;
 import support.TestCluster;
 
 /** Proves that each step script is one file that needs no other, and that composed scripts list all their sources. */
+@Tag("slow")
 @Tag("processes")
 class AloneTest {
     /** Class paths that JBang resolved, by {@code //DEPS} lines, because many scripts have the same dependencies. */
@@ -67,13 +68,12 @@ class AloneTest {
     }
 
     /** Runs {@code jbang outages@HOST} without a clone: sources, nested sources and resources come over HTTP. */
-    @Tag("slow")
     @Test
     void jbangBuildsFromACatalogFarAway(@TempDir Path folder) throws Exception {
         buildFromFarAway(folder, List.of("outages"));
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the previous test for every composed script.
     @Test
     void jbangBuildsEachComposedAliasFromACatalogFarAway(@TempDir Path folder) throws Exception {
         Set<Path> composed = Set.copyOf(composed());

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import support.Repository;
 import support.TestCluster;
 
-/** Runs each Jupyter notebook in a new kernel with a small load, and checks that translations share their code. */
+/** Runs the English notebooks in a new kernel with a small load, and checks that translations share their code. */
 @Order(96)
 @Tag("shell")
 class JupyterTest {
@@ -54,11 +54,10 @@ class JupyterTest {
         return Assumptions.abort("Jupyter is not installed: install python3-nbconvert and python3-ipykernel.");
     }
 
-    @Tag("soak")
-    @ParameterizedTest
-    @ValueSource(strings = {ENGLISH, RUSSIAN})
-    void runsEveryCell(String name) throws Exception {
-        String executed = execute(name, withSmallLoad(Files.readString(Repository.ROOT.resolve(name))));
+    /** The Russian notebook has the same code, as {@link #bothLanguagesHaveTheSameCode} checks. */
+    @Test
+    void runsEveryCell() throws Exception {
+        String executed = execute(ENGLISH, withSmallLoad(Files.readString(Repository.ROOT.resolve(ENGLISH))));
 
         for (String expected : List.of("in-sync replicas 48 of 48", "exit code 11", "PASS: ", "image/svg+xml")) {
             assertTrue(executed.contains(expected), expected + " expected in " + executed);
@@ -69,7 +68,6 @@ class JupyterTest {
     }
 
     /** Seed 8 kills a node other than the active controller. The test answers only one of the questions. */
-    @Tag("soak")
     @Test
     void mysteryNotebookAcceptsAnswersInCells() throws Exception {
         String text = Files.readString(Repository.ROOT.resolve(MYSTERY))

@@ -7,10 +7,12 @@ import java.util.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.Test;
 import support.Repository;
-import support.TestLane;
-import support.TestRun;
+import support.TestExecution;
+import support.TestOptions;
+import support.TestScheduler;
+import support.TestTier;
 
-/** Checks the test runner: tests that need a cluster get lanes, and a lane's counts arrive. */
+/** Checks the test runner: every test runs in exactly one lane, and in one of the tiers that CI runs. */
 class LaneTest {
     @Test
     void aClassOnTheEmbeddedClusterSaysWhichLaneItIsIn() throws Exception {
@@ -25,7 +27,7 @@ class LaneTest {
                 boolean onDocker = file.getFileName().toString().contains("Docker") || text.contains("TestEngine.up(");
                 if (onTheCluster
                         && !onDocker
-                        && TestLane.ON_A_CLUSTER.stream().noneMatch(tag -> text.contains("@Tag(\"" + tag + "\")")))
+                        && TestTier.Tags.CLUSTER.stream().noneMatch(tag -> text.contains("@Tag(\"" + tag + "\")")))
                     untagged.add(file.getFileName().toString());
             }
         }
@@ -34,19 +36,36 @@ class LaneTest {
                 untagged,
                 "they use TestCluster and hold up the tests on Docker, which need its ports: give the class, or each"
                         + " such test, one of the tags "
-                        + TestLane.ON_A_CLUSTER);
+                        + TestTier.Tags.CLUSTER);
     }
 
     @Test
-    void whatALaneTellsIsAddedUp() {
-        TestRun.Counts counts = new TestRun.Counts();
-        counts.passed = 3;
-        Map<String, Double> seconds = new TreeMap<>(Map.of("A", 1.0));
-        assertTrue(TestLane.add(List.of("= seconds 2.5 A", "= seconds 0.5 B", "= counts 10 1 2"), counts, seconds));
-        assertEquals(List.of(13, 1, 2), List.of(counts.passed, counts.failed, counts.skipped));
-        assertEquals(Map.of("A", 3.5, "B", 0.5), seconds);
-        assertFalse(
-                TestLane.add(List.of("= seconds 2.5 A"), counts, seconds),
-                "a lane that ended without its counts has failed");
+    void everyTestRunsInExactlyOneLane() {
+        for (String tier : List.of("--all", "--soak")) {
+            TestOptions options = TestOptions.parse(List.of(tier));
+            List<String> inLanes = new ArrayList<>();
+            for (String lane : TestScheduler.LANES) {
+                inLanes.addAll(TestExecution.findMethods(options.inLane(lane, List.of())));
+            }
+
+            TestExecution.findMethods(options)
+                    .forEach(method -> assertTrue(inLanes.remove(method), "no lane runs " + method));
+            assertEquals(List.of(), inLanes, "methods that run in several lanes");
+        }
+    }
+
+    @Test
+    void theTwoTiersOfCiTogetherRunEveryTestOnce() {
+        List<String> both = new ArrayList<>(methods());
+        both.addAll(methods("--rest"));
+
+        assertEquals(
+                methods("--all").stream().sorted().toList(),
+                both.stream().sorted().toList());
+        assertTrue(methods().containsAll(methods("--fast")));
+    }
+
+    private static Set<String> methods(String... args) {
+        return TestExecution.findMethods(TestOptions.parse(List.of(args)));
     }
 }

@@ -234,7 +234,6 @@ class LauncherCacheTest extends LauncherFixture {
         return new String[] {link.toString(), "needs"};
     }
 
-    @Tag("soak")
     @Test
     void aFullDiskOfJBangsIsNamedAndWorksOnceThereIsRoom() throws Exception {
         scriptWithADependency();
@@ -256,7 +255,6 @@ class LauncherCacheTest extends LauncherFixture {
 
     // ---- Half-written files ----
 
-    @Tag("soak")
     @Test
     void jbangsListOfDependenciesMayBeCutOff() throws Exception {
         String[] needs = scriptWithADependency();

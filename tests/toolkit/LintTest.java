@@ -12,6 +12,7 @@ import support.Terminal;
 import support.TestCluster;
 
 /** Runs linters, which find nothing: a suppression says its reason beside it. */
+@Tag("slow")
 @Tag("processes")
 class LintTest {
     @Test

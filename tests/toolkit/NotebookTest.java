@@ -23,7 +23,6 @@ public class NotebookTest {
     private static final List<String> PRINTED =
             List.of("Up in ", "48 of 48", "exit code 11", "PASS: ", "Down: 3 nodes ended");
 
-    @Tag("soak")
     @Test
     void everyCommandOfTheNotebookRuns(@TempDir Path folder) throws Exception {
         TestCluster.down();
@@ -31,7 +30,7 @@ public class NotebookTest {
     }
 
     /** They begin at the same moment, with no other settings than their homes. */
-    @Tag("soak")
+    @Tag("soak") // Runs three copies of the previous test at once.
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void threeStudentsDoItOnOneMachine(@TempDir Path folder) throws Exception {

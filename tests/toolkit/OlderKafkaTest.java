@@ -27,7 +27,7 @@ import support.TestCluster;
  * docs/your-cluster.md. The brokers have to be in the cache already, since a lane cannot fetch them: 'cluster up
  * --kafka 3.7.2' brings them there. OLDER_KAFKA=3.7.2 in the environment leaves out the other versions.
  */
-@Tag("soak")
+@Tag("soak") // Repeats every script on four older Kafka setups.
 @Tag("shapes")
 class OlderKafkaTest {
     private static final Path PAGE = Repository.ROOT.resolve("docs/your-cluster.md");

@@ -53,7 +53,6 @@ class PipelineTest {
         return new TestCluster.Run(process.exitValue(), Files.readString(out), Files.readString(err));
     }
 
-    @Tag("soak")
     @Test
     @Order(1)
     void killNodeTakesWhatFindControllerPrints() throws Exception {
@@ -78,7 +77,6 @@ class PipelineTest {
         assertEquals("24 of 24\n", run.out(), run.toString());
     }
 
-    @Tag("soak")
     @Test
     @Order(3)
     void theProducerEndsWhenItsReaderDoes() throws Exception {

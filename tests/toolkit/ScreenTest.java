@@ -240,7 +240,6 @@ public class ScreenTest {
     }
 
     @Tag("screen")
-    @Tag("soak")
     @Test
     void theMatrixHasABarAndCtrlCEndsIt() throws Exception {
         TestCluster.healthy();
@@ -329,7 +328,6 @@ public class ScreenTest {
      * Uses Russian, which is wider than English. A folder takes the page's name, so only the page cannot be written.
      */
     @Tag("screen")
-    @Tag("soak")
     @Test
     void theLabShowsWhatGoesOnInRussianAndLeavesItsTextInOrder() throws Exception {
         TestCluster.down();
@@ -391,12 +389,15 @@ public class ScreenTest {
      * Sends stderr to a file and stdout into a pipe, although there is a terminal. The matrix has a test of its own.
      * AliasTest asks the same of every script without a terminal.
      */
-    @Tag("soak")
     @Tag("screen")
     @Test
     void pipedOutputHasNoControlCharacter() throws Exception {
         TestCluster.healthy();
         TestCluster.createTopic("screen_a", "--if-not-exists");
+        // check-topic needs its own topic, because earlier labs lose records of critical_data on purpose.
+        TestCluster.createTopic("piped", "--if-not-exists");
+        TestCluster.run(ResilientProducer::run, "--topic", "piped", "--count", "100", "--rate", "1000")
+                .exits(0);
         Path home = TestCluster.HOME,
                 out = home.resolve("piped.out"),
                 err = home.resolve("piped.err"),
@@ -428,7 +429,7 @@ public class ScreenTest {
                 "100"
             },
             {CheckDelivery.class, run.resolve("ledger.jsonl").toString()},
-            {CheckTopic.class, "--topic", "critical_data"},
+            {CheckTopic.class, "--topic", "piped"},
             {WatchIsr.class, "--until", "in-sync"}
         };
         for (Object[] script : scripts) {

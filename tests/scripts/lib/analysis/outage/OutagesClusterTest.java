@@ -145,14 +145,13 @@ class OutagesClusterTest {
     }
 
     /** A machine that stalls may see one of the elections late. */
-    @Tag("soak")
     @Test
-    @Order(1)
+    @Order(2)
     void killsOfTheController() throws Exception {
         killTheController(2, 3);
     }
 
-    @Tag("soak")
+    @Tag("soak") // Repeats the kill up to 15 times.
     @Test
     void manyKillsOfTheController() throws Exception {
         killTheController(14, 15);
@@ -257,9 +256,8 @@ class OutagesClusterTest {
     }
 
     /** One sample proves nothing on a machine that stalls; one of three has to be in time. */
-    @Tag("soak")
     @Test
-    @Order(2)
+    @Order(3)
     void aPausedController() throws Exception {
         List<Double> late = new ArrayList<>();
         while (late.size() < 3 && late.stream().noneMatch(ms -> Math.abs(ms) < 500))
@@ -307,7 +305,7 @@ class OutagesClusterTest {
     }
 
     @Test
-    @Order(3)
+    @Order(1) // Runs before the kills, which can leave a follower without any partition to lead.
     void aBrokerStopped() throws Exception {
         int node = TestCluster.follower();
         node("" + node, "--mode", "stop");
@@ -326,7 +324,6 @@ class OutagesClusterTest {
      * Compares when the group could commit again with what its client logs. One sample proves nothing on a machine that
      * stalls; one of three has to be in time.
      */
-    @Tag("soak")
     @Test
     @Order(4)
     void aGroupsCoordinator() throws Exception {
@@ -360,8 +357,26 @@ class OutagesClusterTest {
         producer.stop();
         producing.get(60, TimeUnit.SECONDS);
         assertEquals(130, member.interrupt(), member.text());
+        deleteGroup(group);
         System.err.println("The group committed again, after its client's log: " + late + " ms");
         assertTrue(late.stream().anyMatch(OutagesClusterTest::isInTime), late.toString());
+    }
+
+    /** ProbeTest and QuorumLossTest share this cluster, and expect it to have no groups. */
+    private static void deleteGroup(String group) throws Exception {
+        try (var admin = TestCluster.admin()) {
+            TestCluster.await("the deletion of group " + group, () -> {
+                // The request fails while the group still has a member.
+                admin.deleteConsumerGroups(List.of(group))
+                        .all()
+                        .toCompletionStage()
+                        .exceptionally(e -> null)
+                        .toCompletableFuture()
+                        .get();
+                return admin.listGroups().all().get().stream()
+                        .noneMatch(listing -> listing.groupId().equals(group));
+            });
+        }
     }
 
     /** Has the client of a child process log its commits. */

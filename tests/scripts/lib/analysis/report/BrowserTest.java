@@ -23,6 +23,7 @@ import support.TestCluster;
  * Opens the report from disk in a real browser: each panel shows its data, all share one zoom and one cursor, tooltips
  * show what events.jsonl has, text is never markup, and the page fits every width.
  */
+@Tag("browser")
 class BrowserTest {
     private static final String EVIL = "<img src=x"
             + " onerror=\"document.body.dataset.evil=1\"></script><script>document.body.dataset.evil=2</script>";
@@ -454,7 +455,7 @@ class BrowserTest {
         return Pattern.compile("/Type /Page\\b").matcher(text).results().count();
     }
 
-    @Tag("soak") // ReportSizeTest has the size of such a page
+    @Tag("soak") // The input has 864,000 events.
     @Test
     void aDayAndMillionsOpenAtOnce() throws Exception {
         Path big = folder.resolve("big.jsonl");

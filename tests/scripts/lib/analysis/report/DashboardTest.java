@@ -357,7 +357,6 @@ public class DashboardTest {
     }
 
     @Tag("screen")
-    @Tag("soak")
     @Test
     void thePageFollowsAClusterThatLosesItsQuorum() throws Exception {
         Browser.required();

@@ -11,7 +11,7 @@ import support.Browser;
 import support.TestCluster;
 
 /** Tests the page on a cluster with 10,000 partitions; bench scale has the command lines. */
-@Tag("soak")
+@Tag("soak") // The cluster has 10,000 partitions.
 @Tag("shapes")
 class PageScaleTest {
     private static final int TOPICS = 5;

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import support.Browser;
@@ -24,6 +25,7 @@ import support.TestCluster;
 
 /** Checks in a browser that the report has the right headline and language in each state of a run. */
 @Order(56)
+@Tag("browser")
 class PageStatesTest {
     private static final int DESKTOP_WIDTH_PX = 1440;
     private static final int PHONE_WIDTH_PX = 390;

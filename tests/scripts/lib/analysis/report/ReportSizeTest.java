@@ -14,7 +14,7 @@ class ReportSizeTest {
     Path folder;
 
     /** The acknowledgements come from a generator, so no file of their size is needed. */
-    @Tag("soak") // a day of changes has the same bound
+    @Tag("soak") // The input has two million events.
     @Test
     void millionsOfEventsAreSummedUpInBoundedMemory() throws Exception {
         long acks = Long.getLong("kraft-lab.acks", 2_000_000); // ten million give the same in five times the time

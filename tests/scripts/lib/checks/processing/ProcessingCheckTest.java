@@ -410,7 +410,7 @@ public class ProcessingCheckTest {
 
     // ---- Memory ----
 
-    @Tag("soak") // ScaleTest has ten million for the other check
+    @Tag("soak") // The input has a million records.
     @Test
     void aMillionRecordsThatWereNotedOneByOneTake64Megabytes() throws Exception {
         Process child = new ProcessBuilder(

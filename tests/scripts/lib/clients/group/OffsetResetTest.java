@@ -153,7 +153,6 @@ class OffsetResetTest {
         }
     }
 
-    @Tag("soak") // This test is slow because it waits for two share groups.
     @Test
     void replacesShareGroupUnlessItReadsOtherTopics() throws Exception {
         consumeAsShareGroup(topic);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sends memory-intensive traffic to a witness process with a small heap. The process exits if it runs out of memory.
  */
-@Tag("soak")
+@Tag("slow")
 @Timeout(180)
 class WitnessMemoryTest {
     /** The client counts as blocked if it can't write for this long. */
@@ -50,6 +50,7 @@ class WitnessMemoryTest {
         }
     }
 
+    @Tag("soak") // The requests are very large.
     @Test
     void handlesRequestsOf90Megabytes() throws Exception {
         try (WireClient client = new WireClient("large", port)) {
@@ -61,6 +62,7 @@ class WitnessMemoryTest {
         }
     }
 
+    @Tag("soak") // The input has two million records.
     @Test
     void handlesTwoMillionUnacknowledgedRecords() throws Exception {
         try (WireClient client = new WireClient("unheard", port)) {

@@ -129,7 +129,7 @@ public class HomeTest {
     }
 
     /** What is refused then is also said, with what to do about it. */
-    @Tag("soak")
+    @Tag("slow")
     @Test
     void noEmptyFileLocksTheFolderUp() throws Exception {
         String all = "cluster.json kafka02/.kraft-lab kafka02/node.json kafka02/server.properties"

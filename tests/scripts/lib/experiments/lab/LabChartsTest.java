@@ -202,6 +202,7 @@ public class LabChartsTest {
                 charts(new PlantedRun().phase(0, "Boot three nodes", "start").lines(), EN));
     }
 
+    @Tag("browser")
     @Test
     void whatComesFromNamesEndsNothing() throws Exception {
         String evil = "x\"]; %%{init}%% :#\n```\n<b>`&quot;\u202e{}[]|end";
@@ -220,6 +221,7 @@ public class LabChartsTest {
         drawn(charts);
     }
 
+    @Tag("browser")
     @Test
     void mermaidDrawsThem() throws Exception {
         List<List<String>> all = new ArrayList<>();

@@ -59,8 +59,6 @@ class LabConsumersTest {
         background.shutdownNow();
     }
 
-    /** The regular suite covers a group's starting offsets in OffsetResetTest. */
-    @Tag("soak")
     @Test
     void eachLabReusesGroupIdAndCountsOnlyItsOwnRecords() throws Exception {
         for (int records : List.of(60, 40)) {

@@ -412,7 +412,7 @@ class ScenarioTest {
     }
 
     @Tag("lab")
-    @Tag("soak")
+    @Tag("soak") // Repeats the same checks for three more scenarios.
     @ParameterizedTest
     @ValueSource(strings = {"flapping", "pause-leader", "lost-majority"})
     void othersThatAreBuiltIn(String scenario) throws Exception {
@@ -420,7 +420,6 @@ class ScenarioTest {
     }
 
     @Tag("lab")
-    @Tag("soak")
     @Test
     void rollingRestart() throws Exception {
         assertEquals("rolling-restart", pass("rolling-restart").get("scenario"));
@@ -448,7 +447,6 @@ class ScenarioTest {
     }
 
     @Tag("lab")
-    @Tag("soak")
     @Test
     void slowFollowerStaysInTheIsrAndIsWaitedFor() throws Exception {
         pass("slow-follower");
@@ -470,7 +468,6 @@ class ScenarioTest {
     }
 
     @Tag("lab")
-    @Tag("soak")
     @Test
     void aFileIsDoneAndWhatItLeavesBrokenIsMended() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("mine.txt"), """

@@ -81,7 +81,6 @@ class PowerOffTest {
                 .collect(Collectors.toSet());
     }
 
-    @Tag("soak")
     @Test
     void allAtOnceLoseWhatTheyHadNotFlushed() throws Exception {
         TestCluster.healthy();
@@ -143,7 +142,6 @@ class PowerOffTest {
     }
 
     /** With acks=1 the leader alone has a record for a while: here its followers are paused meanwhile. */
-    @Tag("soak")
     @Test
     void whatOnlyTheLeaderHadIsLostWithIt() throws Exception {
         TestCluster.healthy();
@@ -241,7 +239,7 @@ class PowerOffTest {
     }
 
     /** Kills the script at ten moments of the cut: each time the disk is whole, cut, or refused until it is either. */
-    @Tag("soak")
+    @Tag("soak") // Repeats the kill at ten moments.
     @Test
     void aKilledPowerOffLeavesADiskAsBeforeOrAsAfter() throws Exception {
         long whole = System.nanoTime();
@@ -285,7 +283,6 @@ class PowerOffTest {
         assertEquals(DiskCut.State.MADE, cut.state());
     }
 
-    @Tag("soak") // CI has a whole cut
     @Test
     void aHalfMadeCutIsRefusedByStartNodeAndCompletedByPowerOff() throws Exception {
         TestCluster.healthy();

@@ -1,0 +1,205 @@
+package support;
+
+import static org.junit.platform.engine.discovery.ClassNameFilter.includeClassNamePatterns;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClasspathRoots;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Order;
+import org.junit.platform.engine.FilterResult;
+import org.junit.platform.engine.TestDescriptor;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.support.descriptor.ClassSource;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.LauncherDiscoveryRequest;
+import org.junit.platform.launcher.PostDiscoveryFilter;
+import org.junit.platform.launcher.TagFilter;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.TestPlan;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import support.TestOutcome.Level;
+import support.TestOutcome.Status;
+
+/** Runs the selected tests in this JVM through JUnit, and reports their outcomes. */
+public final class TestExecution implements TestExecutionListener {
+    private static final int MAX_STACK_TRACE_LINES = 120;
+
+    private final Consumer<TestOutcome> outcomes;
+    private final Map<String, Long> startNanos = new HashMap<>();
+    private TestPlan plan;
+
+    private TestExecution(Consumer<TestOutcome> outcomes) {
+        this.outcomes = outcomes;
+    }
+
+    public static void run(TestOptions options, Consumer<TestOutcome> outcomes) {
+        TestRun.areUnitTests = options.tier() == TestTier.FAST
+                || options.tier() == TestTier.DEFAULT
+                        && options.lane() != null
+                        && !TestLane.needsCluster(options.lane());
+        LauncherFactory.create().execute(request(options), new TestExecution(outcomes));
+    }
+
+    /** Returns the unique IDs of the selected test methods. A parameterized method counts once. */
+    public static Set<String> findMethods(TestOptions options) {
+        TestPlan plan = LauncherFactory.create().discover(request(options));
+        return plan.getRoots().stream()
+                .flatMap(root -> plan.getDescendants(root).stream())
+                .filter(test -> test.getSource().orElse(null) instanceof MethodSource)
+                .map(TestIdentifier::getUniqueId)
+                .collect(Collectors.toSet());
+    }
+
+    private static LauncherDiscoveryRequest request(TestOptions options) {
+        String[] classNames = options.names().isEmpty()
+                ? new String[] {".*Test"}
+                : options.names().stream().map(TestExecution::classNamePattern).toArray(String[]::new);
+        PostDiscoveryFilter onlyRetried = test -> FilterResult.includedIf(isAmong(test, options.only()));
+
+        LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
+                .selectors(selectClasspathRoots(Set.of(testJar())))
+                .filters(includeClassNamePatterns(classNames))
+                .filters(TagFilter.includeTags(options.tier().tagExpression()), onlyRetried)
+                .configurationParameter(
+                        "junit.jupiter.testclass.order.default", "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
+                .configurationParameter(
+                        "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$OrderAnnotation")
+                .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
+        if (options.lane() != null) {
+            request.filters(TagFilter.includeTags(options.lane()));
+        }
+        return request.build();
+    }
+
+    private static Path testJar() {
+        try {
+            return Path.of(TestExecution.class
+                    .getProtectionDomain()
+                    .getCodeSource()
+                    .getLocation()
+                    .toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** A name with a dot may match a package. A name that starts with ^ must match the start of the class name. */
+    private static String classNamePattern(String name) {
+        if (name.contains(".")) {
+            return "(?i)(?=.*" + name + ").*Test";
+        }
+        String start = name.startsWith("^") ? name.substring(1) : "[^.]*" + name;
+        return "(?i)(.*\\.)?(?=" + start + ")[^.]*Test";
+    }
+
+    private static boolean isAmong(TestDescriptor test, List<String> scopes) {
+        if (scopes.isEmpty() || !(test.getSource().orElse(null) instanceof MethodSource method)) {
+            return true;
+        }
+        return scopes.contains(method.getClassName())
+                || scopes.contains(method.getClassName() + "#" + method.getMethodName());
+    }
+
+    @Override
+    public void testPlanExecutionStarted(TestPlan testPlan) {
+        plan = testPlan;
+    }
+
+    @Override
+    public void executionStarted(TestIdentifier test) {
+        startNanos.put(test.getUniqueId(), System.nanoTime());
+    }
+
+    @Override
+    public void executionSkipped(TestIdentifier test, String reason) {
+        report(test, Status.SKIPPED, countTests(test), reason);
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        Throwable problem = result.getThrowable().orElse(null);
+        switch (result.getStatus()) {
+            case SUCCESSFUL -> report(test, Status.PASSED, test.isTest() ? 1 : 0, "");
+            case ABORTED -> report(test, Status.SKIPPED, countTests(test), problem == null ? "" : problem.getMessage());
+            case FAILED -> {
+                TestCluster.endChildren(startNanos.get(test.getUniqueId()));
+                report(test, Status.FAILED, 1, stackTrace(problem));
+            }
+        }
+    }
+
+    private int countTests(TestIdentifier test) {
+        long descendants = plan.getDescendants(test).stream()
+                .filter(TestIdentifier::isTest)
+                .count();
+        return (int) Math.max(1, descendants);
+    }
+
+    private static String stackTrace(Throwable problem) {
+        StringWriter trace = new StringWriter();
+        if (problem != null) {
+            problem.printStackTrace(new PrintWriter(trace));
+        }
+        return trace.toString()
+                .lines()
+                .filter(line -> !line.matches("\tat (org\\.junit|java\\.base)\\b.*"))
+                .limit(MAX_STACK_TRACE_LINES)
+                .collect(Collectors.joining("\n"));
+    }
+
+    private void report(TestIdentifier test, Status status, int tests, String details) {
+        long now = System.nanoTime();
+        double seconds = (now - startNanos.getOrDefault(test.getUniqueId(), now)) / 1e9;
+        outcomes.accept(new TestOutcome(
+                test.getUniqueId(),
+                name(test),
+                level(test),
+                status,
+                tests,
+                seconds,
+                retryScope(test),
+                String.valueOf(details)));
+    }
+
+    /** Joins the names from the class down, as in {@code AliasTest.runs(Row).health}. */
+    private String name(TestIdentifier test) {
+        return plan.getParent(test)
+                .filter(parent -> parent.getParentIdObject().isPresent())
+                .map(parent -> name(parent) + "." + test.getDisplayName())
+                .orElse(test.getDisplayName());
+    }
+
+    private Level level(TestIdentifier test) {
+        if (isClass(test)) {
+            return Level.CLASS;
+        }
+        return plan.getParent(test).filter(TestExecution::isClass).isPresent() ? Level.METHOD : Level.OTHER;
+    }
+
+    private static boolean isClass(TestIdentifier test) {
+        return test.getSource().orElse(null) instanceof ClassSource;
+    }
+
+    /** Tests with a fixed order may depend on each other, so their whole class is retried. */
+    private static String retryScope(TestIdentifier test) {
+        TestSource source = test.getSource().orElse(null);
+        if (source instanceof MethodSource method) {
+            boolean isOrdered = Arrays.stream(method.getJavaClass().getDeclaredMethods())
+                    .anyMatch(sibling -> sibling.isAnnotationPresent(Order.class));
+            return method.getClassName() + (isOrdered ? "" : "#" + method.getMethodName());
+        }
+        return source instanceof ClassSource type ? type.getClassName() : "";
+    }
+}

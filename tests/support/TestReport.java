@@ -1,0 +1,131 @@
+package support;
+
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import support.TestOutcome.Level;
+import support.TestOutcome.Status;
+
+/** Collects the outcomes from all lanes, and prints progress, failures and the summary. */
+public final class TestReport {
+    private static final int SLOWEST_CLASSES_SHOWN = 10;
+
+    private final PrintStream out;
+    private final boolean verbose;
+    private final int totalMethods;
+    private final long startNanos = System.nanoTime();
+
+    private final Map<String, TestOutcome> outcomesById = new LinkedHashMap<>();
+    private final Map<String, Double> secondsByClass = new TreeMap<>();
+    private final Set<String> flaky = new TreeSet<>();
+
+    public TestReport(PrintStream out, boolean verbose, int totalMethods) {
+        this.out = out;
+        this.verbose = verbose;
+        this.totalMethods = totalMethods;
+    }
+
+    /** Records the outcome of a first attempt. */
+    public synchronized void add(TestOutcome outcome) {
+        if (outcome.level() == Level.CLASS) {
+            secondsByClass.merge(outcome.name(), outcome.seconds(), Double::sum);
+        }
+
+        // The tests of one class can run in several lanes, and each lane reports on the class.
+        outcomesById.merge(outcome.id(), outcome, (earlier, later) -> earlier.tests() > 0 ? earlier : later);
+        if (outcome.status() == Status.FAILED) {
+            outcomesById.put(outcome.id(), outcome);
+        }
+        print(outcome);
+    }
+
+    /** Records the outcome of a retry. A test is flaky if it passed once and failed once. A skip changes nothing. */
+    public synchronized void addRetry(TestOutcome retry) {
+        TestOutcome first = outcomesById.putIfAbsent(retry.id(), retry);
+        print(retry);
+
+        if (first != null && first.status() == Status.FAILED && retry.status() == Status.PASSED) {
+            outcomesById.put(retry.id(), retry);
+            flaky.add(retry.name());
+        } else if (first != null && first.status() == Status.PASSED && retry.status() == Status.FAILED) {
+            flaky.add(retry.name());
+        }
+    }
+
+    /** Prints a message that is always shown. */
+    public synchronized void println(String message) {
+        out.println(message);
+    }
+
+    /** Prints a line that is shown only with -v, such as the output of a test. */
+    public synchronized void printDetail(String line) {
+        if (verbose) {
+            out.println(line);
+        }
+    }
+
+    private void print(TestOutcome outcome) {
+        String line = String.format(Locale.ROOT, "%7.1f s  %s", outcome.seconds(), outcome.name());
+        if (outcome.status() == Status.FAILED) {
+            out.println("FAIL " + line + "\n" + outcome.details());
+        } else if (outcome.status() == Status.SKIPPED) {
+            out.println("SKIP " + line + ": " + outcome.details());
+        } else if (outcome.tests() > 0) {
+            printDetail("ok   " + line);
+        }
+    }
+
+    public synchronized void printProgress() {
+        long seconds = (System.nanoTime() - startNanos) / 1_000_000_000;
+        long finished = outcomesById.values().stream()
+                .filter(outcome -> outcome.level() == Level.METHOD)
+                .count();
+        out.printf(
+                Locale.ROOT,
+                "[%d:%02d] %d of %d test methods have run, with %d failures.%n",
+                seconds / 60,
+                seconds % 60,
+                finished,
+                totalMethods,
+                count(Status.FAILED));
+    }
+
+    /** Prints the summary. Its last line is {@code N passed, N failed, N skipped}. */
+    public synchronized void printSummary() {
+        printDetail("The slowest classes:");
+        secondsByClass.entrySet().stream()
+                .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
+                .limit(SLOWEST_CLASSES_SHOWN)
+                .forEach(
+                        slow -> printDetail(String.format(Locale.ROOT, "%7.1f s  %s", slow.getValue(), slow.getKey())));
+
+        flaky.forEach(name -> out.println("FLAKY  " + name + " failed once and passed once."));
+        withStatus(Status.FAILED).forEach(outcome -> out.println("FAILED " + outcome.name()));
+        out.printf(
+                Locale.ROOT,
+                "%d passed, %d failed, %d skipped%n",
+                count(Status.PASSED),
+                count(Status.FAILED),
+                count(Status.SKIPPED));
+    }
+
+    /** A run that selected no test isn't a success. */
+    public synchronized boolean isSuccess() {
+        return count(Status.FAILED) == 0 && count(Status.PASSED) > 0;
+    }
+
+    private int count(Status status) {
+        return withStatus(status).stream().mapToInt(TestOutcome::tests).sum();
+    }
+
+    private List<TestOutcome> withStatus(Status status) {
+        return outcomesById.values().stream()
+                .filter(outcome -> outcome.status() == status)
+                .toList();
+    }
+}

@@ -1,0 +1,148 @@
+package support;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import support.TestOutcome.Status;
+import support.TestTier.Tags;
+
+/** Runs the {@link TestLane}s side by side, and retries failed cluster tests. */
+public final class TestScheduler {
+    /** Tests on a cluster mostly wait for Kafka's timeouts, so three lanes keep two cores busy. */
+    private static final int PARALLEL_LANES = 3;
+
+    /** The soak tests put more load on the machine. */
+    private static final int PARALLEL_SOAK_LANES = 2;
+
+    /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
+    private static final int MAX_RETRIED_SCOPES = 6;
+
+    private static final String NO_CLUSTER_OR_CLOCK = Tags.NO_CLUSTER + " & !" + Tags.TIMED;
+
+    /**
+     * The lanes in the order in which they start. The timed tests come first, while the machine is still quiet. Long
+     * lanes come before short ones, so that all of them end at about the same time.
+     */
+    public static final List<String> LANES = List.of(
+            Tags.TIMED,
+            Tags.README,
+            Tags.DOCKER,
+            "records",
+            "faults",
+            "shell",
+            "shapes",
+            "lab",
+            "screen",
+            "!processes & " + NO_CLUSTER_OR_CLOCK,
+            "processes & " + NO_CLUSTER_OR_CLOCK);
+
+    private final TestOptions options;
+    private final List<String> args;
+    private final TestReport report;
+    private final Map<String, Set<String>> retryScopesByLane = new ConcurrentHashMap<>();
+
+    /** @param args the command line that the options were parsed from */
+    public TestScheduler(TestOptions options, List<String> args, TestReport report) {
+        this.options = options;
+        this.args = args;
+        this.report = report;
+    }
+
+    public void run(boolean retriesClusterTests) throws Exception {
+        Runtime.getRuntime().addShutdownHook(new Thread(TestLane::endAll));
+        if (options.names().isEmpty()
+                && Set.of(TestTier.ALL, TestTier.REST, TestTier.SOAK).contains(options.tier())) {
+            // For fewer tests, creating the archive takes longer than it saves.
+            ChildArchive.createMeanwhile();
+        }
+
+        List<String> lanes = LANES.stream()
+                .filter(lane -> !TestExecution.findMethods(options.inLane(lane, List.of()))
+                        .isEmpty())
+                .toList();
+        runSideBySide(lanes);
+
+        int failedScopes =
+                retryScopesByLane.values().stream().mapToInt(Set::size).sum();
+        if (retriesClusterTests && failedScopes <= MAX_RETRIED_SCOPES) {
+            retryOneByOne();
+        }
+    }
+
+    private void runSideBySide(List<String> lanes) throws Exception {
+        // Without network namespaces, all clusters use the same ports, so one worker takes all their lanes in turn.
+        Queue<String> exclusive = new ConcurrentLinkedQueue<>();
+        Queue<String> shared = new ConcurrentLinkedQueue<>();
+        for (String lane : lanes) {
+            boolean isExclusive = TestLane.needsCluster(lane) && !TestLane.canIsolate();
+            (isExclusive ? exclusive : shared).add(lane);
+        }
+
+        List<Callable<Void>> workers = new ArrayList<>();
+        workers.add(() -> runLanes(List.of(exclusive, shared)));
+        while (workers.size() < parallelLanes()) {
+            workers.add(() -> runLanes(List.of(shared)));
+        }
+
+        ExecutorService executor = Executors.newCachedThreadPool();
+        try {
+            for (Future<Void> worker : executor.invokeAll(workers)) {
+                worker.get();
+            }
+        } finally {
+            executor.shutdown();
+        }
+    }
+
+    private int parallelLanes() {
+        if (Runtime.getRuntime().availableProcessors() == 1) {
+            return 1;
+        }
+        return options.tier() == TestTier.SOAK ? PARALLEL_SOAK_LANES : PARALLEL_LANES;
+    }
+
+    private Void runLanes(List<Queue<String>> queues) throws Exception {
+        for (Queue<String> queue : queues) {
+            for (String lane = queue.poll(); lane != null; lane = queue.poll()) {
+                runLane(lane, args, firstAttempt(lane));
+            }
+        }
+        return null;
+    }
+
+    private Consumer<TestOutcome> firstAttempt(String lane) {
+        return outcome -> {
+            report.add(outcome);
+            if (outcome.status() == Status.FAILED
+                    && TestLane.needsCluster(lane)
+                    && !outcome.retryScope().isEmpty()) {
+                retryScopesByLane.computeIfAbsent(lane, key -> new TreeSet<>()).add(outcome.retryScope());
+            }
+        };
+    }
+
+    private void retryOneByOne() throws Exception {
+        for (Map.Entry<String, Set<String>> lane : retryScopesByLane.entrySet()) {
+            report.println("Retrying " + String.join(", ", lane.getValue()) + ".");
+            Stream<String> only = lane.getValue().stream().map(scope -> TestOptions.ONLY + scope);
+            runLane(lane.getKey(), Stream.concat(args.stream(), only).toList(), report::addRetry);
+        }
+    }
+
+    private void runLane(String lane, List<String> laneArgs, Consumer<TestOutcome> outcomes) throws Exception {
+        long startNanos = System.nanoTime();
+        TestLane.run(lane, laneArgs, outcomes, report::printDetail);
+        report.printDetail("The lane '" + lane + "' took " + (System.nanoTime() - startNanos) / 1_000_000_000 + " s.");
+    }
+}

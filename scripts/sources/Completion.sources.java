@@ -43,6 +43,7 @@
 //SOURCES ../lib/analysis/outage/OutageStream.java
 //SOURCES ../lib/analysis/outage/OutageTable.java
 //SOURCES ../lib/analysis/outage/OutageWaits.java
+//SOURCES ../lib/analysis/outage/Recovery.java
 //SOURCES ../lib/analysis/outage/SendTimes.java
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java

@@ -14,6 +14,7 @@
 //SOURCES ../lib/analysis/outage/OutageStream.java
 //SOURCES ../lib/analysis/outage/OutageTable.java
 //SOURCES ../lib/analysis/outage/OutageWaits.java
+//SOURCES ../lib/analysis/outage/Recovery.java
 //SOURCES ../lib/analysis/outage/SendTimes.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java

@@ -40,8 +40,8 @@ final class GroupAnalysis {
     }
 
     /** Returns what a fault cost the group; nothing if the group did not work then. */
-    Optional<GroupOutage> of(OutageStream.Fault fault) {
-        Case found = new Case(fault);
+    Optional<GroupOutage> of(OutageStream.Fault fault, List<OutageStream.Fault> step) {
+        Case found = new Case(fault, step);
         return found.caused.isEmpty() ? Optional.empty() : Optional.of(found.outage());
     }
 
@@ -55,10 +55,14 @@ final class GroupAnalysis {
 
     private final class Case {
         private final OutageStream.Fault fault;
+        /** All faults of the same step, including this one. */
+        private final List<OutageStream.Fault> step;
+
         private final Map<TopicPartition, SendTimes.Wait> caused = new TreeMap<>(OutageStream.BY_NAME);
 
-        Case(OutageStream.Fault fault) {
+        Case(OutageStream.Fault fault, List<OutageStream.Fault> step) {
             this.fault = fault;
+            this.step = step;
             stalls.byPartition.forEach((name, all) ->
                     causes.waitOf(fault, Gap.ALL, all::stream).ifPresent(wait -> caused.put(name, wait)));
         }
@@ -80,25 +84,32 @@ final class GroupAnalysis {
         // ---- Its moments ----
 
         private GroupOutage.Moments recovery() {
-            List<SendTimes.Wait> felt = caused.values().stream()
-                    .filter(wait -> wait.length() >= OutageWaits.NOTICEABLE)
-                    .sorted(Comparator.comparingLong(SendTimes.Wait::to))
-                    .toList();
-            List<SendTimes.Wait> ended =
-                    felt.stream().filter(SendTimes.Wait::ended).toList();
-            Long first = ended.isEmpty() ? null : (Long) ended.get(0).to();
-            Long last = ended.size() < felt.size() ? null : lastOf(felt);
+            List<Recovery> partitions = new ArrayList<>();
+            long stalledUntilMicros = fault.at();
+            for (TopicPartition name : stalls.byPartition.keySet()) {
+                Optional<SendTimes.Wait> last = lastStall(name);
+                if (last.isPresent()) {
+                    partitions.add(Recovery.at(Recovery.endMicros(last.get())));
+                    stalledUntilMicros = Math.max(stalledUntilMicros, last.get().to());
+                }
+            }
+
+            Recovery processing = Recovery.ofPartitions(partitions);
             return new GroupOutage.Moments(
                     OutageStream.instant(committed()),
-                    felt.isEmpty()
-                            ? null
-                            : OutageStream.instant(history.lastRebalanceEndMicros(fault.at(), lastOf(felt))),
-                    OutageStream.instant(first),
-                    OutageStream.instant(last));
+                    OutageStream.instant(history.lastRebalanceEndMicros(fault.at(), stalledUntilMicros)),
+                    processing.first(),
+                    processing.last());
         }
 
-        private static Long lastOf(List<SendTimes.Wait> waits) {
-            return waits.isEmpty() ? null : (Long) waits.get(waits.size() - 1).to();
+        /** Considers the stalls of the outage, and also the reported stall, which can follow the node's return. */
+        private Optional<SendTimes.Wait> lastStall(TopicPartition name) {
+            Stream<SendTimes.Wait> outageStalls = step.stream()
+                    .flatMap(each -> causes.outageStalls(each, Gap.ALL, stalls.byPartition.get(name)::stream).stream());
+            Stream<SendTimes.Wait> reported =
+                    Stream.ofNullable(caused.get(name)).filter(wait -> wait.length() >= OutageWaits.NOTICEABLE);
+
+            return Stream.concat(outageStalls, reported).max(Comparator.comparingLong(Recovery::endMicros));
         }
 
         /** Returns when the commit that was the latest had its answer; null if none was late, or it had none. */

@@ -59,12 +59,13 @@ public record Outage(
     public static Outage of(Event event) {
         OutageStream.Fault cause = new OutageStream.Fault(event.id("node"), event.text("mode"), event.time("at"), null);
         Instant elected = after(event, "electedMs");
+        Recovery writes = Recovery.ofStored(event);
         Moments moments = new Moments(
                 after(event, "restoredMs"),
                 elected == null ? null : new Elected((int) event.whole("elected", -1), null, elected),
                 after(event, "ledMs"),
-                after(event, "firstAckMs"),
-                after(event, "lastAckMs"),
+                writes.first(),
+                writes.last(),
                 after(event, "inSyncMs"));
         List<Gap> worst =
                 event.object("gap").map(gap -> Gap.of(gap, cause.at())).stream().toList();
@@ -80,7 +81,7 @@ public record Outage(
                 event.has("noteKeys") ? remarks : null); // earlier releases have only sentences
     }
 
-    private static Instant after(Event event, String field) {
+    static Instant after(Event event, String field) {
         return event.has(field) ? Event.instant(event.time("at") + Math.round(event.number(field) * 1000)) : null;
     }
 

@@ -1,7 +1,6 @@
 package scripts.lib.analysis.outage;
 
 import java.io.File;
-import java.time.Instant;
 import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
@@ -49,9 +48,9 @@ public final class OutageAnalysis {
     private OutageFindings findings() {
         List<Outage> outages = new ArrayList<>();
         for (List<OutageStream.Fault> together : faults) {
-            long at = together.get(0).at();
+            Recovery writes = Recovery.ofWrites(together, waits.byPartition, causes);
             outages.add(Outage.of(together.stream()
-                    .map(fault -> new Case(fault, at).outage(outages))
+                    .map(fault -> new Case(fault, together).outage(outages, writes))
                     .toList()));
         }
         List<OutageFindings.Stall> stalls = groups.stream()
@@ -76,6 +75,8 @@ public final class OutageAnalysis {
     /** A fault, the waits because of it, and the moments that divide all of them alike. */
     private final class Case {
         private final OutageStream.Fault fault;
+        /** All faults of the same step, including this one. */
+        private final List<OutageStream.Fault> step;
         /** When the first of the faults was applied that this one belongs to. */
         private final long began;
 
@@ -86,9 +87,10 @@ public final class OutageAnalysis {
         private final List<OutageMoments.NoQuorum> noQuorum;
         private final List<Outage.Note> notes = new ArrayList<>();
 
-        Case(OutageStream.Fault fault, long began) {
+        Case(OutageStream.Fault fault, List<OutageStream.Fault> step) {
             this.fault = fault;
-            this.began = began;
+            this.step = step;
+            began = step.get(0).at();
             waits.byPartition.forEach((partition, all) ->
                     causes.waitOf(fault, partition, all).ifPresent(wait -> caused.put(partition, wait)));
             causedForAll = causes.waitOf(fault, Gap.ALL, possibleForAll());
@@ -118,7 +120,7 @@ public final class OutageAnalysis {
             return moments.beforeNext(Math.max(ended, fault.at()));
         }
 
-        Outage outage(List<Outage> before) {
+        Outage outage(List<Outage> before, Recovery writes) {
             List<Gap> gaps = new ArrayList<>();
             caused.forEach((partition, wait) -> gaps.add(divided(partition, wait, ledDuring(partition, wait))));
             List<Gap> felt = gaps.stream().filter(OutageAnalysis::isNoticeable).toList();
@@ -130,50 +132,22 @@ public final class OutageAnalysis {
             return new Outage(
                     before.size() + 1,
                     new Outage.Fault(List.of(fault), during, moved, hasReplicas),
-                    recovery(inSync),
+                    recovery(writes, inSync),
                     new Outage.Gaps(gapOfAll(), gaps),
-                    groups.stream().flatMap(group -> group.of(fault).stream()).toList(),
+                    groups.stream()
+                            .flatMap(group -> group.of(fault, step).stream())
+                            .toList(),
                     notes);
         }
 
-        private Outage.Moments recovery(Long inSync) {
-            List<SendTimes.Wait> first = firstWaits();
-            List<Instant> acks = first.stream()
-                    .filter(SendTimes.Wait::ended)
-                    .map(wait -> OutageStream.instant(wait.to()))
-                    .sorted()
-                    .toList();
-            boolean allEnded = acks.size() == first.size();
+        private Outage.Moments recovery(Recovery writes, Long inSync) {
             return new Outage.Moments(
                     OutageStream.instant(moments.restored(fault)),
                     elected(),
                     OutageStream.instant(moments.ledEverywhere(fault, until)),
-                    acks.isEmpty() ? null : acks.get(0),
-                    acks.isEmpty() || !allEnded ? null : acks.get(acks.size() - 1),
+                    writes.first(),
+                    writes.last(),
                     OutageStream.instant(inSync));
-        }
-
-        /**
-         * Returns the first noticeable wait of each partition: a later one, such as when the node is back, finds it
-         * writable again. Only where none began with the fault, those that began a little later count.
-         */
-        private List<SendTimes.Wait> firstWaits() {
-            List<SendTimes.Wait> first = new ArrayList<>();
-            waits.byPartition.forEach((partition, all) -> causes.connected(fault, partition, all)
-                    .filter(wait -> wait.to() - Math.max(wait.from(), fault.at()) >= NOTICEABLE)
-                    .filter(wait -> causes.isFirst(fault, wait.from()) && !isOfReturn(wait))
-                    .findFirst()
-                    .ifPresent(first::add));
-            List<SendTimes.Wait> atOnce = first.stream()
-                    .filter(wait -> causes.isAtOnce(fault, wait.from()))
-                    .toList();
-            return atOnce.isEmpty() ? first : atOnce;
-        }
-
-        /** Returns whether a partition took writes for as long as the fault lasted, and waited only after that. */
-        private boolean isOfReturn(SendTimes.Wait wait) {
-            Long restored = moments.restored(fault);
-            return restored != null && wait.from() >= restored && wait.previous() - fault.at() > SHORT;
         }
 
         /** Returns whether a partition waited because of the fault, and not only when its node was back. */

@@ -17,6 +17,9 @@ final class OutageCauses {
      */
     private static final long AFTERMATH = 30_000_000;
 
+    /** A partition that still responds this long after a fault isn't just completing requests that were in flight. */
+    private static final long IN_FLIGHT_MICROS = 3_000_000;
+
     private final OutageMoments moments;
     private final Map<OutageStream.Fault, Windows> windows = new HashMap<>();
 
@@ -53,6 +56,31 @@ final class OutageCauses {
                 .max(Comparator.comparing(preferred::test).thenComparingLong(length));
     }
 
+    /**
+     * Returns the noticeable stalls that make up a partition's outage, in chronological order. Stalls that the node's
+     * return causes are left out, because the partition had recovered before them.
+     */
+    List<SendTimes.Wait> outageStalls(OutageStream.Fault fault, TopicPartition partition, SendTimes.Waits all) {
+        return connected(fault, partition, all)
+                .filter(wait -> wait.to() - Math.max(wait.from(), fault.at()) >= NOTICEABLE)
+                .filter(wait -> isFirst(fault, wait.from()) && !isCausedByReturn(fault, partition, wait))
+                .toList();
+    }
+
+    private boolean isCausedByReturn(OutageStream.Fault fault, TopicPartition partition, SendTimes.Wait wait) {
+        Long restored = moments.restored(fault);
+        return restored != null
+                && wait.from() >= Math.max(restored, windowsOf(fault).ledMicros)
+                && wait.previous() - fault.at() > IN_FLIGHT_MICROS
+                && !moments.isLost(fault, partition, wait.from());
+    }
+
+    /** Returns whether a stall started after the failover, and after a response from the new leader. */
+    boolean startsAfterResuming(OutageStream.Fault fault, SendTimes.Wait wait) {
+        Windows windows = windowsOf(fault);
+        return wait.from() > windows.firstEnds && wait.previous() >= windows.ledMicros - LATE;
+    }
+
     /** Returns the waits of some length that no fault explains. */
     List<SendTimes.Wait> unexplained(TopicPartition partition, SendTimes.Waits all, long least) {
         Set<SendTimes.Wait> left = new LinkedHashSet<>();
@@ -64,11 +92,6 @@ final class OutageCauses {
     /** Returns whether a wait that began then came from the fault itself, and not from the return of its node. */
     boolean isFirst(OutageStream.Fault fault, long from) {
         return from <= windowsOf(fault).lateEnds;
-    }
-
-    /** Returns whether a wait that began then began before the others led in place of the node. */
-    boolean isAtOnce(OutageStream.Fault fault, long from) {
-        return from <= windowsOf(fault).firstEnds;
     }
 
     /**
@@ -91,10 +114,11 @@ final class OutageCauses {
         Predicate<SendTimes.Wait> isFirst = wait -> wait.equals(first)
                 && isOwn.test(wait)
                 && (wait.from() <= soon && windows.haveLate(wait) || isInWindow.test(wait) && wait.from() <= next);
+        Predicate<SendTimes.Wait> precedesFailover = wait -> wait.from() < windows.ledMicros && isOwn.test(wait);
         long lastBegin = first == null ? fault.at() : Math.max(first.from(), Math.min(next, windows.end(late)));
         return all.after(fault.at())
                 .takeWhile(wait -> wait.from() <= lastBegin)
-                .filter(wait -> wait.from() <= fault.at() || isFirst.test(wait) || isEffect.test(wait));
+                .filter(isFirst.or(isEffect).or(precedesFailover).or(wait -> wait.from() <= fault.at()));
     }
 
     private static SendTimes.Wait firstAfter(long at, SendTimes.Waits all) {
@@ -105,8 +129,10 @@ final class OutageCauses {
      * When a wait may begin that belongs to a fault: until the others lead, or, if it is the first after that, since a
      * client may be late to notice, half a minute later; and from when its node is back until it is in sync. What comes
      * between is not its cost.
+     *
+     * @param ledMicros when every partition had a leader again, or the time of the fault if that wasn't observed
      */
-    private record Windows(long firstEnds, long lateEnds, long backFrom, long backEnds) {
+    private record Windows(long ledMicros, long firstEnds, long lateEnds, long backFrom, long backEnds) {
         boolean have(SendTimes.Wait wait) {
             return wait.from() <= firstEnds || wait.from() >= backFrom && wait.from() <= backEnds;
         }
@@ -132,18 +158,19 @@ final class OutageCauses {
         Long restored = moments.restored(fault);
         if (fault.isSlowness()) {
             long end = restored == null ? NEVER : restored + LATE;
-            return new Windows(end, end, NEVER, NEVER);
+            return new Windows(fault.at(), end, end, NEVER, NEVER);
         }
         Long led = moments.ledEverywhere(fault, moments.beforeNext(fault.at() + 1));
         long first = led == null ? fault.at() + AFTERMATH : led + LATE;
-        long late = (led == null ? fault.at() : led) + AFTERMATH;
+        long ledMicros = led == null ? fault.at() : led;
+        long late = ledMicros + AFTERMATH;
         if (inSync != null) {
             long from = restored == null ? inSync - AFTERMATH : restored;
             long all = inSync + LATE;
-            return new Windows(Math.min(first, all), Math.min(late, all), from, all);
+            return new Windows(ledMicros, Math.min(first, all), Math.min(late, all), from, all);
         }
         return restored == null
-                ? new Windows(first, late, NEVER, NEVER)
-                : new Windows(first, late, restored, restored + AFTERMATH);
+                ? new Windows(ledMicros, first, late, NEVER, NEVER)
+                : new Windows(ledMicros, first, late, restored, restored + AFTERMATH);
     }
 }

@@ -104,7 +104,7 @@ final class OutageMoments {
     }
 
     /** Returns whether a partition still has to wait; all together do for as long as each of them has to. */
-    private boolean isLost(OutageStream.Fault fault, TopicPartition partition, long at) {
+    boolean isLost(OutageStream.Fault fault, TopicPartition partition, long at) {
         Collection<TopicPartition> all = partition.equals(Gap.ALL) ? leaders.keySet() : Set.of(partition);
         return !all.isEmpty() && all.stream().allMatch(each -> Objects.equals(led(fault, each, at), NEVER));
     }

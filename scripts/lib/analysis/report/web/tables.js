@@ -131,6 +131,8 @@ const inSyncCell = (run, outage) =>
 /** @param {Run} run @param {FaultCost} outage */
 const firstAckCell = (run, outage) => momentCell(run, outage, 'firstAck', withoutAck(run, outage));
 
+const LEAST_REPORTED_GAP_MS = 1000;
+
 /** Says why no partition had to be waited for, or that it still is. @param {Run} run @param {FaultCost} outage */
 function withoutAck(run, outage) {
   if (!run.acks) {
@@ -141,6 +143,9 @@ function withoutAck(run, outage) {
   }
   if (outage.notes.includes('note.only-back')) {
     return translate('no gap before it was back');
+  }
+  if (outage.gap && outage.gap.ms >= LEAST_REPORTED_GAP_MS) {
+    return translate('none seen');
   }
   return run.lastAck != null && run.lastAck < outage.at ? translate('none seen') : translate('no gap over 1 s');
 }

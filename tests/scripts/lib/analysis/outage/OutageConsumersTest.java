@@ -121,6 +121,15 @@ class OutageConsumersTest extends OutageEvents {
     }
 
     @Test
+    void groupRecoversAfterItsLastStallEvenIfAnEarlierOneWasLonger() throws Exception {
+        killed().record("m-0", 0, 1000, 3500).record("m-0", 0, 3600, 4850);
+        record("m-1", 1, 1100, 3550).record("m-1", 1, 3700, 4830);
+        flow(4900, 5300);
+
+        assertEquals(Arrays.asList(null, null, 3780.0, 3800.0), moments(cost()));
+    }
+
+    @Test
     void aMemberDiesAndTheCoordinatorIsLost() throws Exception {
         killed().member(1060, "m-1", "member", "state", "killed").commit(5000, "m-0", 3900, "confirmed");
         record("m-0", 0, 1000, 5020).assigned(11_900, "m-0").assigned(12_000, "m-0", 0, 1);

@@ -38,6 +38,12 @@ final class OutageModel extends OutageEvents {
     private static final int MIN_REPORTED_STALL_MS = 1000;
     private static final int MAX_HICCUP_MS = 5000;
 
+    /** The short latency puts a brief stall before the main one, and the long one can put it afterwards. */
+    private static final List<Double> STRAGGLER_LATENCIES_MS = List.of(NEVER, NEVER, 300.0, 2000.0);
+
+    /** The analysis attributes an acknowledgement to a change that the watchers report this soon after it. */
+    private static final int STRAGGLER_GUARD_MS = 250;
+
     /** No fault starts this soon after a hiccup. The period covers the hiccup and the next send. */
     private static final int HICCUP_GUARD_MS = 10_000;
 
@@ -163,6 +169,9 @@ final class OutageModel extends OutageEvents {
     /** The time that the watch scripts need to report a change. */
     final int watcherLagMs;
 
+    /** The latency of a straggler, which is a record that is acknowledged during a downtime, as on a busy machine. */
+    private final double stragglerLatencyMs;
+
     private final PriorityQueue<Action> scheduled = new PriorityQueue<>(Comparator.comparingDouble(Action::timeMs));
     private final Map<Integer, Fault> activeFaults = new TreeMap<>();
     private final Set<Integer> startingNodes = new TreeSet<>();
@@ -183,6 +192,7 @@ final class OutageModel extends OutageEvents {
         watcherLagMs = List.of(0, 0, 150).get(random.nextInt(3));
         int deliveryTimeoutMs = random.nextBoolean() ? 5000 : 120_000;
         boolean producerReportsStalls = random.nextBoolean();
+        stragglerLatencyMs = STRAGGLER_LATENCIES_MS.get(random.nextInt(STRAGGLER_LATENCIES_MS.size()));
 
         emitInitialState();
         simulateCluster(steps);
@@ -247,6 +257,7 @@ final class OutageModel extends OutageEvents {
         /** The periods in which the partition wasn't assigned to a live member of the group. */
         private final List<Downtime> unassignedPeriods = new ArrayList<>();
 
+        private final TreeSet<Double> leaderOrIsrChangesMs = new TreeSet<>(Set.of(NEVER));
         private final SortedSet<Integer> isr = new TreeSet<>(List.of(1, 2, 3));
         private int leader;
         private int leaderEpoch;
@@ -258,6 +269,7 @@ final class OutageModel extends OutageEvents {
 
         private void emitLeader() {
             leaderEpoch++;
+            leaderOrIsrChangesMs.add(nowMs);
             led(nowMs + watcherLagMs, number, leader, leaderEpoch, isr.toArray(Integer[]::new));
         }
 
@@ -319,6 +331,14 @@ final class OutageModel extends OutageEvents {
 
         private Downtime lastDowntime() {
             return downtimes.get(downtimes.size() - 1);
+        }
+
+        /** Returns true if the period lies within a downtime, before any change of the leader or the ISR. */
+        private boolean isEarlyInDowntime(double fromMs, double toMs) {
+            return downtimes.stream()
+                    .filter(downtime -> downtime.fromMs <= fromMs && toMs < downtime.toMs - STRAGGLER_GUARD_MS)
+                    .filter(downtime -> !leaderOrIsrChangesMs.contains(downtime.fromMs))
+                    .anyMatch(downtime -> toMs < leaderOrIsrChangesMs.higher(downtime.fromMs) - STRAGGLER_GUARD_MS);
         }
 
         private List<Downtime> downtimesAndHiccups() {
@@ -591,9 +611,19 @@ final class OutageModel extends OutageEvents {
         double lastAckMs = 0;
         double firstExpiredSendMs = NEVER;
         double lastProcessedMs = 0;
+        boolean wasStraggler = false;
 
         for (double sentMs = 100 + partition.number * 7; sentMs < endMs; sentMs += sendIntervalMs) {
             double ackMs = nextAvailableMs(partition.downtimesAndHiccups(), sentMs + ACK_LATENCY_MS, clientDelayMs);
+            boolean isOnlyPendingRecord = lastAckMs < sentMs && firstExpiredSendMs == NEVER;
+            boolean isStraggler = isOnlyPendingRecord
+                    && !wasStraggler
+                    && partition.isEarlyInDowntime(sentMs, sentMs + stragglerLatencyMs);
+            if (isStraggler) {
+                ackMs = sentMs + stragglerLatencyMs;
+            }
+            wasStraggler = isStraggler;
+
             double deadlineMs = Math.min(endMs, sentMs + deliveryTimeoutMs);
             if (ackMs > deadlineMs) {
                 expired(partition.number, sentMs, deadlineMs);

@@ -3,6 +3,7 @@ package scripts.lib.analysis.outage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
@@ -48,6 +49,7 @@ final class OutageOracle {
             Fault fault = model.faults.get(i);
             Outage outage = findings.outages().get(i);
             checkTimeline(fault, outage);
+            checkRecovery(fault, outage);
             for (int partition = 0; partition < model.partitions.size(); partition++) {
                 checkImpact(fault, outage, partition);
             }
@@ -89,6 +91,43 @@ final class OutageOracle {
         boolean reportsNoProducer = notes.contains("No sign of a producer");
         boolean producerContinued = model.writeStalls.stream().anyMatch(stall -> stall.toMs() > fault.startMs);
         check(!reportsNoProducer || !producerContinued, "producer overlooked", outage.notes());
+    }
+
+    /** Recovery can't precede the end of a stall that the fault caused before its node was restored. */
+    private void checkRecovery(Fault fault, Outage outage) {
+        Outage.Moments moments = outage.moments();
+        checkRecoveryTimes("writes", fault, writeStalls, moments.firstAck(), moments.lastAck());
+
+        // The analysis infers the start of an unfinished consumer stall, so only finished stalls are certain.
+        List<Stall> consumerStalls =
+                model.consumerStalls.stream().filter(Stall::hasEnded).toList();
+        for (GroupOutage group : outage.consumers()) {
+            GroupOutage.Moments recovery = group.moments();
+            checkRecoveryTimes("consumers", fault, consumerStalls, recovery.firstProcessed(), recovery.lastProcessed());
+        }
+    }
+
+    private void checkRecoveryTimes(String client, Fault fault, List<Stall> stalls, Instant first, Instant last) {
+        Map<Integer, Double> endMsByPartition = new TreeMap<>();
+        stalls.stream()
+                .filter(stall -> stall.toMs() - Math.max(stall.fromMs(), fault.startMs) >= NOTICEABLE_STALL_MS)
+                .filter(stall -> stall.fromMs() < fault.restoredMs && isCertainCause(fault, stall))
+                .forEach(stall ->
+                        endMsByPartition.merge(stall.partition(), stall.hasEnded() ? stall.toMs() : NEVER, Math::max));
+
+        for (double endMs : endMsByPartition.values()) {
+            check(toMs(last) >= endMs - TOLERANCE_MS, client + " recovered during a stall", fault.step, last, endMs);
+        }
+
+        if (endMsByPartition.size() == model.partitions.size()) {
+            double endMs = Collections.min(endMsByPartition.values());
+            check(toMs(first) >= endMs - TOLERANCE_MS, client + " resumed during a stall", fault.step, first, endMs);
+        }
+
+        for (Instant time : Arrays.asList(first, last)) {
+            boolean endsStall = stalls.stream().anyMatch(stall -> Math.abs(stall.toMs() - toMs(time)) < TOLERANCE_MS);
+            check(time == null || endsStall, client + " recovered without a stall", fault.step, time);
+        }
     }
 
     private void checkImpact(Fault fault, Outage outage, int partition) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -84,7 +85,10 @@ class RandomizedOutageTest {
         Random random = new Random(seed);
         List<Map<String, Object>> events = random.nextBoolean() ? model.events : degrade(model.events, random);
         OutageFindings findings = OutageEvents.found(events);
-        return checkPhaseSums(findings).or(() -> checkOrderIndependence(events, findings, random)).stream()
+        return checkPhaseSums(findings)
+                .or(() -> checkStoredRecovery(findings))
+                .or(() -> checkOrderIndependence(events, findings, random))
+                .stream()
                 .toList();
     }
 
@@ -125,6 +129,19 @@ class RandomizedOutageTest {
             boolean hasNegativePhase = gap.phases().ms().values().stream().anyMatch(ms -> ms < 0);
             if (hasNegativePhase || Math.abs(gap.phases().sum() - gap.ms()) > 0.01) {
                 return Optional.of("invalid phases: " + gap);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The HTML report reads stored outage events, and must get the same recovery times from them. */
+    private static Optional<String> checkStoredRecovery(OutageFindings findings) {
+        for (Outage outage : findings.outages()) {
+            Outage.Moments stored =
+                    RecoveryTest.read(RecoveryTest.store(outage)).moments();
+            if (!Objects.equals(stored.firstAck(), outage.moments().firstAck())
+                    || !Objects.equals(stored.lastAck(), outage.moments().lastAck())) {
+                return Optional.of("stored recovery differs: " + stored + " from " + outage);
             }
         }
         return Optional.empty();

@@ -16,6 +16,7 @@
 //SOURCES ../lib/analysis/outage/OutageWaits.java
 //SOURCES ../lib/analysis/outage/Recovery.java
 //SOURCES ../lib/analysis/outage/SendTimes.java
+//SOURCES ../lib/analysis/outage/WriteRecovery.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/cluster/network/Link.java

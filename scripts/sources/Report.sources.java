@@ -15,6 +15,7 @@
 //SOURCES ../lib/analysis/outage/OutageWaits.java
 //SOURCES ../lib/analysis/outage/Recovery.java
 //SOURCES ../lib/analysis/outage/SendTimes.java
+//SOURCES ../lib/analysis/outage/WriteRecovery.java
 //SOURCES ../lib/analysis/report/AckRate.java
 //SOURCES ../lib/analysis/report/AckSummary.java
 //SOURCES ../lib/analysis/report/CheckResults.java

@@ -22,6 +22,7 @@ import support.TestCluster;
 /** Checks, without an engine, which Docker endpoint kill-node uses and how it reports one it cannot reach. */
 @Order(30)
 @Tag("processes")
+@Tag("slow")
 class DockerEndpointTest {
     @TempDir
     Path home;

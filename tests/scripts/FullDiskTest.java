@@ -28,6 +28,7 @@ import support.TestCluster;
  * Proves that a full disk is named with the file, harms no file that is there, and never makes a later check pass: on a
  * small disk of its own, in a child process that alone sees it.
  */
+@Tag("slow")
 class FullDiskTest {
     private static final String LOAD = "--topic t --num-records 300 --throughput 1000 --record-size 10 -b localhost:1";
 

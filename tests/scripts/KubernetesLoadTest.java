@@ -33,6 +33,7 @@ import toolkit.ManifestsTest;
  * as a process in its own network namespace. A bridge connects the pods to a broker in another namespace.
  */
 @Tag("processes")
+@Tag("slow")
 class KubernetesLoadTest {
     private static final String BROKER_IP = "10.77.0.1";
     private static final String CREATE_BRIDGE =

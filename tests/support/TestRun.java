@@ -11,6 +11,6 @@ public class TestRun {
 
     /** Fails a test that needs one of those things but lacks the tag that says so. */
     public static void needs(String what) {
-        assertFalse(areUnitTests, "A test that uses a " + what + " needs a tag from TestTier.Tags.");
+        assertFalse(areUnitTests, "This test needs a tag from TestTier.Tags, because it uses: " + what);
     }
 }

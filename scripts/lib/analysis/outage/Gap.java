@@ -15,6 +15,9 @@ import scripts.lib.core.events.EventFields;
  * @param measuredMs the same by the producer's own clock ({@code stall}), if it reported it
  */
 public record Gap(TopicPartition of, Instant from, Instant to, boolean ended, Phases phases, Double measuredMs) {
+    /** A shorter wait is normal latency, not a stall. */
+    static final long MIN_NOTICEABLE_MICROS = 200_000;
+
     static final TopicPartition ALL = new TopicPartition("", -1);
 
     boolean isOfAll() {

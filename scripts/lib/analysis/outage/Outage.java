@@ -59,7 +59,7 @@ public record Outage(
     public static Outage of(Event event) {
         OutageStream.Fault cause = new OutageStream.Fault(event.id("node"), event.text("mode"), event.time("at"), null);
         Instant elected = after(event, "electedMs");
-        Recovery writes = Recovery.ofStored(event);
+        Recovery writes = storedRecovery(event);
         Moments moments = new Moments(
                 after(event, "restoredMs"),
                 elected == null ? null : new Elected((int) event.whole("elected", -1), null, elected),
@@ -289,5 +289,37 @@ public record Outage(
             boolean isOnLinks = args.length > 0 && args[0] instanceof LinkFault;
             return words.text(isOnLinks ? key + ".links" : key, args);
         }
+    }
+
+    /**
+     * Reads the producer's recovery from an {@code outage} event. A stored event can claim a recovery in the middle of
+     * a stall that started before the failover. In that case, the times come from the event's gaps instead.
+     */
+    private static Recovery storedRecovery(Event outage) {
+        Recovery stored = new Recovery(storedMicros(outage, "firstAckMs"), storedMicros(outage, "lastAckMs"));
+        if (!outage.has("ledMs")) {
+            return stored;
+        }
+
+        long faultMicros = outage.time("at");
+        long ledMicros = storedMicros(outage, "ledMs");
+        List<Recovery> partitions = new ArrayList<>();
+        for (Event fields : outage.objects("partitions")) {
+            Gap gap = Gap.of(fields, faultMicros);
+            long fromMicros = Math.max(Event.micros(gap.from()), faultMicros);
+            long toMicros = Event.micros(gap.to());
+            if (fromMicros < ledMicros && toMicros - fromMicros >= Gap.MIN_NOTICEABLE_MICROS) {
+                partitions.add(Recovery.at(gap.ended() ? toMicros : OutageStream.NEVER));
+            }
+        }
+
+        boolean isContradicted =
+                partitions.stream().anyMatch(partition -> partition.lastMicros() > stored.lastMicros());
+        return isContradicted ? Recovery.ofPartitions(partitions) : stored;
+    }
+
+    private static long storedMicros(Event outage, String field) {
+        Instant time = after(outage, field);
+        return time == null ? OutageStream.NEVER : Event.micros(time);
     }
 }

@@ -48,7 +48,7 @@ public final class OutageAnalysis {
     private OutageFindings findings() {
         List<Outage> outages = new ArrayList<>();
         for (List<OutageStream.Fault> together : faults) {
-            Recovery writes = Recovery.ofWrites(together, waits.byPartition, causes);
+            Recovery writes = WriteRecovery.of(together, waits.byPartition, causes);
             outages.add(Outage.of(together.stream()
                     .map(fault -> new Case(fault, together).outage(outages, writes))
                     .toList()));

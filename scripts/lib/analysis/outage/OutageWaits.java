@@ -9,7 +9,7 @@ import scripts.lib.core.util.Spread;
 /** When messages waited: for each partition, and for all partitions at once, as the producer measures it. */
 final class OutageWaits {
     /** Waits from here on count as unavailability; an acknowledgement takes some milliseconds. */
-    static final long NOTICEABLE = 200_000;
+    static final long NOTICEABLE = Gap.MIN_NOTICEABLE_MICROS;
     /** A watcher may see a change this much later than the producer feels it. */
     static final long LATE = 250_000;
     /**

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that report sums up millions of events in bounded memory, and says what it sums up. */
+@Tag("slow")
 class ReportSizeTest {
     @TempDir
     Path folder;
@@ -47,7 +48,6 @@ class ReportSizeTest {
                 0.05);
     }
 
-    @Tag("slow")
     @Test
     void aDayOfChangesIsSummedUp() throws Exception {
         String[] kinds = {

@@ -76,7 +76,8 @@ public final class WireBroker implements AutoCloseable {
         try (client) {
             DataInputStream in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
             while (true) {
-                ByteBuffer request = ByteBuffer.wrap(in.readNBytes(in.readInt()));
+                ByteBuffer request = ByteBuffer.allocate(in.readInt());
+                in.readFully(request.array());
                 RequestHeader header = RequestHeader.parse(request);
                 received.add(header.apiKey());
 

@@ -230,6 +230,7 @@ public class HomeTest {
         }
     }
 
+    @Tag("slow")
     @Test
     void aNodeStartsInAnyFolderAndWithAFullCache() throws Exception {
         TestRun.needs("cluster");

@@ -953,8 +953,9 @@ public class ResilientProducer implements Callable<Integer> {
         public Exit exit(Throwable e) {
             if (e instanceof CommandLine.IExitCodeGenerator exit) return new Exit(exit.getExitCode(), e.getMessage());
             if (e instanceof InterruptedException) return new Exit(INTERRUPTED, "Interrupted.");
-            if (e instanceof AuthenticationException)
-                return unreachable(reason(e).replace("NotAfter:", "certificate expired"));
+            if (e instanceof AuthenticationException) {
+                return unreachable(reason(e));
+            }
             if (e instanceof AuthorizationException) return new Exit(FAILED, "Not permitted: " + e.getMessage());
             if (e instanceof org.apache.kafka.common.errors.TimeoutException) return unreachable(Endpoint.MUTE);
             if (e instanceof ConfigException) return refused(e);
@@ -1088,7 +1089,8 @@ public class ResilientProducer implements Callable<Integer> {
 
         public Exit unreachable(String why) {
             String settings = commandConfig == null ? "" : " with " + commandConfig;
-            return new Exit(UNREACHABLE, "No cluster at " + bootstrapServer + settings + ": " + why + ".");
+            String problem = why.replace("NotAfter:", "certificate expired");
+            return new Exit(UNREACHABLE, "No cluster at " + bootstrapServer + settings + ": " + problem + ".");
         }
 
         /** Parses HOST:PORT,... into nodes with the ids -1, -2, ... */

@@ -251,6 +251,7 @@
 //SOURCES ../lib/cluster/embedded/NodeSpec.java
 //SOURCES ../lib/cluster/embedded/NodeStart.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
+//SOURCES ../lib/cluster/embedded/QuorumRerouting.java
 //SOURCES ../lib/cluster/embedded/RunData.java
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/embedded/VersionUpgrade.java

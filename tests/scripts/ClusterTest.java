@@ -45,8 +45,8 @@ class ClusterTest {
             assertTrue(
                     status.out()
                             .lines()
-                            .anyMatch(l -> l.matches(NodeSpec.name(id) + " +" + id + " +\\d+ +running +"
-                                    + NodeSpec.clientPort(id) + " .*")),
+                            .anyMatch(l -> l.matches(
+                                    NodeSpec.name(id) + " +" + id + " +\\d+ +up +" + NodeSpec.clientPort(id) + " .*")),
                     status.out());
         assertEquals(
                 List.of("up", "up", "up"),

@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import scripts.lib.cluster.embedded.ClusterLinks;
+import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
@@ -46,10 +48,18 @@ class LinksTest {
     private final Path dataDir = TestCluster.HOME.resolve("linked");
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
 
+    private List<String> connectionsAroundTheLinks;
+
     @BeforeAll
     void startCluster() throws Exception {
         TestCluster.down();
+
+        // The cluster is created without links, because adding them later is the harder case.
+        cluster(dataDir, "up", "--timeouts", "fast").exits(Cli.OK);
+        cluster(dataDir, "down").exits(Cli.OK);
         cluster(dataDir, "up", "--links", "--timeouts", "fast").exits(Cli.OK);
+        connectionsAroundTheLinks = connectionsToControllersAtTheClientAddress();
+
         assertEquals(
                 Cli.OK,
                 TestCluster.run(CreateTopic::run, TOPIC, "--partitions", "1").code());
@@ -87,6 +97,29 @@ class LinksTest {
         try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>(TOPIC, "text")).get();
         }
+    }
+
+    /** Returns the established connections to a controller's port at 127.0.0.1, where no link fault affects them. */
+    private static List<String> connectionsToControllersAtTheClientAddress() throws Exception {
+        String ports = NodeSpec.IDS.stream()
+                .map(id -> "%04X".formatted(NodeSpec.controllerPort(id)))
+                .collect(Collectors.joining("|"));
+        String establishedToController = " *\\d+: \\S+ \\S*0100007F:(" + ports + ") 01 .*";
+
+        List<String> connections = new ArrayList<>();
+        for (Path table : List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"))) {
+            if (Files.exists(table)) {
+                Files.readAllLines(table).stream()
+                        .filter(line -> line.matches(establishedToController))
+                        .forEach(connections::add);
+            }
+        }
+        return connections;
+    }
+
+    @Test
+    void votersUseTheLinksAfterLinksWereAddedToAnExistingCluster() {
+        assertEquals(List.of(), connectionsAroundTheLinks);
     }
 
     @Test

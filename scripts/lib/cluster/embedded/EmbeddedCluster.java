@@ -117,6 +117,7 @@ public final class EmbeddedCluster {
         else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), common);
         List<LocalNode> missing =
                 cluster.nodes().stream().filter(n -> !running.containsKey(n)).toList();
+        boolean needsRerouting = running.isEmpty() && options.links && QuorumRerouting.isNeeded(cluster);
         try {
             cluster.writeClients();
             NodePorts.requireFree(missing.stream().map(node -> node.spec).toList(), remedy);
@@ -130,6 +131,10 @@ public final class EmbeddedCluster {
                 cluster.links().stop();
             }
             throw e;
+        }
+
+        if (needsRerouting) {
+            QuorumRerouting.run(options.settings(cluster), common, limit());
         }
         return running.size();
     }

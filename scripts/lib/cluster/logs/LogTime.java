@@ -113,7 +113,7 @@ final class LogTime {
             return false;
         }
 
-        String day = Objects.requireNonNullElse(match.group("dayAfter"), match.group("dayBefore"));
+        String day = match.group("dayAfter") != null ? match.group("dayAfter") : match.group("dayBefore");
         int month = MONTHS.indexOf(match.group("month")) + 1;
         if (day == null || month == 0) {
             return false;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.*;
 import java.util.*;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -327,6 +328,7 @@ class LogExplainerTest {
         assertEquals(story, explain("en", lines.toArray(String[]::new)));
     }
 
+    @Tag("slow")
     @Test
     void aLongLogTakesAsLongAsItsLines() {
         LogExplainer explainer = new LogExplainer(Messages.of("en", LogExplainer.BUNDLE));

@@ -1,4 +1,4 @@
-package scripts.lib.cluster.embedded;
+package scripts.lib.cluster.logs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,7 +10,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.core.cli.Messages;
 
 /** Tests the explanation of logs that combine several nodes or files, in the formats that common tools export. */
@@ -78,6 +77,13 @@ class LogLinesTest {
                         "10:11:00.600 Node 3 became the leader of orders-0 without having been in sync: records may be"
                                 + " lost."),
                 explain(lines));
+    }
+
+    @Test
+    void ignoresALineWhoseTimeFollowsAWordThatIsNotADate() {
+        List<String> lines = List.of("Mon 10:00:02 hello", "Dec 10:00:02 hello", logLine("10:00:03,000", FENCED, 1));
+
+        assertEquals(List.of("10:00:03.000 Broker 2 was fenced."), explain(lines));
     }
 
     /** A line with neither a node ID nor a prefix could come from any node. */

@@ -1,0 +1,73 @@
+package scripts.lib.cluster.embedded;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import scripts.lib.core.cli.Cli;
+
+/**
+ * Moves the metadata quorum's connections onto the links when a cluster that last ran without links starts with them.
+ *
+ * <p>A dynamic quorum stores the voters' addresses in the metadata log. The voters first connect to the stored address,
+ * 127.0.0.1, which the forwarder treats as a client's address. They soon store their new addresses, but they keep those
+ * connections. So an isolated controller would keep its followers and stay active.
+ */
+final class QuorumRerouting {
+    private static final String DIRECT_HOST = "127.0.0.1";
+    private static final int POLL_INTERVAL_MS = 100;
+
+    private QuorumRerouting() {}
+
+    /** Call this before the nodes start, because a start overwrites their settings. */
+    static boolean isNeeded(LocalCluster cluster) throws IOException {
+        if (!cluster.shape().isDynamic()) {
+            return false;
+        }
+
+        for (LocalNode node : cluster.nodes()) {
+            if (Files.exists(node.settings)
+                    && LocalNode.properties(node.settings)
+                            .getProperty("listeners", "")
+                            .contains("CONTROLLER://" + DIRECT_HOST + ":")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Waits until the quorum has stored the new addresses, and then makes all nodes reconnect. */
+    static void run(NodeSettings settings, Cli.Common common, Duration timeout) throws Exception {
+        LocalCluster cluster = settings.cluster();
+        long deadline = System.nanoTime() + timeout.toNanos();
+
+        try (Admin admin = cluster.admin(common, timeout)) {
+            while (!hasOnlyLinkedAddresses(admin)) {
+                if (System.nanoTime() > deadline) {
+                    throw new Cli.Exit(
+                            Cli.MISSED,
+                            "The voters didn't switch to the links within " + timeout.toSeconds()
+                                    + " s. Start a new cluster with 'cluster up --fresh --links'.");
+                }
+                Thread.sleep(POLL_INTERVAL_MS);
+            }
+        }
+
+        cluster.links().dropAllConnections();
+        new NodeStart(settings, common, cluster.nodes()).run(List.of(), timeout);
+    }
+
+    private static boolean hasOnlyLinkedAddresses(Admin admin) throws InterruptedException {
+        try {
+            QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
+            return quorum.nodes().values().stream()
+                    .flatMap(voter -> voter.endpoints().stream())
+                    .noneMatch(endpoint -> endpoint.host().equals(DIRECT_HOST));
+        } catch (ExecutionException noActiveControllerYet) {
+            return false;
+        }
+    }
+}

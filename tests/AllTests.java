@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //DEPS org.junit.platform:junit-platform-console-standalone:1.13.4
-//SOURCES scripts/**.java support/*.java toolkit/*.java
+//SOURCES scripts/**.java support/*.java toolkit/*.java compatibility/*.java
 //SOURCES ../scripts/*.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Runs the tests of kraft-lab

@@ -34,6 +34,9 @@ import support.TestOutcome.Status;
 
 /** Runs the selected tests in this JVM through JUnit, and reports their outcomes. */
 public final class TestExecution implements TestExecutionListener {
+    /** A lane whose name ends with this marker and 0 or 1 runs only that half of the classes with its tags. */
+    static final String HALF = ", half ";
+
     private static final int MAX_STACK_TRACE_LINES = 120;
 
     private final Consumer<TestOutcome> outcomes;
@@ -78,9 +81,21 @@ public final class TestExecution implements TestExecutionListener {
                         "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$OrderAnnotation")
                 .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
         if (options.lane() != null) {
-            request.filters(TagFilter.includeTags(options.lane()));
+            String[] tagsAndHalf = options.lane().split(HALF);
+            request.filters(TagFilter.includeTags(tagsAndHalf[0]));
+            if (!options.lane().equals(TestTier.Tags.ALONE)) {
+                request.filters(TagFilter.excludeTags(TestTier.Tags.ALONE));
+            }
+            if (tagsAndHalf.length > 1) {
+                request.filters(inHalf(Integer.parseInt(tagsAndHalf[1])));
+            }
         }
         return request.build();
+    }
+
+    private static PostDiscoveryFilter inHalf(int half) {
+        return test -> FilterResult.includedIf(!(test.getSource().orElse(null) instanceof MethodSource method)
+                || Math.floorMod(method.getClassName().hashCode(), 2) == half);
     }
 
     private static Path testJar() {

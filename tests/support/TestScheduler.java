@@ -43,9 +43,12 @@ public final class TestScheduler {
             "shell",
             "shapes",
             "lab",
+            "releases",
             "screen",
-            "!processes & " + NO_CLUSTER_OR_CLOCK,
-            "processes & " + NO_CLUSTER_OR_CLOCK);
+            "!processes & " + NO_CLUSTER_OR_CLOCK + TestExecution.HALF + 0,
+            "!processes & " + NO_CLUSTER_OR_CLOCK + TestExecution.HALF + 1,
+            "processes & " + NO_CLUSTER_OR_CLOCK,
+            Tags.ALONE);
 
     private final TestOptions options;
     private final List<String> args;
@@ -71,7 +74,10 @@ public final class TestScheduler {
                 .filter(lane -> !TestExecution.findMethods(options.inLane(lane, List.of()))
                         .isEmpty())
                 .toList();
-        runSideBySide(lanes);
+        runSideBySide(lanes.stream().filter(lane -> !lane.equals(Tags.ALONE)).toList());
+        if (lanes.contains(Tags.ALONE)) {
+            runLane(Tags.ALONE, args, firstAttempt(Tags.ALONE));
+        }
 
         int failedScopes =
                 retryScopesByLane.values().stream().mapToInt(Set::size).sum();

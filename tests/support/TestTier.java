@@ -25,9 +25,12 @@ public enum TestTier {
         /** The test measures times without a cluster. */
         public static final String TIMED = "timed";
 
+        /** The test compares times on a cluster, so it runs after all other lanes. This overrides its class's lane. */
+        public static final String ALONE = "alone";
+
         /** The test needs an embedded cluster. Tests with the same tag share one cluster and one JVM. */
         public static final List<String> CLUSTER =
-                List.of(README, "records", "faults", "lab", "screen", "shell", "shapes");
+                List.of(README, ALONE, "records", "faults", "lab", "screen", "shell", "shapes", "releases");
 
         static final String NO_CLUSTER = "!" + DOCKER + " & !" + String.join(" & !", CLUSTER);
         static final String UNIT = NO_CLUSTER + " & !" + String.join(" & !", SOAK, BROWSER, SLOW, TIMED);

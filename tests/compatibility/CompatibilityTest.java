@@ -1,0 +1,244 @@
+package compatibility;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import scripts.ReachTest;
+import scripts.WatchIsr;
+import scripts.lib.cluster.embedded.NodeSpec;
+import support.Repository;
+import support.TestCluster;
+
+/**
+ * Runs the latest release next to the working tree, and fails if a stable interface differs. Set
+ * {@code KRAFT_LAB_BASELINE} to a commit to replace the release, or {@code KRAFT_LAB_CANDIDATE} to replace the working
+ * tree.
+ */
+@Tag("releases")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class CompatibilityTest {
+    /** After a release, update this commit and remove the entries from the list of intended differences. */
+    private static final String LATEST_RELEASE = "3b93e1d1";
+
+    private static final String INTENDED_DIFFERENCES = "tests/compatibility/intended-differences.txt";
+
+    /** A busy cluster may elect a new leader between two runs, so a difference counts only if it recurs. */
+    private static final int ATTEMPTS = 3;
+
+    /** The test runner truncates a longer failure message. */
+    private static final int MAX_LINES_IN_MESSAGE = 100;
+
+    private final Optional<String> baselineCommit = variable("KRAFT_LAB_BASELINE");
+    private final Optional<String> candidateCommit = variable("KRAFT_LAB_CANDIDATE");
+    private final Map<String, String> placeholders = new HashMap<>();
+
+    private Release baseline;
+    private Comparison comparison;
+    private IntendedDifferences intended;
+    private Inputs inputs;
+    private List<String> storedRuns;
+
+    /** The topics of other tests. This is null until a test uses the cluster. */
+    private Set<String> existingTopics;
+
+    private int targetNode;
+
+    @BeforeAll
+    void buildReleases() throws Exception {
+        assumeTrue(
+                ReleaseBuild.resolve(LATEST_RELEASE).isPresent(),
+                "This checkout has no git history with the release " + LATEST_RELEASE + ".");
+
+        baseline = build(baselineCommit.orElse(LATEST_RELEASE));
+        Release candidate = candidateCommit.isPresent() ? build(candidateCommit.get()) : Release.ofWorkingTree();
+        comparison = new Comparison(baseline, candidate, Files.createTempDirectory(TestCluster.HOME, "outputs"));
+        intended = new IntendedDifferences(Files.readString(Repository.ROOT.resolve(INTENDED_DIFFERENCES)));
+
+        Path inputDirectory = Files.createTempDirectory(TestCluster.HOME, "inputs");
+        inputs = new Inputs(inputDirectory);
+        storedRuns = inputs.createFiles();
+        placeholders.put("{in}", inputDirectory.toString());
+        placeholders.put("{data}", TestCluster.DATA);
+    }
+
+    @AfterAll
+    void restoreCluster() throws Exception {
+        if (existingTopics == null) {
+            return;
+        }
+
+        TestCluster.startNode("all").exits(0);
+        TestCluster.healthy();
+        List<String> ownTopics = new ArrayList<>(topics());
+        ownTopics.removeAll(existingTopics);
+        TestCluster.deleteTopics(ownTopics);
+    }
+
+    /** A new command needs a case only once it has been released. */
+    @Test
+    @Order(1)
+    void everyReleasedCommandHasACase() throws Exception {
+        Set<String> commands = new TreeSet<>(baseline.commands());
+        Stream.of(Cases.storedRuns(storedRuns), Cases.withoutCluster(), Cases.healthy(), Cases.nodeDown())
+                .flatMap(List::stream)
+                .forEach(testCase -> testCase.commands().forEach(commands::remove));
+
+        assertEquals(Set.of(), commands, "Add these commands to Cases.java");
+    }
+
+    @Test
+    @Order(2)
+    void optionsAreCompatible() throws Exception {
+        assertNone(Situation.OPTIONS, intended.unintended(comparison.compareOptions()));
+    }
+
+    @Test
+    @Order(3)
+    void outputIsCompatibleWithoutACluster() throws Exception {
+        List<Case> cases = new ArrayList<>(Cases.usage(baseline.commands()));
+        cases.addAll(Cases.storedRuns(storedRuns));
+        cases.addAll(Cases.withoutCluster());
+
+        try (ReachTest.Planted webServer = new ReachTest.Planted(ReachTest.Kind.STRANGE)) {
+            placeholders.put("{not-kafka}", webServer.address());
+            assertCompatible(Situation.NO_CLUSTER, cases);
+        }
+    }
+
+    @Test
+    @Order(4)
+    void outputIsCompatibleOnAHealthyCluster() throws Exception {
+        assertCompatible(Situation.HEALTHY, Cases.healthy());
+    }
+
+    @Test
+    @Order(5)
+    void outputIsCompatibleWithANodeDown() throws Exception {
+        assertCompatible(Situation.NODE_DOWN, Cases.nodeDown());
+    }
+
+    @Test
+    @Order(6)
+    void outputIsCompatibleWithAnotherKafkaOnADeadNodesPort() throws Exception {
+        establish(Situation.NODE_DOWN);
+        try (AutoCloseable otherKafka =
+                new ReachTest.Planted(ReachTest.Kind.LOST, "nowhere.invalid", NodeSpec.clientPort(targetNode))) {
+            assertCompatible(Situation.PORT_TAKEN, Cases.portTaken());
+        }
+    }
+
+    private void assertCompatible(Situation situation, List<Case> cases) throws Exception {
+        establish(situation);
+
+        List<Difference> differences = new ArrayList<>();
+        for (Case testCase : cases) {
+            differences.addAll(recurringDifferences(situation, testCase));
+        }
+        assertNone(situation, differences);
+    }
+
+    private List<Difference> recurringDifferences(Situation situation, Case testCase) throws Exception {
+        List<Difference> recurring = intended.unintended(comparison.compare(situation, testCase, placeholders));
+        for (int attempt = 2; attempt <= ATTEMPTS && !recurring.isEmpty(); attempt++) {
+            establish(situation);
+            List<String> locations = intended.unintended(comparison.compare(situation, testCase, placeholders)).stream()
+                    .map(Difference::location)
+                    .toList();
+            recurring.removeIf(difference -> !locations.contains(difference.location()));
+        }
+        return recurring;
+    }
+
+    private void assertNone(Situation situation, List<Difference> differences) {
+        List<String> problems = new ArrayList<>();
+        differences.forEach(difference -> problems.add(difference.toString()));
+
+        // The list describes the working tree and the latest release, so other pairs needn't have its differences.
+        if (baselineCommit.isEmpty() && candidateCommit.isEmpty()) {
+            intended.unused(situation).forEach(pattern -> problems.add("This entry matches nothing: " + pattern));
+        }
+
+        String list = String.join("\n", problems);
+        if (problems.size() > MAX_LINES_IN_MESSAGE) {
+            System.out.println(list);
+            list = "See the " + problems.size() + " lines above.";
+        }
+        assertTrue(
+                problems.isEmpty(), "Fix these differences, or update " + INTENDED_DIFFERENCES + ":\n" + list + "\n");
+    }
+
+    /** Brings the cluster into a situation, and waits until it is at rest. */
+    private void establish(Situation situation) throws Exception {
+        if (situation == Situation.NO_CLUSTER) {
+            return;
+        }
+
+        if (situation == Situation.HEALTHY || existingTopics == null) {
+            startCluster();
+        }
+        if (situation != Situation.HEALTHY) {
+            killTargetNode();
+        }
+    }
+
+    private void startCluster() throws Exception {
+        TestCluster.healthy();
+        if (existingTopics == null) {
+            existingTopics = topics();
+            inputs.createTopicsAndLedgers(baseline);
+        }
+
+        targetNode = TestCluster.follower();
+        placeholders.put("{node}", String.valueOf(targetNode));
+    }
+
+    private void killTargetNode() throws Exception {
+        if (TestCluster.runs(targetNode)) {
+            TestCluster.awaitInSync();
+            TestCluster.killNode(String.valueOf(targetNode), "--force").exits(0);
+        }
+
+        WatchIsr watch = new WatchIsr();
+        watch.common.configure(watch, TestCluster.quiet(), event -> {}, List.of("--interval", "100ms", "--internal"));
+        WatchIsr.Snapshot fenced = watch.await(
+                snapshot -> snapshot.controller() >= 0
+                        && snapshot.brokers().size() == NodeSpec.IDS.size() - 1
+                        && !snapshot.brokers().contains(targetNode),
+                TestCluster.PATIENCE);
+        placeholders.put("{controller}", String.valueOf(fenced.controller()));
+    }
+
+    private static Set<String> topics() throws Exception {
+        try (Admin admin = TestCluster.admin()) {
+            return admin.listTopics().names().get();
+        }
+    }
+
+    private static Release build(String revision) throws Exception {
+        String commit =
+                ReleaseBuild.resolve(revision).orElseThrow(() -> new AssertionError("Unknown commit: " + revision));
+        return Release.of(new ReleaseBuild(commit).classPath());
+    }
+
+    private static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
+    }
+}

@@ -1,0 +1,47 @@
+package compatibility;
+
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Decides which values of an output are compared. Names and types are compared at every precision. */
+enum Precision {
+    /** Compares every value at its position. This suits output that depends only on files or on a cluster's state. */
+    EXACT,
+
+    /** Compares only enumerated values, in any order. This suits output that contains measurements. */
+    WORDS;
+
+    /** Matches values such as {@code at-min-isr}, {@code produce acks=1}, {@code PASS} and {@code TimeoutException}. */
+    private static final Pattern ENUMERATED =
+            Pattern.compile("[a-z]+([_=-][a-z]+)*( [a-z=-]+(=\\d)?)?|[A-Z_]+|([A-Z][a-z]+)+");
+
+    private static final Pattern NUMBER = Pattern.compile("\\d+([.,:]\\d+)*");
+
+    /** Longer text is a sentence, which may be reworded. */
+    private static final int MAX_WORDS_OF_A_VALUE = 3;
+
+    /** Returns the part of a string that is compared, if there is one. */
+    Optional<String> comparablePart(String text) {
+        if (this == WORDS) {
+            return Optional.of(text).filter(ENUMERATED.asMatchPredicate());
+        }
+        if (text.split(" ").length <= MAX_WORDS_OF_A_VALUE) {
+            return Optional.of(text);
+        }
+
+        String numbers = numbersIn(text).sorted().collect(Collectors.joining(" "));
+        return numbers.isEmpty() ? Optional.empty() : Optional.of(numbers);
+    }
+
+    /** Returns the suffix that identifies an element of a list in a subject. */
+    String position(int index) {
+        return this == EXACT ? "[" + index + "]" : "[]";
+    }
+
+    static Stream<String> numbersIn(String text) {
+        return NUMBER.matcher(text).results().map(MatchResult::group);
+    }
+}

@@ -302,6 +302,7 @@ class ComposeTest {
                         (key, value) -> assertEquals(value, effective(config, key), key + " of node " + id)));
         assertEquals("fast", TestEngine.inspect("kafka02", "{{index .Config.Labels \"kraft-lab.timeouts\"}}"));
         assertEquals(30, read(topic));
+        TestCluster.deleteTopics(List.of(topic));
     }
 
     private static void stopsAndFreesItsPorts() {
@@ -356,6 +357,7 @@ class ComposeTest {
         assertTrue(
                 TestEngine.docker("logs", "--since", began, name).toString().contains("already formatted"),
                 "formatted again on a volume with data");
+        TestCluster.deleteTopics(List.of(topic));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,6 +85,7 @@ class LabTerminalTest {
         OwnFiles.delete(directory);
     }
 
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"80, ru", "130, en"})
     void showsHeadlineOfEachState(int width, String language) throws Exception {

@@ -23,6 +23,7 @@ import support.TestCluster;
 @Order(71)
 @Tag("records")
 class PerfBrokerTest {
+    @Tag("alone")
     @Test
     void responseTimeThroughAPausedBrokerAgreesWithTheBrokersOwnClock(@TempDir Path folder) throws Exception {
         TestCluster.healthy();

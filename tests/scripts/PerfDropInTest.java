@@ -225,6 +225,7 @@ class PerfDropInTest {
      * buffer.memory. The records that the blocked send() held up are late; Apache's tool times them only from when it
      * could send them.
      */
+    @Tag("alone")
     @Test
     void throughAPausedBrokerApachesMeanIsOffByThreeAndPerfsIsRight() throws Exception {
         int paused = TestCluster.follower(), n = 12_000;

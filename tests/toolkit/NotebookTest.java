@@ -23,7 +23,9 @@ public class NotebookTest {
     private static final List<String> PRINTED =
             List.of("Up in ", "48 of 48", "exit code 11", "PASS: ", "Down: 3 nodes ended");
 
+    /** In a new clone, JBang builds each of the notebook's commands first, which takes longer than running them. */
     @Test
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void everyCommandOfTheNotebookRuns(@TempDir Path folder) throws Exception {
         TestCluster.down();
         run(folder, text -> text, PRINTED);
@@ -32,7 +34,7 @@ public class NotebookTest {
     /** They begin at the same moment, with no other settings than their homes. */
     @Tag("soak") // Runs three copies of the previous test at once.
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
     void threeStudentsDoItOnOneMachine(@TempDir Path folder) throws Exception {
         TestCluster.down();
         List<Callable<Set<String>>> students = new ArrayList<>();
@@ -93,7 +95,7 @@ public class NotebookTest {
         bash.environment().remove("KAFKA_BOOTSTRAP");
         Process process = bash.start();
         try {
-            assertTrue(process.waitFor(12, TimeUnit.MINUTES), () -> "not done in 12 minutes: " + tail(output));
+            assertTrue(process.waitFor(20, TimeUnit.MINUTES), () -> "not done in 20 minutes: " + tail(output));
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             TestCluster.run(

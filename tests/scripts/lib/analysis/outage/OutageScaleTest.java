@@ -8,12 +8,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
 import support.CpuTime;
 
 /** Tests the memory use and running time of the outage analysis on large event streams. */
 @Order(13)
+@Tag("slow")
 class OutageScaleTest {
     private static final int RECORD_COUNT = 600_000;
     private static final int ACK_LATENCY_MS = 5;

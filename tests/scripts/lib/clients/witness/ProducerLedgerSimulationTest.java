@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.checks.delivery.ModelledVerdicts.VerdictSummary;
@@ -21,6 +22,7 @@ import scripts.lib.clients.witness.SimulatedCluster.SendResult;
  * Tests check-delivery against simulated runs whose ledgers use the format of resilient-producer. Each record has a
  * unique key in that format, so the check must count lost and duplicate records exactly.
  */
+@Tag("slow")
 class ProducerLedgerSimulationTest {
     private static final long SEEDS = Long.parseLong(System.getenv().getOrDefault("KRAFT_LAB_TRIALS", "1000"));
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -64,8 +65,8 @@ public final class WireBroker implements AutoCloseable {
         Thread thread = new Thread(() -> {
             try {
                 task.run();
-            } catch (IOException closed) {
-                // The test has finished, or the proxy has closed the connection.
+            } catch (IOException | BufferUnderflowException closed) {
+                // The test has finished, the proxy has closed the connection, or a request was malformed on purpose.
             }
         });
         thread.setDaemon(true);

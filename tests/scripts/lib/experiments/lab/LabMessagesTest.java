@@ -12,6 +12,7 @@ import java.util.*;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.*;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -187,6 +188,7 @@ class LabMessagesTest {
                 RU.text("load.means", 47032.3, 44.85));
     }
 
+    @Tag("slow")
     @Test
     void eachIsUsedAndWhatIsUsedIsThere() throws Exception {
         String source = source();

@@ -29,7 +29,7 @@ import support.ChildArchive;
 class BrokenPipeDetectorTest {
     /** Runs in the child JVM. It prints the detector's state. With an argument, it then waits for a broken pipe. */
     public static void main(String... args) throws Exception {
-        PrintWriter out = new PrintWriter(System.out, true);
+        PrintWriter out = new PrintWriter(System.out, true, UTF_8);
         BrokenPipeDetector detector =
                 BrokenPipeDetector.monitor(out, List.of(args).contains("json"));
         out.println(detector.isBroken());

@@ -61,8 +61,8 @@ import scripts.lib.core.cli.Cli;
  * ./jbang kill-node controller --dry-run} against {@code java -cp ... TopicCommand --describe}, whole commands; and how
  * long watch-isr takes to look again while it runs.
  *
- * <p>{@code soak}: no comparison. Repeats {@code ./jbang test --soak}: kills at many moments, each scenario, the
- * notebook on containers. Exit 1 if any round failed.
+ * <p>{@code soak}: no comparison. Repeats {@code ./jbang test --soak}: the tests with many repetitions or very
+ * large inputs. Exit 1 if any round failed.
  *
  * <pre>./jbang bench/Bench.java start --rounds 7</pre>
  */

@@ -178,7 +178,7 @@ class CompatibilityTest {
 
         String list = String.join("\n", problems);
         if (problems.size() > MAX_LINES_IN_MESSAGE) {
-            System.out.println(list);
+            System.err.println(list);
             list = "See the " + problems.size() + " lines above.";
         }
         assertTrue(

@@ -75,7 +75,7 @@ public class TestLane {
                 }
                 Optional<TestOutcome> outcome = TestOutcome.fromLine(line);
                 if (outcome.isPresent()) {
-                    outcomes.accept(outcome.get());
+                    outcomes.accept(outcome.get().inLane(lane));
                 } else {
                     output.accept(line);
                 }

@@ -38,6 +38,11 @@ public record TestOutcome(
         SKIPPED
     }
 
+    /** The tests of one class can run in several lanes, and the class has a separate outcome in each. */
+    TestOutcome inLane(String lane) {
+        return new TestOutcome(lane + "/" + id, name, level, status, tests, seconds, retryScope, details);
+    }
+
     public String toLine() {
         try {
             return PREFIX

@@ -36,11 +36,7 @@ public final class TestReport {
             secondsByClass.merge(outcome.name(), outcome.seconds(), Double::sum);
         }
 
-        // The tests of one class can run in several lanes, and each lane reports on the class.
-        outcomesById.merge(outcome.id(), outcome, (earlier, later) -> earlier.tests() > 0 ? earlier : later);
-        if (outcome.status() == Status.FAILED) {
-            outcomesById.put(outcome.id(), outcome);
-        }
+        outcomesById.put(outcome.id(), outcome);
         print(outcome);
     }
 
@@ -54,6 +50,8 @@ public final class TestReport {
             flaky.add(retry.name());
         } else if (first != null && first.status() == Status.PASSED && retry.status() == Status.FAILED) {
             flaky.add(retry.name());
+        } else if (retry.status() == Status.FAILED) {
+            outcomesById.put(retry.id(), retry);
         }
     }
 

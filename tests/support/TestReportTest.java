@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.io.StringReader;
 import java.util.List;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import support.TestOutcome.Level;
 import support.TestOutcome.Status;
@@ -76,9 +77,23 @@ class TestReportTest {
 
     @Test
     void aClassThatFailedInOneLaneStaysFailedWhenAnotherLanePassesIt() {
-        report.add(new TestOutcome("id", "ATest", Level.CLASS, Status.FAILED, 1, 0, "ATest", "setup"));
-        report.add(new TestOutcome("id", "ATest", Level.CLASS, Status.PASSED, 0, 0, "ATest", ""));
+        String failed = new TestOutcome("id", "ATest", Level.CLASS, Status.FAILED, 1, 0, "ATest", "setup").toLine();
+        String passed = new TestOutcome("id", "ATest", Level.CLASS, Status.PASSED, 0, 0, "ATest", "").toLine();
         report.add(outcome("a", Status.PASSED));
+
+        readLane("records", report::add, failed, TestLane.FINISHED);
+        readLane("lab", report::add, passed, TestLane.FINISHED);
+        readLane("lab", report::addRetry, passed, TestLane.FINISHED);
+
+        assertFalse(report.isSuccess());
+    }
+
+    @Test
+    void aSkippedTestThatFailsOnRetryFailsTheRun() {
+        report.add(outcome("a", Status.PASSED));
+        report.add(outcome("b", Status.SKIPPED));
+
+        report.addRetry(outcome("b", Status.FAILED));
 
         assertFalse(report.isSuccess());
     }
@@ -93,8 +108,12 @@ class TestReportTest {
     }
 
     private void readLane(String... lines) {
+        readLane("lab", report::add, lines);
+    }
+
+    private void readLane(String lane, Consumer<TestOutcome> outcomes, String... lines) {
         BufferedReader reader = new BufferedReader(new StringReader(String.join("\n", lines)));
-        TestLane.read("lab", reader, report::add, report::printDetail);
+        TestLane.read(lane, reader, outcomes, report::printDetail);
     }
 
     private List<String> summary() {

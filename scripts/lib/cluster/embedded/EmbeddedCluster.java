@@ -117,12 +117,14 @@ public final class EmbeddedCluster {
         else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), common);
         List<LocalNode> missing =
                 cluster.nodes().stream().filter(n -> !running.containsKey(n)).toList();
-        boolean needsRerouting = running.isEmpty() && options.links && QuorumRerouting.isNeeded(cluster);
         try {
             cluster.writeClients();
             NodePorts.requireFree(missing.stream().map(node -> node.spec).toList(), remedy);
             for (LocalNode node : missing) node.requireUnusedData();
-            if (running.isEmpty() && options.links) cluster.links().start(cluster.shape(), common);
+            if (running.isEmpty() && options.links) {
+                cluster.links().start(cluster.shape(), common);
+                QuorumRerouting.scheduleIfNeeded(cluster);
+            }
             new NodeStart(options.settings(cluster), common, cluster.nodes()).run(missing, limit());
             cluster.finish();
         } catch (Exception e) {
@@ -133,8 +135,8 @@ public final class EmbeddedCluster {
             throw e;
         }
 
-        if (needsRerouting) {
-            QuorumRerouting.run(options.settings(cluster), common, limit());
+        if (cluster.links().isEnabled()) {
+            QuorumRerouting.runIfScheduled(options.settings(cluster), common, limit());
         }
         return running.size();
     }

@@ -2,12 +2,15 @@ package scripts.lib.cluster.embedded;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.OwnFiles;
 
 /**
  * Moves the metadata quorum's connections onto the links when a cluster that last ran without links starts with them.
@@ -22,8 +25,21 @@ final class QuorumRerouting {
 
     private QuorumRerouting() {}
 
-    /** Call this before the nodes start, because a start overwrites their settings. */
-    static boolean isNeeded(LocalCluster cluster) throws IOException {
+    /**
+     * Records whether rerouting is needed. Call this before the nodes start, because a start overwrites the settings
+     * that tell. The record is a file, so that the next command completes an interrupted rerouting.
+     */
+    static void scheduleIfNeeded(LocalCluster cluster) throws IOException {
+        if (storesDirectAddresses(cluster)) {
+            OwnFiles.replace(marker(cluster), "");
+        }
+    }
+
+    private static Path marker(LocalCluster cluster) {
+        return cluster.dataDir.resolve(LinkRules.DIRECTORY).resolve("rerouting-needed");
+    }
+
+    private static boolean storesDirectAddresses(LocalCluster cluster) throws IOException {
         if (!cluster.shape().isDynamic()) {
             return false;
         }
@@ -40,8 +56,12 @@ final class QuorumRerouting {
     }
 
     /** Waits until the quorum has stored the new addresses, and then makes all nodes reconnect. */
-    static void run(NodeSettings settings, Cli.Common common, Duration timeout) throws Exception {
+    static void runIfScheduled(NodeSettings settings, Cli.Common common, Duration timeout) throws Exception {
         LocalCluster cluster = settings.cluster();
+        if (Files.notExists(marker(cluster))) {
+            return;
+        }
+
         long deadline = System.nanoTime() + timeout.toNanos();
 
         try (Admin admin = cluster.admin(common, timeout)) {
@@ -57,6 +77,7 @@ final class QuorumRerouting {
         }
 
         cluster.links().dropAllConnections();
+        Files.delete(marker(cluster));
         new NodeStart(settings, common, cluster.nodes()).run(List.of(), timeout);
     }
 

@@ -44,7 +44,7 @@ is_archive_intact() {
 
   IFS= read -r boot_id < /proc/sys/kernel/random/boot_id
   IFS= read -r recorded < "$archive.sum"
-  if [[ -n $boot_id && $recorded == "whole "*" $boot_id" && ! $archive -nt $archive.sum ]]; then
+  if [[ -n $boot_id && $recorded == "whole "*" $boot_id" && $archive.sum -nt $archive ]]; then
     return 0
   fi
 

@@ -26,7 +26,8 @@ public class Terminal implements AutoCloseable {
         this.width = width;
         Path start = TestCluster.HOME.resolve(socket + ".sh");
         Files.writeString(start, "read -r go\n" + commands + "\n");
-        tmux("-f", "/dev/null", "new-session", "-d", "-x", "" + width, "-y", "24", "bash " + start);
+        // Without exec, some login shells stay as bash's parent, and close() would end the server too early.
+        tmux("-f", "/dev/null", "new-session", "-d", "-x", "" + width, "-y", "24", "exec bash " + start);
         tmux("set-option", "-g", "history-limit", "5000");
         tmux("pipe-pane", "-o", "cat > " + raw);
         keys("Enter");

@@ -300,8 +300,8 @@ public class NodeFileTest {
     @Test
     void withoutNotedTicksTheCommandTellsTheProcess() throws Exception {
         List<String> command =
-                List.of("sh", "-c", "sleep 308; true", LocalProcess.NODE + temp.resolve("cluster/kafka01"));
-        for (String other : List.of("sleep 307; true", "sleep 308; true")) {
+                List.of("sh", "-c", "read node", LocalProcess.NODE + temp.resolve("cluster/kafka01"));
+        for (String other : List.of("read other", "read node")) {
             Process stranger = process("sh", "-c", other);
             plantOfEarlierRelease(stranger, command);
             isLeftAlone(stranger);

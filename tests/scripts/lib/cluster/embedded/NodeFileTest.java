@@ -299,8 +299,7 @@ public class NodeFileTest {
     /** An earlier release noted no ticks, and its cluster may still run. */
     @Test
     void withoutNotedTicksTheCommandTellsTheProcess() throws Exception {
-        List<String> command =
-                List.of("sh", "-c", "read node", LocalProcess.NODE + temp.resolve("cluster/kafka01"));
+        List<String> command = List.of("sh", "-c", "read node", LocalProcess.NODE + temp.resolve("cluster/kafka01"));
         for (String other : List.of("read other", "read node")) {
             Process stranger = process("sh", "-c", other);
             plantOfEarlierRelease(stranger, command);

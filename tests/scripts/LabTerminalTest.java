@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -30,6 +31,11 @@ class LabTerminalTest {
     /** The English headline of a state, and the message key that provides its Russian translation. */
     private record Headline(String english, String messageKey) {
         private static final Messages RUSSIAN = LabJournal.messages("ru");
+
+        /** A live headline counts the seconds of a stall, so a busy machine may see only a later number. */
+        private String regex(String language) {
+            return Pattern.quote(text(language)).replace(" 2 s", " \\E([2-9]|\\d{2,})\\Q s");
+        }
 
         /** The Russian text is cut at the first digit or parenthesis, because the arguments are placeholders. */
         private String text(String language) {
@@ -95,18 +101,22 @@ class LabTerminalTest {
         try (Terminal terminal =
                 Terminal.of(width, "NO_COLOR=", "", TerminalStates.class, language, directory.toString())) {
             for (Map.Entry<String, Headline> state : states.entrySet()) {
-                String headline = state.getValue().text(language);
+                String headline = state.getValue().regex(language);
                 terminal.keys(state.getKey(), "Enter");
-                terminal.await(state.getKey(), text -> text.contains(headline));
+                terminal.await(
+                        state.getKey(),
+                        text -> Pattern.compile(headline).matcher(text).find());
 
                 if (LIVE_STATES.containsKey(state.getKey())) {
                     String firstLine =
                             terminal.text().lines().skip(1).findFirst().orElse("");
-                    assertTrue(firstLine.startsWith(headline), "the headline must come first: " + terminal.text());
+                    assertTrue(firstLine.matches(headline + ".*"), "the headline must come first: " + terminal.text());
 
                     // Poll, because the status area may be in the middle of a redraw.
+                    Pattern red = Pattern.compile(Pattern.quote(ANSI_RED) + headline);
                     TestCluster.await(
-                            "a red headline", () -> terminal.capture("-e").contains(ANSI_RED + headline));
+                            "a red headline",
+                            () -> red.matcher(terminal.capture("-e")).find());
                     terminal.keys("Enter");
                 }
             }

@@ -17,10 +17,14 @@ import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -47,6 +51,10 @@ import support.TestCluster;
 class WitnessTest {
     private static final String TOPIC = "witnessed";
     private static final int RECORDS = 300;
+    private static final int REPLICA_FETCH_MAX_BYTES = 1024 * 1024;
+
+    /** This covers the batch header and the key, and leaves too little room for a second batch. */
+    private static final int RECORD_OVERHEAD_BYTES = 100;
 
     private static final String KAFKA_PYTHON_SCRIPT = """
         import os
@@ -228,11 +236,13 @@ class WitnessTest {
                 producer.send(new ProducerRecord<>(topic, "before" + i, "")).get();
             }
 
+            awaitHighWatermark(topic, 50);
             int leader = producer.partitionsFor(topic).get(0).leader().id();
             signalFollowers("STOP", leader);
 
-            // A fetch that is already pending replicates the first batch, so limit that batch to one record.
-            Future<RecordMetadata> first = producer.send(new ProducerRecord<>(topic, "alone", ""));
+            // A fetch that is already pending still gets a response. The first record fills that response.
+            String large = "x".repeat(REPLICA_FETCH_MAX_BYTES - RECORD_OVERHEAD_BYTES);
+            Future<RecordMetadata> first = producer.send(new ProducerRecord<>(topic, "alone", large));
             if (acks.equals("1")) {
                 first.get();
             }
@@ -263,6 +273,17 @@ class WitnessTest {
         long lost = verdict.count(Anomaly.LOST);
         assertTrue(acks.equals("1") ? lost >= 69 && lost <= 70 : lost == 0, fields.toString());
         assertEquals(150 - lost, fields.get("read"), "only the missing records should count as lost");
+    }
+
+    /** With acks=1, an acknowledgement doesn't prove that the followers have the record. */
+    private static void awaitHighWatermark(String topic, long offset) throws Exception {
+        TopicPartition partition = new TopicPartition(topic, 0);
+        try (Admin admin = TestCluster.admin()) {
+            TestCluster.await("the followers have " + offset + " records", () -> {
+                ListOffsetsResult latest = admin.listOffsets(Map.of(partition, OffsetSpec.latest()));
+                return latest.partitionResult(partition).get().offset() == offset;
+            });
+        }
     }
 
     private static Producer<String, String> newProducer(int port, String acks) {

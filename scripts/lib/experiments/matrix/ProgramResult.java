@@ -104,6 +104,9 @@ record ProgramResult(
         for (String field : REQUIRED_COUNTS) {
             counts.put(field, getLong(json, field));
         }
+        if (json.containsKey(DROPPED_RESPONSES)) {
+            counts.put(DROPPED_RESPONSES, getLong(json, DROPPED_RESPONSES));
+        }
 
         Long reordered = json.get("reordered") == null ? null : getLong(json, "reordered");
         ProgramHistory.Result history =

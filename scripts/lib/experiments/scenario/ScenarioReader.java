@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
@@ -189,8 +190,16 @@ final class ScenarioReader {
     }
 
     private void expandForNode(int nodeId) {
+        UnaryOperator<String> resolve = node -> node.equals(CURRENT_NODE) ? String.valueOf(nodeId) : node;
         for (ScenarioAction action : repeatBody) {
-            actions.add(CURRENT_NODE.equals(action.target()) ? action.withTarget(String.valueOf(nodeId)) : action);
+            if (action.target() == null) {
+                actions.add(action);
+            } else if (ScenarioAction.LINK_ACTIONS.contains(action.keyword())) {
+                LinkTarget link = LinkTarget.parse(action.target());
+                actions.add(action.withTarget(link.mapNodes(resolve).toString()));
+            } else {
+                actions.add(action.withTarget(resolve.apply(action.target())));
+            }
         }
     }
 

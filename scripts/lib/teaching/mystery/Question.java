@@ -41,7 +41,7 @@ enum Question {
     TIME {
         @Override
         boolean isValid(String answer) {
-            return parseTime(answer).isPresent();
+            return WHOLE_TIME_OF_DAY.matcher(answer).find();
         }
 
         @Override
@@ -70,6 +70,10 @@ enum Question {
     static final int TIME_TOLERANCE_SECONDS = 10;
 
     private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d):([0-5]\\d)");
+
+    /** Rejects answers such as "24:00:05". Earlier releases stored such answers, so grading still has to read them. */
+    private static final Pattern WHOLE_TIME_OF_DAY = Pattern.compile("(?<!\\d)" + TIME_OF_DAY.pattern() + "(?!\\d)");
+
     private static final Pattern NODE_ID = Pattern.compile("\\d{1,6}");
 
     /** Returns the message keys of the choices, or an empty list if the answer is free text. */

@@ -52,6 +52,26 @@ class ScenarioTest {
     }
 
     @Test
+    void repeatNodesReplacesTheNodeInLinks() {
+        List<String> actions = read("""
+            repeat nodes
+              cut node from others
+              slow controller->node by 1s
+              heal node from others
+              heal
+            end
+            """);
+
+        assertEquals(
+                List.of(
+                        "2 cut 3 from others",
+                        "3 slow-link controller to 3 for 1000",
+                        "4 heal 3 from others",
+                        "5 heal"),
+                actions.subList(8, 12));
+    }
+
+    @Test
     void stepsAreRead() {
         assertEquals(
                 List.of(

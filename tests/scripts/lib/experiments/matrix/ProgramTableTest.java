@@ -82,6 +82,15 @@ class ProgramTableTest {
     }
 
     @Test
+    void keepsTheNumberOfDroppedResponsesAfterReloading() throws Exception {
+        ProgramResult result = RUNS.get(0).withDroppedResponses(20);
+        List<ListedProgram> programs = List.of(SAFE, LOSSY);
+        new ProgramDirectory(directory.resolve("m"), programs).add(List.of(result));
+
+        assertEquals(List.of(result), new ProgramDirectory(directory.resolve("m"), programs).runs());
+    }
+
+    @Test
     void reloadsResultsAndDetectsMissingRuns() throws Exception {
         List<ListedProgram> programs = List.of(SAFE, LOSSY);
         new ProgramDirectory(directory.resolve("m"), programs).add(RUNS);

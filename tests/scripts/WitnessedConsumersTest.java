@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
+import support.ThirdPartyClients;
 
 /** Tests that the witness proxy finds exactly the records that unmodified consumers in other languages skip. */
 @Order(63)
@@ -144,8 +145,7 @@ class WitnessedConsumersTest {
     @Test
     void checksAnUnmodifiedKafkaJsConsumer() throws Exception {
         TestCluster.createTopic("of-kafkajs", "--partitions", "3");
-        String[] install = {"npm", "install", "--prefer-offline", "--no-audit", "--prefix", "" + directory, "kafkajs"};
-        assumeTrue(succeeds(install), "npm cannot install kafkajs");
+        ThirdPartyClients.installKafkaJs(directory);
         Path program = Files.writeString(directory.resolve("app.js"), KAFKAJS_SCRIPT);
 
         Map<String, Object> verdict = runThroughWitness(Cli.OK, List.of("node", "" + program));

@@ -19,11 +19,16 @@ import support.TestTier.Tags;
 
 /** Runs the {@link TestLane}s side by side, and retries failed cluster tests. */
 public final class TestScheduler {
-    /** Tests on a cluster mostly wait for Kafka's timeouts, so three lanes keep two cores busy. */
-    private static final int PARALLEL_LANES = 3;
+    /** These tiers have at most one cluster, and the other lanes only compute. */
+    private static final Set<TestTier> SHORT_TIERS = Set.of(TestTier.FAST, TestTier.DEFAULT);
 
-    /** The soak tests put more load on the machine. */
-    private static final int PARALLEL_SOAK_LANES = 2;
+    private static final int PARALLEL_SHORT_LANES = 3;
+
+    /**
+     * A cluster with clients and watchers needs almost a core for as long as it runs. With more clusters than cores,
+     * every test takes longer and therefore uses more CPU time, and nodes miss their heartbeats.
+     */
+    private static final int MAX_PARALLEL_CLUSTERS = 4;
 
     /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
     private static final int MAX_RETRIED_SCOPES = 6;
@@ -64,10 +69,13 @@ public final class TestScheduler {
 
     public void run(boolean retriesClusterTests) throws Exception {
         Runtime.getRuntime().addShutdownHook(new Thread(TestLane::endAll));
-        if (options.names().isEmpty()
-                && Set.of(TestTier.ALL, TestTier.REST, TestTier.SOAK).contains(options.tier())) {
+        if (options.names().isEmpty() && !SHORT_TIERS.contains(options.tier())) {
             // For fewer tests, creating the archive takes longer than it saves.
             ChildArchive.createMeanwhile();
+        }
+
+        if (options.tier() == TestTier.SOAK) {
+            SoakDownloads.fetch(report::println);
         }
 
         List<String> lanes = LANES.stream()
@@ -112,10 +120,11 @@ public final class TestScheduler {
     }
 
     private int parallelLanes() {
-        if (Runtime.getRuntime().availableProcessors() == 1) {
-            return 1;
+        int cores = Runtime.getRuntime().availableProcessors();
+        if (cores > 1 && SHORT_TIERS.contains(options.tier())) {
+            return PARALLEL_SHORT_LANES;
         }
-        return options.tier() == TestTier.SOAK ? PARALLEL_SOAK_LANES : PARALLEL_LANES;
+        return Math.min(cores, MAX_PARALLEL_CLUSTERS);
     }
 
     private Void runLanes(List<Queue<String>> queues) throws Exception {

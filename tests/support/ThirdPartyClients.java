@@ -86,10 +86,15 @@ public final class ThirdPartyClients {
                 return PYTHON + " " + writeProgram(directory, "app.py", CONFLUENT);
             }
             default -> {
-                assumeSucceeds("npm", "install", "--prefer-offline", "--no-audit", "--prefix", "" + directory, client);
+                installKafkaJs(directory);
                 return "node " + writeProgram(directory, "app.js", KAFKAJS);
             }
         }
+    }
+
+    /** Installs kafkajs from npm's cache, which {@link SoakDownloads} has filled. */
+    public static void installKafkaJs(Path directory) throws Exception {
+        assumeSucceeds("npm", "install", "--offline", "--no-audit", "--prefix", "" + directory, SoakDownloads.KAFKAJS);
     }
 
     /** Writes a program, and returns its path followed by the topic placeholder. */

@@ -24,8 +24,8 @@ import support.TestCluster;
 
 /**
  * Runs each script that asks a cluster on older brokers, and compares what comes of it with the table in
- * docs/your-cluster.md. The brokers have to be in the cache already, since a lane cannot fetch them: 'cluster up
- * --kafka 3.7.2' brings them there. OLDER_KAFKA=3.7.2 in the environment leaves out the other versions.
+ * docs/your-cluster.md. {@link support.SoakDownloads} fetches the brokers. Set OLDER_KAFKA=3.7.2 to test only that
+ * version.
  */
 @Tag("soak") // Repeats every script on four older Kafka setups.
 @Tag("shapes")

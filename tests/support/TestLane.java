@@ -32,8 +32,22 @@ public class TestLane {
         exit $code\
         """;
 
-    private static final List<String> ISOLATED =
-            List.of("unshare", "--net", "--pid", "--fork", "--mount-proc", "--kill-child", "bash", "-c", INIT, "lane");
+    /**
+     * Each lane gets its own session, because Linux divides the CPU time evenly between sessions. Every node has one, so
+     * the tests and clients of all lanes would otherwise get only as much as a single node.
+     */
+    private static final List<String> ISOLATED = List.of(
+            "unshare",
+            "--net",
+            "--pid",
+            "--fork",
+            "--mount-proc",
+            "--kill-child",
+            "setsid",
+            "bash",
+            "-c",
+            INIT,
+            "lane");
 
     private static final List<TestLane> STARTED = new ArrayList<>();
     /** Whether the tests are being ended, so that no lane starts any more. */

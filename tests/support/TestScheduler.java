@@ -42,17 +42,17 @@ public final class TestScheduler {
     public static final List<String> LANES = List.of(
             Tags.TIMED,
             Tags.README,
+            "shell",
             Tags.DOCKER,
             "records",
             "faults",
-            "shell",
-            "shapes",
             "lab",
+            "shapes",
             "releases",
+            "processes & " + NO_CLUSTER_OR_CLOCK,
             "screen",
             "!processes & " + NO_CLUSTER_OR_CLOCK + TestExecution.HALF + 0,
             "!processes & " + NO_CLUSTER_OR_CLOCK + TestExecution.HALF + 1,
-            "processes & " + NO_CLUSTER_OR_CLOCK,
             Tags.ALONE);
 
     private final TestOptions options;
@@ -158,6 +158,8 @@ public final class TestScheduler {
     private void runLane(String lane, List<String> laneArgs, Consumer<TestOutcome> outcomes) throws Exception {
         long startNanos = System.nanoTime();
         TestLane.run(lane, laneArgs, outcomes, report::printDetail);
-        report.printDetail("The lane '" + lane + "' took " + (System.nanoTime() - startNanos) / 1_000_000_000 + " s.");
+
+        String name = lane.replace(NO_CLUSTER_OR_CLOCK, "no cluster");
+        report.printDetail("The lane '" + name + "' took " + (System.nanoTime() - startNanos) / 1_000_000_000 + " s.");
     }
 }

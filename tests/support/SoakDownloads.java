@@ -1,7 +1,11 @@
 package support;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
@@ -14,10 +18,30 @@ public final class SoakDownloads {
     public static final String KAFKAJS = "kafkajs@2.2.4";
 
     private static final List<String> OLDER_KAFKA_VERSIONS = List.of("3.7.2", "3.9.1", "4.0.1");
+    private static final int NPM_TIMEOUT_SECONDS = 120;
 
     private SoakDownloads() {}
 
-    static void fetch(Consumer<String> problems) throws InterruptedException {
+    /** @param testIds the unique IDs of the selected test methods */
+    static void fetch(Set<String> testIds, Consumer<String> problems) throws InterruptedException {
+        if (includesClass(testIds, "OlderKafkaTest")) {
+            fetchOlderKafka(problems);
+        }
+
+        if (includesClass(testIds, "LabProgramTest") || includesClass(testIds, "WitnessedConsumersTest")) {
+            try {
+                fillNpmCache();
+            } catch (IOException e) {
+                problems.accept("npm couldn't download " + KAFKAJS + ": " + e.getMessage());
+            }
+        }
+    }
+
+    private static boolean includesClass(Set<String> testIds, String simpleName) {
+        return testIds.stream().anyMatch(id -> id.contains("." + simpleName + "]"));
+    }
+
+    private static void fetchOlderKafka(Consumer<String> problems) {
         for (String version : OLDER_KAFKA_VERSIONS) {
             try {
                 BrokerJars.classPath(version);
@@ -25,16 +49,23 @@ public final class SoakDownloads {
                 problems.accept(e.getMessage());
             }
         }
+    }
 
-        ProcessBuilder npm = new ProcessBuilder("npm", "cache", "add", KAFKAJS)
+    /** Installs the package once. {@link TestCluster} deletes its home and stops child processes when the JVM exits. */
+    private static void fillNpmCache() throws IOException, InterruptedException {
+        Path directory = Files.createDirectories(TestCluster.HOME.resolve("npm"));
+        Path log = directory.resolve("npm.log");
+        Process npm = new ProcessBuilder("npm", "install", "--no-audit", "--prefix", directory.toString(), KAFKAJS)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        try {
-            if (npm.start().waitFor() != 0) {
-                problems.accept("npm couldn't download " + KAFKAJS + ".");
-            }
-        } catch (IOException e) {
-            problems.accept("npm isn't installed, so " + KAFKAJS + " is unavailable.");
+                .redirectOutput(log.toFile())
+                .start();
+
+        if (!npm.waitFor(NPM_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            npm.destroyForcibly();
+            throw new IOException("it didn't finish in " + NPM_TIMEOUT_SECONDS + " s.");
+        }
+        if (npm.exitValue() != 0) {
+            throw new IOException(Files.readString(log).strip());
         }
     }
 }

@@ -33,8 +33,8 @@ public class TestLane {
         """;
 
     /**
-     * Each lane gets its own session, because Linux divides the CPU time evenly between sessions. Every node has one, so
-     * the tests and clients of all lanes would otherwise get only as much as a single node.
+     * The lane also gets its own session. With autogroup scheduling, Linux divides the CPU time evenly between sessions.
+     * Every node has one, so the tests and clients of all lanes would otherwise get only as much as a single node.
      */
     private static final List<String> ISOLATED = List.of(
             "unshare",

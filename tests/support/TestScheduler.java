@@ -75,7 +75,7 @@ public final class TestScheduler {
         }
 
         if (options.tier() == TestTier.SOAK) {
-            SoakDownloads.fetch(report::println);
+            SoakDownloads.fetch(TestExecution.findMethods(options), report::println);
         }
 
         List<String> lanes = LANES.stream()

@@ -98,8 +98,7 @@ class OlderKafkaTest {
         try {
             BrokerJars.classPath(kafka);
         } catch (Cli.Exit notHere) {
-            assumeTrue(
-                    false, "Kafka " + kafka + " is not in the cache: 'cluster up --kafka " + kafka + "' fetches it.");
+            assumeTrue(false, "Kafka " + kafka + " couldn't be downloaded before the tests started.");
         }
         TestCluster.down();
         List<String> wrong = new ArrayList<>();

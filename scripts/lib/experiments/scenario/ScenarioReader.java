@@ -195,8 +195,12 @@ final class ScenarioReader {
             if (action.target() == null) {
                 actions.add(action);
             } else if (ScenarioAction.LINK_ACTIONS.contains(action.keyword())) {
-                LinkTarget link = LinkTarget.parse(action.target());
-                actions.add(action.withTarget(link.mapNodes(resolve).toString()));
+                LinkTarget link = LinkTarget.parse(action.target()).mapNodes(resolve);
+                if (NodeName.toId(link.node()).equals(NodeName.toId(link.peer()))) {
+                    String problem = "for node " + nodeId + ", both ends of this link are the same node.";
+                    throw ScenarioLine.error(file, action.position().line(), problem);
+                }
+                actions.add(action.withTarget(link.toString()));
             } else {
                 actions.add(action.withTarget(resolve.apply(action.target())));
             }

@@ -41,7 +41,9 @@ enum Question {
     TIME {
         @Override
         boolean isValid(String answer) {
-            return WHOLE_TIME_OF_DAY.matcher(answer).find();
+            // "24:00:05" contains a time too. Earlier releases stored such answers, so grading still reads them.
+            Matcher time = TIME_OF_DAY.matcher(answer);
+            return time.find() && !isDigitAt(answer, time.start() - 1) && !isDigitAt(answer, time.end());
         }
 
         @Override
@@ -70,10 +72,6 @@ enum Question {
     static final int TIME_TOLERANCE_SECONDS = 10;
 
     private static final Pattern TIME_OF_DAY = Pattern.compile("([01]?\\d|2[0-3]):([0-5]\\d):([0-5]\\d)");
-
-    /** Rejects answers such as "24:00:05". Earlier releases stored such answers, so grading still has to read them. */
-    private static final Pattern WHOLE_TIME_OF_DAY = Pattern.compile("(?<!\\d)" + TIME_OF_DAY.pattern() + "(?!\\d)");
-
     private static final Pattern NODE_ID = Pattern.compile("\\d{1,6}");
 
     /** Returns the message keys of the choices, or an empty list if the answer is free text. */
@@ -124,6 +122,10 @@ enum Question {
 
     static String formatNodeIds(Collection<Integer> nodeIds) {
         return nodeIds.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    }
+
+    private static boolean isDigitAt(String text, int index) {
+        return index >= 0 && index < text.length() && Character.isDigit(text.charAt(index));
     }
 
     private static Optional<LocalTime> parseTime(String answer) {

@@ -56,7 +56,7 @@ class ScenarioTest {
         List<String> actions = read("""
             repeat nodes
               cut node from others
-              slow controller->node by 1s
+              slow node from controllers by 1s
               heal node from others
               heal
             end
@@ -65,10 +65,17 @@ class ScenarioTest {
         assertEquals(
                 List.of(
                         "2 cut 3 from others",
-                        "3 slow-link controller to 3 for 1000",
+                        "3 slow-link 3 from controllers for 1000",
                         "4 heal 3 from others",
                         "5 heal"),
                 actions.subList(8, 12));
+    }
+
+    @Test
+    void repeatNodesRejectsALinkFromANodeToItself() {
+        Cli.Exit error = assertThrows(Cli.Exit.class, () -> read("repeat nodes\ncut node-kafka02\nend"));
+
+        assertEquals("f, line 2: for node 2, both ends of this link are the same node.", error.getMessage());
     }
 
     @Test

@@ -12,6 +12,7 @@ class QuestionTest {
         "4:00:05, true",
         "at 2026-01-31T04:00:05.123Z, true",
         "24:00:05, false",
+        "24:00:05 or 00:00:05, false",
         "104:00:05, false",
         "04:00:059, false",
         "04:60:05, false"

@@ -1624,7 +1624,8 @@ public class PerfTest implements Callable<Integer> {
             Node any = admin.describeCluster().nodes().get().iterator().next();
             ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, any.idString());
             var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
-            return !config.get("auto.create.topics.enable").value().equals("false");
+            var setting = config.get("auto.create.topics.enable");
+            return setting == null || !"false".equals(setting.value());
         } catch (ExecutionException notAllowed) {
             return true;
         }

@@ -29,6 +29,12 @@ class AllTests {
         }
 
         int methods = TestExecution.findMethods(options).size();
+        if (methods == 0) {
+            System.err.println(
+                    "No test matches '" + String.join(" ", args) + "'. '--help' explains how to select tests.");
+            System.exit(1);
+        }
+
         TestReport report = new TestReport(System.out, options.verbose(), methods);
         report.println("Running " + methods + " test methods. '--help' lists the options.");
         Timer progress = printProgressRegularly(report);

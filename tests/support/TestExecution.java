@@ -162,16 +162,24 @@ public final class TestExecution implements TestExecutionListener {
         return (int) Math.max(1, descendants);
     }
 
-    private static String stackTrace(Throwable problem) {
+    static String stackTrace(Throwable problem) {
         StringWriter trace = new StringWriter();
         if (problem != null) {
             problem.printStackTrace(new PrintWriter(trace));
         }
-        return trace.toString()
+        List<String> lines = trace.toString()
                 .lines()
                 .filter(line -> !line.matches("\tat (org\\.junit|java\\.base)\\b.*"))
-                .limit(MAX_STACK_TRACE_LINES)
-                .collect(Collectors.joining("\n"));
+                .toList();
+        if (lines.size() <= MAX_STACK_TRACE_LINES) {
+            return String.join("\n", lines);
+        }
+
+        // A long message is usually a command's output. The cause and the test's line number follow it.
+        int half = MAX_STACK_TRACE_LINES / 2;
+        return String.join("\n", lines.subList(0, half))
+                + "\n[" + (lines.size() - 2 * half) + " lines omitted]\n"
+                + String.join("\n", lines.subList(lines.size() - half, lines.size()));
     }
 
     private void report(TestIdentifier test, Status status, int tests, String details) {

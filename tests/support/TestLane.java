@@ -33,8 +33,8 @@ public class TestLane {
         """;
 
     /**
-     * The lane also gets its own session. With autogroup scheduling, Linux divides the CPU time evenly between sessions.
-     * Every node has one, so the tests and clients of all lanes would otherwise get only as much as a single node.
+     * The lane also gets its own session. With autogroup scheduling, Linux divides the CPU time evenly between
+     * sessions. Every node has one, so the tests and clients of all lanes would otherwise share one node's time.
      */
     private static final List<String> ISOLATED = List.of(
             "unshare",
@@ -68,6 +68,11 @@ public class TestLane {
         return Tags.CLUSTER.contains(lane) || lane.equals(Tags.DOCKER);
     }
 
+    /** Shortens the tag expression of a lane without a cluster. */
+    static String displayName(String lane) {
+        return lane.replace(Tags.NO_CLUSTER, "no cluster");
+    }
+
     /** Runs a lane to its end. Lines that the tests print go to {@code output}. */
     static void run(String lane, List<String> args, Consumer<TestOutcome> outcomes, Consumer<String> output)
             throws IOException, InterruptedException {
@@ -98,7 +103,7 @@ public class TestLane {
             problem = "Its output can't be read: " + e.getMessage();
         }
 
-        String name = "the lane '" + lane + "'";
+        String name = "the lane '" + displayName(lane) + "'";
         outcomes.accept(new TestOutcome(name, name, Level.OTHER, Status.FAILED, 1, 0, "", problem));
     }
 

@@ -18,12 +18,15 @@ public record TestOptions(TestTier tier, boolean verbose, List<String> names, St
           NAME       Run all tests of the classes whose names contain NAME, or of a
                      package such as analysis.outage.
           --fast     Run only the unit tests.
-          --all      Also run the tests that need a cluster, Docker or a browser.
+          --all      Also run the linters, and the tests that need a cluster, Docker
+                     or a browser.
           --rest     Run only the tests that --all adds.
           --soak     Run only the tests with many repetitions or very large inputs.
           -v         Print a line for each test.
+        A NAME selects no soak tests, unless you add --soak.
         If the variable CI is set, a failed cluster test is retried once. If it then
-        passes, it is reported as flaky.\
+        passes, it is reported as flaky. The exit code is 0 if the tests pass, 1 if one
+        fails or none matches, and 2 for a wrong option.\
         """;
 
     static final String LANE = "--lane=";

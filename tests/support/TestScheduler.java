@@ -159,7 +159,7 @@ public final class TestScheduler {
         long startNanos = System.nanoTime();
         TestLane.run(lane, laneArgs, outcomes, report::printDetail);
 
-        String name = lane.replace(NO_CLUSTER_OR_CLOCK, "no cluster");
+        String name = TestLane.displayName(lane);
         report.printDetail("The lane '" + name + "' took " + (System.nanoTime() - startNanos) / 1_000_000_000 + " s.");
     }
 }

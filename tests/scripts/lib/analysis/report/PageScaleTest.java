@@ -12,7 +12,7 @@ import support.TestCluster;
 
 /** Tests the page on a cluster with 10,000 partitions; bench scale has the command lines. */
 @Tag("soak") // The cluster has 10,000 partitions.
-@Tag("shapes")
+@Tag("alone")
 class PageScaleTest {
     private static final int TOPICS = 5;
     private static final int PARTITIONS = 2000;

@@ -21,12 +21,15 @@ import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.file.*;
+import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.*;
@@ -136,7 +139,7 @@ public class CreateTopic implements Callable<Integer> {
         List<Exit> refused = new ArrayList<>();
         for (Wanted wanted : all) {
             try {
-                Creation creation = new Creation(admin, wanted, common.timeout);
+                Creation creation = new Creation(admin, wanted, common.timeout, common.protocol());
                 each.accept(creation.complete(asked.get(wanted.topic), ifNotExists));
             } catch (Exit e) {
                 if (e.code != FAILED && e.code != USAGE) throw e; // the others would fail as well
@@ -233,7 +236,7 @@ public class CreateTopic implements Callable<Integer> {
      */
     public static Layout create(Admin admin, Wanted wanted, boolean ifNotExists, Duration timeout)
             throws InterruptedException {
-        Creation creation = new Creation(admin, wanted, timeout);
+        Creation creation = new Creation(admin, wanted, timeout, Endpoint.ANY);
         return creation.complete(creation.request(), ifNotExists);
     }
 
@@ -250,10 +253,12 @@ public class CreateTopic implements Callable<Integer> {
     private static final class Creation {
         private final Admin admin;
         private final Wanted wanted;
+        private final String securityProtocol;
         private final long start = System.nanoTime(), timeoutMs;
 
-        Creation(Admin admin, Wanted wanted, Duration timeout) {
+        Creation(Admin admin, Wanted wanted, Duration timeout, String securityProtocol) {
             this.admin = admin;
+            this.securityProtocol = securityProtocol;
             this.wanted = wanted;
             timeoutMs = timeout.toMillis();
         }
@@ -319,7 +324,7 @@ public class CreateTopic implements Callable<Integer> {
         private void requireController(RetriableException e, boolean tried) throws InterruptedException {
             List<Node> nodes = nodes(e);
             List<Node> answering = nodes.stream()
-                    .filter(n -> Endpoint.answers(n.host(), n.port(), 1000))
+                    .filter(n -> Endpoint.answers(n.host(), n.port(), 1000, securityProtocol))
                     .toList();
             boolean isMinority = tried && answering.size() * 2 <= nodes.size();
             if (answering.isEmpty() && isOver()) throw e;
@@ -874,9 +879,20 @@ public class CreateTopic implements Callable<Integer> {
         /** The first version of the DescribeCluster request that can include fenced brokers. */
         private static final short LISTS_FENCED_BROKERS = 2;
 
+        private static final int TLS_ALERT = 0x15;
+        private static final int TLS_HANDSHAKE = 0x16;
+
+        /** A broker may take this many times as long to respond as the bootstrap server did. */
+        private static final int SLOWDOWN_TOLERATED = 4;
+
         /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
         public static boolean answers(String host, int port, int timeoutMs) {
             return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        }
+
+        /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
+        public static boolean answers(String host, int port, int timeoutMs, String protocol) {
+            return answersAs(new Node(-1, host, port), timeoutMs, protocol);
         }
 
         /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
@@ -895,7 +911,7 @@ public class CreateTopic implements Callable<Integer> {
          * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
          */
         public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
             if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
                 return false;
             }
@@ -934,7 +950,9 @@ public class CreateTopic implements Callable<Integer> {
             boolean isPlain = protocol.equals("PLAINTEXT");
             String hangUp = MUTE;
             try {
-                var api = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                long startNanos = System.nanoTime();
+                ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+                long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
                 if (protocol.endsWith("SSL")) return "it uses no TLS, but security.protocol asks for it";
                 if (!isPlain) return "";
                 if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
@@ -942,7 +960,9 @@ public class CreateTopic implements Callable<Integer> {
                 var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
                 Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
                 // Clients go on to the addresses that it names.
-                if (brokers.isEmpty() || obstacles(brokers, 1_500, ANY).containsKey("")) return "";
+                int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
+                if (brokers.isEmpty()
+                        || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
                 Node broker = brokers.iterator().next();
                 return "it advertises " + broker.host() + ":" + broker.port() + ", unreachable (advertised.listeners)";
             } catch (SSLException e) {
@@ -955,6 +975,41 @@ public class CreateTopic implements Callable<Integer> {
                 return "it is not Kafka";
             } catch (IOException | RuntimeException e) {
                 return e instanceof SocketTimeoutException ? MUTE : hangUp;
+            }
+        }
+
+        /**
+         * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
+         * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
+         *
+         * @throws SSLException if the listener uses TLS
+         */
+        private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
+            try {
+                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            } catch (ConnectException | NoRouteToHostException e) {
+                throw e;
+            } catch (SocketTimeoutException | SocketException | EOFException e) {
+                if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
+                    throw new SSLException("it speaks TLS");
+                }
+                throw e;
+            }
+        }
+
+        private static boolean respondsToTlsHello(Node node, int timeoutMs) {
+            try (Socket socket = connect(node, timeoutMs)) {
+                // The hello includes the host name, by which a proxy may choose the broker.
+                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+                engine.setUseClientMode(true);
+                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+                engine.wrap(ByteBuffer.allocate(0), hello);
+                socket.getOutputStream().write(hello.array(), 0, hello.position());
+
+                int recordType = socket.getInputStream().read();
+                return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
+            } catch (IOException | NoSuchAlgorithmException e) {
+                return false;
             }
         }
 
@@ -972,7 +1027,7 @@ public class CreateTopic implements Callable<Integer> {
                 out.write(question.array(), 0, question.remaining());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
-                if (size >>> 24 == 0x15) throw new SSLException("it speaks TLS");
+                if (size >>> 24 == TLS_ALERT) throw new SSLException("it speaks TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("it is not Kafka");
                 return ByteBuffer.wrap(in.readNBytes(size));
             }

@@ -36,15 +36,15 @@ import scripts.lib.core.cli.TerminalWidth;
  */
 @Command(
         name = "health",
-        description = "Shows what is wrong with a cluster, the worst first, and what helps. Exit 0: all is well;"
-                + " 15: something is wrong; 11: no quorum; 14: nothing wrong is seen, but the principal may not see"
-                + " all.")
+        description = "Lists a cluster's problems, the most severe first, and suggests fixes. The exit code is 0 if"
+                + " all is well, 15 if there is a problem, 11 if the quorum is lost, and 14 if a part of the cluster"
+                + " couldn't be checked.")
 public class Health implements Callable<Integer> {
     @Option(
             names = "--restart",
             paramLabel = "NODE",
-            description = "May this node restart? Exit 0: writes with acks=all go on; 12: they stop somewhere, or the"
-                    + " quorum is lost.")
+            description = "Check whether this node can restart safely. The exit code is 0 if the quorum holds and"
+                    + " writes with acks=all continue, 12 if not, and 14 if evidence is missing.")
     String restart;
 
     @Mixin
@@ -63,7 +63,7 @@ public class Health implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Optional<Integer> nodeToRestart = Optional.ofNullable(restart).map(Health::parseNodeId);
-        ClusterHealth health = new HealthQuery(common, nodeToRestart).run();
+        ClusterHealth health = HealthQuery.run(common, nodeToRestart);
         Optional<RestartForecast> forecast = nodeToRestart.map(id -> RestartForecast.of(health, id));
 
         common.emit("health", HealthEvent.fields(health, forecast));

@@ -31,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.*;
 import java.nio.file.*;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatterBuilder;
 import java.util.*;
@@ -38,6 +39,8 @@ import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.*;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.admin.Config;
@@ -215,7 +218,7 @@ public class KillNode implements Callable<Integer> {
         for (Target n : nodes)
             if (List.of("down", mode.state).contains(n.state))
                 throw new Exit(FAILED, n.name + " is " + n.state + " already: './jbang start-node " + n.id + "'.");
-        List<Effect> effects = impact(known, ids(nodes));
+        List<Effect> effects = impact(known, ids(nodes), runtime.cutLinks());
         String names = nodes.stream().map(Target::name).collect(joining(", "));
         String deed = effects.stream().map(Effect::sentence).collect(joining("; ", mode + " " + names + ": ", ""));
         boolean isRefused = !dryRun && !force && effects.stream().anyMatch(Effect::isHarmful);
@@ -321,7 +324,7 @@ public class KillNode implements Callable<Integer> {
     private void awaitBack(NodeRuntime runtime, List<Target> nodes) throws Exception {
         long deadline = System.nanoTime() + common.timeout.toNanos();
         for (Target node : nodes) {
-            while (isSilent(node) || runtime instanceof External && isAnother(node)) {
+            while (isSilent(node, common.protocol()) || runtime instanceof External && isAnother(node)) {
                 NodeFile file = runtime instanceof Embedded here ? here.file(node) : null;
                 if (file != null && file.process().isEmpty())
                     throw new Exit(FAILED, node.name + " has ended by itself: " + file.json.get("log") + " says why.");
@@ -438,14 +441,18 @@ public class KillNode implements Callable<Integer> {
         Effect(String sentence, boolean isHarmful, String key, List<?> arguments) {
             this(sentence, isHarmful, key, arguments, false);
         }
+
+        static Effect unknown(String reason) {
+            return new Effect("the impact on partitions is unknown: " + reason, true, "unknown", List.of(reason));
+        }
     }
 
     /** Asks the same of the cluster without those who are dead already, and without these nodes as well. */
-    private List<Effect> impact(List<Target> known, List<Integer> nodes) throws Exception {
+    private List<Effect> impact(List<Target> known, List<Integer> nodes, Set<CutLink> cuts) throws Exception {
         List<Integer> before = ids(known.stream().filter(this::isGoneOrReplaced).toList());
         List<Integer> after = new ArrayList<>(before);
         after.addAll(nodes);
-        Quorum quorum = queryQuorum(known, before);
+        Quorum quorum = queryQuorum(known, before).withCuts(cuts);
         return List.of(quorum.effect(nodes, after), partitions(quorum, before, after));
     }
 
@@ -469,7 +476,7 @@ public class KillNode implements Callable<Integer> {
 
     /** If no runtime knows the node's process, another Kafka node on its port means that the node is gone. */
     boolean isGoneOrReplaced(Target node) {
-        return isGone(node) || node.state.equals("unknown") && isAnother(node);
+        return isGone(node, common.protocol()) || node.state.equals("unknown") && isAnother(node);
     }
 
     private static List<Integer> ids(List<Target> nodes) {
@@ -477,12 +484,12 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** Returns whether a node is dead or does not respond, which the metadata learns only after seconds. */
-    public static boolean isGone(Target node) {
-        return node.state.equals("unknown") ? isSilent(node) : !node.isRunning();
+    public static boolean isGone(Target node, String protocol) {
+        return node.state.equals("unknown") ? isSilent(node, protocol) : !node.isRunning();
     }
 
     /** A dedicated controller's port may be closed to this machine: then its silence proves nothing. */
-    private static boolean isSilent(Target node) {
+    private static boolean isSilent(Target node, String protocol) {
         try (Socket socket = new Socket()) {
             if (!node.isBroker()) socket.connect(new InetSocketAddress(node.host, node.port), 1000);
         } catch (ConnectException refused) {
@@ -490,12 +497,23 @@ public class KillNode implements Callable<Integer> {
         } catch (IOException | IllegalArgumentException unknown) {
             return false;
         }
-        return !Endpoint.answers(node.host, node.port, 1000);
+        return !Endpoint.answers(node.host, node.port, 1000, protocol);
     }
 
+    /** The first node can't open connections to the second. The opposite direction is a separate link. */
+    public record CutLink(int from, int to) {}
+
     /** The metadata quorum. @param alive of its voters  @param leader the active controller, or NONE that is known */
-    record Quorum(Collection<Target> voters, Collection<Integer> alive, int leader) {
+    record Quorum(Collection<Target> voters, Collection<Integer> alive, int leader, Set<CutLink> cuts) {
         static final int NONE = -1, ZOOKEEPER = -2;
+
+        Quorum(Collection<Target> voters, Collection<Integer> alive, int leader) {
+            this(voters, alive, leader, Set.of());
+        }
+
+        Quorum withCuts(Set<CutLink> cutLinks) {
+            return new Quorum(voters, alive, leader, cutLinks);
+        }
 
         /** Asks with a client of its own: it leaves a broker alone for a while that did not answer this. */
         static Quorum ask(Common common, long timeoutMs, List<Target> known) throws Exception {
@@ -523,8 +541,47 @@ public class KillNode implements Callable<Integer> {
             return new Quorum(voters.values(), Voters.followers(quorum), quorum.leaderId());
         }
 
+        boolean isCut(int from, int to) {
+            return cuts.contains(new CutLink(from, to));
+        }
+
+        /** A voter with a cut link to the active controller doesn't follow it, but it can follow a new one. */
+        private List<Integer> survivors(Collection<Integer> dead) {
+            return voters.stream()
+                    .map(Target::id)
+                    .filter(id -> (alive.contains(id) || isCut(id, leader)) && !dead.contains(id))
+                    .toList();
+        }
+
+        /** Counts a controller and its followers. To win an election, it must also be able to request their votes. */
+        private long support(int controller, Collection<Integer> dead) {
+            return survivors(dead).stream()
+                    .filter(id -> !isCut(id, controller) && (controller == leader || !isCut(controller, id)))
+                    .count();
+        }
+
+        /** Returns the active controller if it keeps a majority, and otherwise the voter with the most support. */
+        private int controllerWithout(Collection<Integer> dead) {
+            if (!dead.contains(leader) && support(leader, dead) * 2 > voters.size() && leader >= 0) {
+                return leader;
+            }
+            return survivors(dead).stream()
+                    .max(Comparator.comparingLong(id -> support(id, dead)))
+                    .orElse(NONE);
+        }
+
         private long left(Collection<Integer> dead) {
-            return alive.stream().filter(id -> !dead.contains(id)).count();
+            return support(controllerWithout(dead), dead);
+        }
+
+        /** Returns the dead brokers, and those that will be fenced because they can't reach the active controller. */
+        Set<Integer> unavailable(Collection<Integer> dead) {
+            Set<Integer> unavailable = new TreeSet<>(dead);
+            if (elects(dead)) {
+                int controller = controllerWithout(dead);
+                cuts.stream().filter(cut -> cut.to == controller).forEach(cut -> unavailable.add(cut.from));
+            }
+            return unavailable;
         }
 
         /** Returns whether leaders are elected while these nodes are dead. */
@@ -534,6 +591,9 @@ public class KillNode implements Callable<Integer> {
 
         Effect effect(List<Integer> nodes, Collection<Integer> dead) {
             String left = left(dead) + " of " + voters.size() + " voters left";
+            if (left(dead) < survivors(dead).size()) {
+                left += " because of cut links";
+            }
             List<Object> numbers = List.of(left(dead), voters.size());
             if (leader == ZOOKEEPER)
                 return new Effect("no KRaft quorum (the cluster uses ZooKeeper)", false, "zookeeper", numbers);
@@ -554,26 +614,59 @@ public class KillNode implements Callable<Integer> {
             var resources = names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name));
             var configs = admin.describeConfigs(resources.toList()).all().get();
             var topics = admin.describeTopics(names).allTopicNames().get();
-            return new Topics(topics.values(), configs).effect(quorum, before, after);
+            MinIsrCap cap = minIsrCap(admin, topics.values(), configs);
+            return new Topics(topics.values(), configs, cap).effect(quorum, before, after);
         } catch (ExecutionException e) {
             String why = e.getCause().getMessage();
-            return new Effect("the impact on partitions is unknown: " + why, true, "unknown", List.of("" + why));
+            return Effect.unknown("" + why);
         }
     }
 
+    /** Queries the brokers' version only if a topic's min ISR exceeds its number of replicas. */
+    private MinIsrCap minIsrCap(Admin admin, Collection<TopicDescription> topics, Map<ConfigResource, Config> configs)
+            throws InterruptedException {
+        for (TopicDescription topic : topics) {
+            int minIsr = Topics.minIsr(topic, configs).orElse(0);
+            for (TopicPartitionInfo partition : topic.partitions()) {
+                if (minIsr > partition.replicas().size() && partition.leader() != null) {
+                    return MinIsrCap.query(admin, partition.leader().id(), (int) QUORUM_QUERY_TIMEOUT_MS);
+                }
+            }
+        }
+        return MinIsrCap.UNKNOWN;
+    }
+
     /** All topics that may be seen, and their settings. */
-    record Topics(Collection<TopicDescription> topics, Map<ConfigResource, Config> configs) {
+    record Topics(Collection<TopicDescription> topics, Map<ConfigResource, Config> configs, MinIsrCap cap) {
+        static Optional<Integer> minIsr(TopicDescription topic, Map<ConfigResource, Config> configs) {
+            Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
+            return Optional.ofNullable(config.get("min.insync.replicas"))
+                    .map(ConfigEntry::value)
+                    .map(Integer::valueOf);
+        }
+
         Effect effect(Quorum quorum, Collection<Integer> before, Collection<Integer> after) {
             int total = 0, under = 0, offline = 0;
             List<String> stopping = new ArrayList<>();
             for (TopicDescription topic : topics) {
-                Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
-                int wanted = Integer.parseInt(config.get("min.insync.replicas").value()), stopped = under + offline;
+                Optional<Integer> minIsr = minIsr(topic, configs);
+                if (minIsr.isEmpty()) {
+                    return Effect.unknown("the broker doesn't report min.insync.replicas");
+                }
+
+                int stopped = under + offline;
                 for (TopicPartitionInfo partition : topic.partitions()) {
                     total++;
                     if (!isOnline(partition, quorum, before)) continue;
-                    if (!isOnline(partition, quorum, after)) offline++;
-                    else if (inSync(partition, before) >= wanted && inSync(partition, after) < wanted) under++;
+
+                    int wanted = cap.effectiveMinIsr(
+                            minIsr.get(), partition.replicas().size());
+                    if (!isOnline(partition, quorum, after)) {
+                        offline++;
+                    } else if (inSync(partition, quorum, before) >= wanted
+                            && inSync(partition, quorum, after) < wanted) {
+                        under++;
+                    }
                 }
                 if (under + offline > stopped) stopping.add(topic.name());
             }
@@ -591,12 +684,27 @@ public class KillNode implements Callable<Integer> {
             Node leader = partition.leader();
             boolean isNamed = leader != null && !leader.isEmpty();
             // Of several replicas in sync one leads, also where none is named: it lacks the listener that was asked.
-            if (quorum.elects(dead)) return (isNamed || partition.isr().size() > 1) && inSync(partition, dead) > 0;
+            if (quorum.elects(dead)) {
+                return (isNamed || partition.isr().size() > 1) && inSync(partition, quorum, dead) > 0;
+            }
             return isNamed && !dead.contains(leader.id());
         }
 
-        private static long inSync(TopicPartitionInfo partition, Collection<Integer> dead) {
-            return partition.isr().stream().filter(n -> !dead.contains(n.id())).count();
+        /** Counts the replicas that stay in sync. A follower that can't reach the leader drops out of the ISR. */
+        private static long inSync(TopicPartitionInfo partition, Quorum quorum, Collection<Integer> dead) {
+            Set<Integer> unavailable = quorum.unavailable(dead);
+            List<Integer> isr = partition.isr().stream().map(Node::id).toList();
+
+            // Kafka elects the first in-sync replica in the order of the assignment.
+            List<Integer> candidates = Stream.concat(
+                            Stream.ofNullable(partition.leader()), partition.replicas().stream())
+                    .map(Node::id)
+                    .filter(id -> isr.contains(id) && !unavailable.contains(id))
+                    .distinct()
+                    .toList();
+            return candidates.stream()
+                    .filter(id -> !quorum.isCut(id, candidates.get(0)))
+                    .count();
         }
     }
 
@@ -613,6 +721,11 @@ public class KillNode implements Callable<Integer> {
         }
 
         List<Target> nodes() throws Exception;
+
+        /** Returns the links between nodes that are cut, as far as the runtime knows them. */
+        default Set<CutLink> cutLinks() throws IOException {
+            return Set.of();
+        }
 
         /** Refuses a mode that it does not have, before anything is done. */
         default void require(Mode mode) {}
@@ -725,6 +838,19 @@ public class KillNode implements Callable<Integer> {
             Arrays.sort(folders);
             for (File folder : folders) nodes.add(new NodeFile(folder.toPath()).target());
             return nodes;
+        }
+
+        @Override
+        public Set<CutLink> cutLinks() throws IOException {
+            Path rules = dataDir.resolve("links/rules");
+            List<String> lines = Files.exists(rules) ? Files.readAllLines(rules) : List.of();
+
+            // A rule for node 0 concerns the clients.
+            return lines.stream()
+                    .filter(line -> line.matches("cut [1-9]\\d* \\d+"))
+                    .map(line -> line.split(" "))
+                    .map(words -> new CutLink(Integer.parseInt(words[1]), Integer.parseInt(words[2])))
+                    .collect(toSet());
         }
 
         private NodeFile file(Target node) throws IOException {
@@ -1079,9 +1205,12 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns controller.quorum.voters as a broker has it, also without a quorum. */
-        private static String configuredVoters(Admin admin, Collection<Node> brokers) throws InterruptedException {
+        private String configuredVoters(Admin admin, Collection<Node> brokers) throws InterruptedException {
             for (Node broker : brokers) {
-                if (!Endpoint.answers(broker.host(), broker.port(), 1000)) continue; // or close() waits for minutes
+                // A request to a silent broker would make close() wait for minutes.
+                if (!Endpoint.answers(broker.host(), broker.port(), 1000, common.protocol())) {
+                    continue;
+                }
                 var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
                 try {
                     var configs = admin.describeConfigs(List.of(resource)).all().get();
@@ -1560,9 +1689,20 @@ public class KillNode implements Callable<Integer> {
         /** The first version of the DescribeCluster request that can include fenced brokers. */
         private static final short LISTS_FENCED_BROKERS = 2;
 
+        private static final int TLS_ALERT = 0x15;
+        private static final int TLS_HANDSHAKE = 0x16;
+
+        /** A broker may take this many times as long to respond as the bootstrap server did. */
+        private static final int SLOWDOWN_TOLERATED = 4;
+
         /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
         public static boolean answers(String host, int port, int timeoutMs) {
             return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        }
+
+        /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
+        public static boolean answers(String host, int port, int timeoutMs, String protocol) {
+            return answersAs(new Node(-1, host, port), timeoutMs, protocol);
         }
 
         /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
@@ -1581,7 +1721,7 @@ public class KillNode implements Callable<Integer> {
          * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
          */
         public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
             if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
                 return false;
             }
@@ -1620,7 +1760,9 @@ public class KillNode implements Callable<Integer> {
             boolean isPlain = protocol.equals("PLAINTEXT");
             String hangUp = MUTE;
             try {
-                var api = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                long startNanos = System.nanoTime();
+                ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+                long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
                 if (protocol.endsWith("SSL")) return "it uses no TLS, but security.protocol asks for it";
                 if (!isPlain) return "";
                 if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
@@ -1628,7 +1770,9 @@ public class KillNode implements Callable<Integer> {
                 var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
                 Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
                 // Clients go on to the addresses that it names.
-                if (brokers.isEmpty() || obstacles(brokers, 1_500, ANY).containsKey("")) return "";
+                int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
+                if (brokers.isEmpty()
+                        || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
                 Node broker = brokers.iterator().next();
                 return "it advertises " + broker.host() + ":" + broker.port() + ", unreachable (advertised.listeners)";
             } catch (SSLException e) {
@@ -1641,6 +1785,41 @@ public class KillNode implements Callable<Integer> {
                 return "it is not Kafka";
             } catch (IOException | RuntimeException e) {
                 return e instanceof SocketTimeoutException ? MUTE : hangUp;
+            }
+        }
+
+        /**
+         * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
+         * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
+         *
+         * @throws SSLException if the listener uses TLS
+         */
+        private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
+            try {
+                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            } catch (ConnectException | NoRouteToHostException e) {
+                throw e;
+            } catch (SocketTimeoutException | SocketException | EOFException e) {
+                if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
+                    throw new SSLException("it speaks TLS");
+                }
+                throw e;
+            }
+        }
+
+        private static boolean respondsToTlsHello(Node node, int timeoutMs) {
+            try (Socket socket = connect(node, timeoutMs)) {
+                // The hello includes the host name, by which a proxy may choose the broker.
+                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+                engine.setUseClientMode(true);
+                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+                engine.wrap(ByteBuffer.allocate(0), hello);
+                socket.getOutputStream().write(hello.array(), 0, hello.position());
+
+                int recordType = socket.getInputStream().read();
+                return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
+            } catch (IOException | NoSuchAlgorithmException e) {
+                return false;
             }
         }
 
@@ -1658,7 +1837,7 @@ public class KillNode implements Callable<Integer> {
                 out.write(question.array(), 0, question.remaining());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
-                if (size >>> 24 == 0x15) throw new SSLException("it speaks TLS");
+                if (size >>> 24 == TLS_ALERT) throw new SSLException("it speaks TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("it is not Kafka");
                 return ByteBuffer.wrap(in.readNBytes(size));
             }
@@ -1799,6 +1978,55 @@ public class KillNode implements Callable<Integer> {
         }
     }
     // ---- End of Voters. ----
+
+    // ---- Common to the steps that predict writes. Edit in scripts/lib/core/cli. ----
+
+    /**
+     * How a broker treats a min ISR above the number of replicas. Since Kafka 3.7, it caps the value at that number.
+     * Earlier versions reject every write with acks=all to such a partition.
+     */
+    public enum MinIsrCap {
+        CAPPED,
+        UNCAPPED,
+        UNKNOWN;
+
+        private static final short FIRST_METADATA_VERSION_OF_3_7 = 15;
+        private static final String SETTING_SINCE_3_7 = "telemetry.max.bytes";
+
+        /** Infers the rule from the brokers' version. If the cluster uses ZooKeeper, this asks the given broker. */
+        public static MinIsrCap query(Admin admin, int brokerId, int timeoutMs) throws InterruptedException {
+            try {
+                var options = new DescribeFeaturesOptions().timeoutMs(timeoutMs);
+                var features = admin.describeFeatures(options).featureMetadata().get();
+                SupportedVersionRange versions = features.supportedFeatures().get("metadata.version");
+                if (versions == null) {
+                    return fromSettings(admin, brokerId, timeoutMs);
+                }
+                return versions.maxVersion() >= FIRST_METADATA_VERSION_OF_3_7 ? CAPPED : UNCAPPED;
+            } catch (ExecutionException e) {
+                return UNKNOWN;
+            }
+        }
+
+        private static MinIsrCap fromSettings(Admin admin, int brokerId, int timeoutMs)
+                throws ExecutionException, InterruptedException {
+            var broker = new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(brokerId));
+            var options = new DescribeConfigsOptions().timeoutMs(timeoutMs);
+            Config settings =
+                    admin.describeConfigs(List.of(broker), options).all().get().get(broker);
+
+            if (settings.entries().isEmpty()) {
+                return UNKNOWN;
+            }
+            return settings.get(SETTING_SINCE_3_7) == null ? UNCAPPED : CAPPED;
+        }
+
+        /** Returns how many in-sync replicas a write with acks=all needs. An unknown version counts as recent. */
+        public int effectiveMinIsr(int configuredMinIsr, int replicaCount) {
+            return this == UNCAPPED ? configuredMinIsr : Math.min(configuredMinIsr, replicaCount);
+        }
+    }
+    // ---- End of MinIsrCap. ----
 
     // ---- Common to the steps that take nodes. Edit in scripts/lib/core/cli. ----
 

@@ -23,6 +23,7 @@ import java.math.BigDecimal;
 import java.net.*;
 import java.nio.ByteBuffer;
 import java.nio.file.*;
+import java.security.NoSuchAlgorithmException;
 import java.time.*;
 import java.time.format.DateTimeFormatterBuilder;
 import java.time.temporal.ChronoUnit;
@@ -31,6 +32,8 @@ import java.util.concurrent.*;
 import java.util.function.*;
 import java.util.regex.Pattern;
 import java.util.stream.*;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -1246,9 +1249,20 @@ public class ResilientProducer implements Callable<Integer> {
         /** The first version of the DescribeCluster request that can include fenced brokers. */
         private static final short LISTS_FENCED_BROKERS = 2;
 
+        private static final int TLS_ALERT = 0x15;
+        private static final int TLS_HANDSHAKE = 0x16;
+
+        /** A broker may take this many times as long to respond as the bootstrap server did. */
+        private static final int SLOWDOWN_TOLERATED = 4;
+
         /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
         public static boolean answers(String host, int port, int timeoutMs) {
             return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+        }
+
+        /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
+        public static boolean answers(String host, int port, int timeoutMs, String protocol) {
+            return answersAs(new Node(-1, host, port), timeoutMs, protocol);
         }
 
         /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
@@ -1267,7 +1281,7 @@ public class ResilientProducer implements Callable<Integer> {
          * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
          */
         public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-            var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
             if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
                 return false;
             }
@@ -1306,7 +1320,9 @@ public class ResilientProducer implements Callable<Integer> {
             boolean isPlain = protocol.equals("PLAINTEXT");
             String hangUp = MUTE;
             try {
-                var api = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+                long startNanos = System.nanoTime();
+                ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+                long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
                 if (protocol.endsWith("SSL")) return "it uses no TLS, but security.protocol asks for it";
                 if (!isPlain) return "";
                 if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
@@ -1314,7 +1330,9 @@ public class ResilientProducer implements Callable<Integer> {
                 var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
                 Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
                 // Clients go on to the addresses that it names.
-                if (brokers.isEmpty() || obstacles(brokers, 1_500, ANY).containsKey("")) return "";
+                int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
+                if (brokers.isEmpty()
+                        || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
                 Node broker = brokers.iterator().next();
                 return "it advertises " + broker.host() + ":" + broker.port() + ", unreachable (advertised.listeners)";
             } catch (SSLException e) {
@@ -1327,6 +1345,41 @@ public class ResilientProducer implements Callable<Integer> {
                 return "it is not Kafka";
             } catch (IOException | RuntimeException e) {
                 return e instanceof SocketTimeoutException ? MUTE : hangUp;
+            }
+        }
+
+        /**
+         * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
+         * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
+         *
+         * @throws SSLException if the listener uses TLS
+         */
+        private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
+            try {
+                return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            } catch (ConnectException | NoRouteToHostException e) {
+                throw e;
+            } catch (SocketTimeoutException | SocketException | EOFException e) {
+                if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
+                    throw new SSLException("it speaks TLS");
+                }
+                throw e;
+            }
+        }
+
+        private static boolean respondsToTlsHello(Node node, int timeoutMs) {
+            try (Socket socket = connect(node, timeoutMs)) {
+                // The hello includes the host name, by which a proxy may choose the broker.
+                SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+                engine.setUseClientMode(true);
+                ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+                engine.wrap(ByteBuffer.allocate(0), hello);
+                socket.getOutputStream().write(hello.array(), 0, hello.position());
+
+                int recordType = socket.getInputStream().read();
+                return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
+            } catch (IOException | NoSuchAlgorithmException e) {
+                return false;
             }
         }
 
@@ -1344,7 +1397,7 @@ public class ResilientProducer implements Callable<Integer> {
                 out.write(question.array(), 0, question.remaining());
                 DataInputStream in = new DataInputStream(socket.getInputStream());
                 int size = in.readInt();
-                if (size >>> 24 == 0x15) throw new SSLException("it speaks TLS");
+                if (size >>> 24 == TLS_ALERT) throw new SSLException("it speaks TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("it is not Kafka");
                 return ByteBuffer.wrap(in.readNBytes(size));
             }
@@ -1517,7 +1570,8 @@ public class ResilientProducer implements Callable<Integer> {
             } catch (Exception e) {
                 // what is known of the bootstrap addresses has to do
             }
-            Map<String, String> found = Endpoint.obstacles(nodes, 1000, Endpoint.ANY);
+            String protocol = common.protocol().endsWith("SSL") ? common.protocol() : Endpoint.ANY;
+            Map<String, String> found = Endpoint.obstacles(nodes, 1000, protocol);
             found.remove("");
             String silent = String.join(",", found.values());
             return silent.isEmpty() ? "watch-isr shows which partitions wait" : "no answer from " + silent;

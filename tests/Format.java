@@ -114,6 +114,7 @@ class Format implements Callable<Integer> {
                 Block.common(),
                 Block.nested("ClusterNodes", "ask for nodes"),
                 Block.nested("Voters", "ask for the quorum"),
+                Block.nested("MinIsrCap", "predict writes"),
                 Block.nested("Numbers", "take numbers"),
                 Block.nested("ByteSize", "take sizes"),
                 Block.nested("NodeName", "take nodes"),

@@ -27,6 +27,7 @@
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TextFile.java

@@ -16,6 +16,7 @@
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/Terminal.java

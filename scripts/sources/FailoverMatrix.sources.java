@@ -157,6 +157,7 @@
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Jvm.java
+//SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/NodeName.java

@@ -264,8 +264,10 @@
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Jvm.java
+//SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
+//SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Printer.java

@@ -7,6 +7,7 @@
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/events/ControllerEvent.java

@@ -180,7 +180,8 @@ class KillNodeTest {
             ConfigEntry entry = new ConfigEntry("min.insync.replicas", minIsr);
             configs.put(new ConfigResource(ConfigResource.Type.TOPIC, topic), new Config(List.of(entry)));
         });
-        KillNode.Effect effect = new KillNode.Topics(topics, configs).effect(quorum, dead, after);
+        KillNode.Effect effect =
+                new KillNode.Topics(topics, configs, KillNode.MinIsrCap.CAPPED).effect(quorum, dead, after);
         String counts = effect.sentence().replaceFirst("; writes with acks=all stop to .*", "");
         assertEquals(!counts.endsWith(" 0 go offline"), effect.isHarmful(), effect.sentence());
         assertEquals(counts.contains(" 0 fall") && !effect.isHarmful(), counts.equals(effect.sentence()));

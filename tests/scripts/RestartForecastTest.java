@@ -43,7 +43,8 @@ class RestartForecastTest {
             List<Integer> liveVoters = random.nextBoolean() ? voters : List.of(1, 2);
             QuorumHealth quorum = new QuorumHealth(1, voters, liveVoters, "");
             List<Integer> brokers = IntStream.rangeClosed(1, BROKERS).boxed().toList();
-            ClusterHealth health = new ClusterHealth(quorum, brokers, List.of(), partitions, List.of());
+            ClusterHealth health =
+                    new ClusterHealth(quorum, brokers, List.of(), Set.of(), partitions, List.of(), List.of());
             int node = 1 + random.nextInt(VOTERS - 1);
 
             int unwritable = RestartForecast.of(health, node).unwritable().size();
@@ -81,7 +82,8 @@ class RestartForecastTest {
 
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "t");
         Config config = new Config(List.of(new ConfigEntry("min.insync.replicas", "" + minIsr)));
-        var topics = new KillNode.Topics(List.of(new TopicDescription("t", false, infos)), Map.of(topic, config));
+        var topics = new KillNode.Topics(
+                List.of(new TopicDescription("t", false, infos)), Map.of(topic, config), KillNode.MinIsrCap.CAPPED);
 
         KillNode.Effect effect = topics.effect(new KillNode.Quorum(voters, liveVoters, 1), Set.of(), Set.of(node));
 

@@ -19,14 +19,16 @@ final class LogEnds {
 
     private final Admin admin;
     private final TopicQuery topic;
+    private final String securityProtocol;
     /** Nothing has moved for this long when the first look is taken. */
     private final long quietNanos;
 
     private Map<TopicPartition, End> first = Map.of();
     private long lastMovement;
 
-    LogEnds(Admin admin, TopicQuery topic, Duration timeout) {
+    LogEnds(Admin admin, TopicQuery topic, Duration timeout, String securityProtocol) {
         this.admin = admin;
+        this.securityProtocol = securityProtocol;
         this.topic = topic;
         quietNanos = Math.min(1_000_000_000, timeout.toNanos() / 3);
     }
@@ -65,7 +67,7 @@ final class LogEnds {
             Map<Node, Boolean> alive = new HashMap<>();
             topic.describe(new DescribeTopicsOptions().timeoutMs(ANSWER_TIMEOUT_MS))
                     .forEach((p, info) -> {
-                        info.isr().forEach(node -> alive.computeIfAbsent(node, LogEnds::answers));
+                        info.isr().forEach(node -> alive.computeIfAbsent(node, this::answers));
                         int inSync =
                                 (int) info.isr().stream().filter(alive::get).count();
                         long end = highWatermarks.getOrDefault(p, -1L);
@@ -83,8 +85,8 @@ final class LogEnds {
         admin.describeMetadataQuorum(soon).quorumInfo().get();
     }
 
-    private static boolean answers(Node node) {
-        return !node.isEmpty() && Endpoint.answers(node.host(), node.port(), NODE_TIMEOUT_MS);
+    private boolean answers(Node node) {
+        return !node.isEmpty() && Endpoint.answers(node.host(), node.port(), NODE_TIMEOUT_MS, securityProtocol);
     }
 
     /**

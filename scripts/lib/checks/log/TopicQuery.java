@@ -10,6 +10,7 @@ import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.KafkaSettings;
 
 /** Asks the cluster about a topic: its partitions, their offsets, whether it is compacted. */
 public final class TopicQuery {
@@ -117,17 +118,12 @@ public final class TopicQuery {
         return offsets;
     }
 
-    /** Returns whether the topic is compacted; empty if the client may not ask. */
+    /** Returns whether the topic is compacted; empty if the client may not ask, or the broker omits the setting. */
     public Optional<Boolean> isCompacted() throws InterruptedException {
         ConfigResource config = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            String policy = admin.describeConfigs(List.of(config))
-                    .all()
-                    .get()
-                    .get(config)
-                    .get("cleanup.policy")
-                    .value();
-            return Optional.of(policy.contains("compact"));
+            Config settings = admin.describeConfigs(List.of(config)).all().get().get(config);
+            return KafkaSettings.find(settings, "cleanup.policy").map(policy -> policy.contains("compact"));
         } catch (ExecutionException notPermitted) {
             return Optional.empty();
         }

@@ -5,12 +5,10 @@ package scripts.lib.checks.replicas;
 import java.io.*;
 import java.util.*;
 import org.apache.kafka.clients.*;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.*;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.*;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.internals.LogContext;
+import scripts.lib.core.cli.NetworkClients;
 
 /** A connection to one node, with TLS and SASL where the cluster wants them: a consumer chooses its node itself. */
 final class NodeConnection implements Closeable {
@@ -23,22 +21,7 @@ final class NodeConnection implements Closeable {
     /** @param properties of clients of the cluster */
     NodeConnection(Node node, Properties properties) {
         this.node = node;
-        client = ClientUtils.createNetworkClient(
-                new AdminClientConfig(properties),
-                List.of(),
-                "check-replicas",
-                new Metrics(),
-                "check-replicas",
-                new LogContext(),
-                new ApiVersions(),
-                Time.SYSTEM,
-                1, // request at a time
-                TIMEOUT_MS,
-                null,
-                new ManualMetadataUpdater(),
-                new DefaultHostResolver(),
-                null,
-                null);
+        client = NetworkClients.create(properties, "check-replicas", TIMEOUT_MS);
     }
 
     /** Sends a request and waits for its answer. A node that did not answer once is not asked again. */

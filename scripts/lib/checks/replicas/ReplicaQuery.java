@@ -8,6 +8,7 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.KafkaSettings;
 
 /** Asks the cluster which replicas there are to compare, and up to where. */
 public final class ReplicaQuery {
@@ -77,7 +78,8 @@ public final class ReplicaQuery {
                 .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                 .toList();
         return admin.describeConfigs(resources).all().get().entrySet().stream()
-                .filter(topic -> topic.getValue().get("cleanup.policy").value().contains("compact"))
+                .filter(topic -> KafkaSettings.require(topic.getValue(), "cleanup.policy")
+                        .contains("compact"))
                 .map(topic -> topic.getKey().name())
                 .collect(Collectors.toSet());
     }

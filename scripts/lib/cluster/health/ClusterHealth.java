@@ -14,14 +14,17 @@ import scripts.lib.core.cli.Cli;
  * A snapshot of a cluster's state. It derives the partition problems and the exit code from that state.
  *
  * @param brokers the IDs of all brokers that are registered or host a replica, in ascending order
- * @param notShown one description for each kind of information that the principal isn't allowed to see
+ * @param uncertainBrokers the brokers that are neither provably serving nor provably down
+ * @param blockedTopics the internal topics that the cluster is unable to create
  */
 public record ClusterHealth(
         QuorumHealth quorum,
         List<Integer> brokers,
         List<NodeProblem> nodeProblems,
+        Set<Integer> uncertainBrokers,
         List<PartitionReplicas> partitions,
-        List<String> notShown) {
+        List<BlockedTopic> blockedTopics,
+        List<Unchecked> unchecked) {
     /** Returns the brokers whose replicas are unavailable. */
     Set<Integer> downBrokers() {
         return NodeProblem.downBrokers(nodeProblems);
@@ -37,6 +40,12 @@ public record ClusterHealth(
 
     long topicCount() {
         return partitions.stream().map(PartitionReplicas::topic).distinct().count();
+    }
+
+    long reassignmentCount() {
+        return partitions.stream()
+                .filter(partition -> !partition.adding().isEmpty())
+                .count();
     }
 
     /** Returns the unhealthy partitions, with the most severe first. */
@@ -60,16 +69,16 @@ public record ClusterHealth(
         return problems;
     }
 
-    /** Returns true if there is a problem in the part of the cluster that the principal can see. */
+    /** Returns true if there is a problem in the part of the cluster that could be checked. */
     boolean hasProblems() {
         return quorum.isLost()
                 || !nodeProblems.isEmpty()
+                || !blockedTopics.isEmpty()
                 || !partitionProblems().isEmpty();
     }
 
-    /** Returns true if missing permissions didn't hide any part of the cluster. */
-    boolean isFullyVisible() {
-        return notShown.isEmpty();
+    boolean isFullyChecked() {
+        return unchecked.isEmpty();
     }
 
     public int exitCode() {
@@ -79,17 +88,25 @@ public record ClusterHealth(
         if (hasProblems()) {
             return Cli.MISSED;
         }
-        return isFullyVisible() ? Cli.OK : Cli.INCOMPLETE;
+        return isFullyChecked() ? Cli.OK : Cli.INCOMPLETE;
     }
 
     private String advice(
             PartitionReplicas partition, PartitionState state, Set<Integer> down, Set<Integer> withDiskProblem) {
         boolean hasLeader = state != PartitionState.NO_LEADER;
+        if (hasLeader && partition.minIsr() > partition.replicas().size()) {
+            return "lower min.insync.replicas, or add replicas";
+        }
+
         boolean needsEligibleLeader = !hasLeader && !partition.eligibleLeaders().isEmpty();
         List<Integer> needed = needsEligibleLeader ? partition.eligibleLeaders() : partition.missing(down);
 
         List<Integer> neededButDown = needed.stream().filter(down::contains).toList();
         if (!neededButDown.isEmpty()) {
+            if (nodesWithProblem(kind -> kind == Kind.STARTING_BROKER).containsAll(neededButDown)) {
+                return "wait for node " + HealthText.joinIds(neededButDown) + " to start";
+            }
+
             boolean areAllDead =
                     nodesWithProblem(kind -> kind == Kind.DEAD_BROKER).containsAll(neededButDown);
             return (areAllDead ? "start node " : "bring back node ") + HealthText.joinIds(neededButDown);
@@ -104,13 +121,17 @@ public record ClusterHealth(
             return "see to the disk of node " + HealthText.joinIds(neededWithDiskProblem);
         }
 
+        if (hasLeader && needed.isEmpty()) {
+            return "wait for the reassignment";
+        }
+
         // A client can't determine whether a lagging replica is catching up or is unable to reach its leader.
         return hasLeader
                 ? "wait for node " + HealthText.joinIds(needed) + ", or check its link to the leader"
                 : "wait for the election";
     }
 
-    private Set<Integer> nodesWithProblem(Predicate<Kind> matches) {
+    Set<Integer> nodesWithProblem(Predicate<Kind> matches) {
         return nodeProblems.stream()
                 .filter(problem -> matches.test(problem.kind()))
                 .map(NodeProblem::node)

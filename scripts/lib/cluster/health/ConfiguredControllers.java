@@ -21,13 +21,14 @@ import scripts.lib.core.cli.Endpoint;
  */
 final class ConfiguredControllers {
     private static final String BOOTSTRAP_SERVERS_CONFIG = "controller.quorum.bootstrap.servers";
-    private static final int RESPONSE_TIMEOUT_MS = 1_000;
-    private static final int DESCRIBE_CONFIGS_TIMEOUT_MS = 2_000;
+    private static final int ATTEMPTS = 2;
 
     private final Admin admin;
+    private final HealthConnection connection;
 
-    ConfiguredControllers(Admin admin) {
+    ConfiguredControllers(Admin admin, HealthConnection connection) {
         this.admin = admin;
+        this.connection = connection;
     }
 
     /** Describes the lost quorum and its unresponsive controllers. The result is empty if no addresses are known. */
@@ -49,7 +50,7 @@ final class ConfiguredControllers {
     /** Reads the controller addresses from the first broker that responds. */
     private Optional<String> fetchAddresses() throws InterruptedException {
         try {
-            for (Node broker : ClusterNodes.brokers(admin, RESPONSE_TIMEOUT_MS)) {
+            for (Node broker : ClusterNodes.brokers(admin, connection.timeoutForAttemptsMs(ATTEMPTS))) {
                 if (responds(broker)) {
                     return fetchAddressesFrom(broker);
                 }
@@ -62,7 +63,7 @@ final class ConfiguredControllers {
 
     private Optional<String> fetchAddressesFrom(Node broker) throws ExecutionException, InterruptedException {
         var resource = new ConfigResource(ConfigResource.Type.BROKER, broker.idString());
-        var options = new DescribeConfigsOptions().timeoutMs(DESCRIBE_CONFIGS_TIMEOUT_MS);
+        var options = new DescribeConfigsOptions().timeoutMs(connection.timeoutForAttemptsMs(ATTEMPTS));
         Config config =
                 admin.describeConfigs(List.of(resource), options).all().get().get(resource);
 
@@ -71,8 +72,10 @@ final class ConfiguredControllers {
                 .filter(value -> !value.isBlank());
     }
 
-    private static boolean responds(Node node) {
-        return Endpoint.answers(node.host(), node.port(), RESPONSE_TIMEOUT_MS);
+    /** This doesn't authenticate, because the controllers may not accept the credentials for the brokers. */
+    private boolean responds(Node node) {
+        String protocol = connection.common().protocol();
+        return Endpoint.answers(node.host(), node.port(), connection.requestTimeoutMs(), protocol);
     }
 
     private static String joinAddresses(List<Node> nodes) {

@@ -17,6 +17,10 @@ public final class HealthEvent {
                 health.nodeProblems().stream().map(HealthEvent::nodeFields).toList();
         List<EventFields> partitionEntries =
                 partitionProblems.stream().map(HealthEvent::partitionFields).toList();
+        List<EventFields> topicEntries =
+                health.blockedTopics().stream().map(HealthEvent::topicFields).toList();
+        List<String> unchecked =
+                health.unchecked().stream().map(Unchecked::describe).toList();
 
         EventFields fields = new EventFields()
                 .with("state", overallState(health))
@@ -29,7 +33,9 @@ public final class HealthEvent {
                 .with("partitions", health.partitions().size())
                 .with("nodeFaults", nodeEntries)
                 .with("partitionFaults", partitionEntries)
-                .with("notShown", health.notShown());
+                .with("topicFaults", topicEntries)
+                .with("reassignments", health.reassignmentCount())
+                .with("notShown", unchecked);
         restart.ifPresent(forecast -> fields.with("restart", restartFields(forecast)));
         return fields.asMap();
     }
@@ -41,7 +47,7 @@ public final class HealthEvent {
         if (health.hasProblems()) {
             return "wrong";
         }
-        return health.isFullyVisible() ? "well" : "incomplete";
+        return health.isFullyChecked() ? "well" : "incomplete";
     }
 
     private static EventFields nodeFields(NodeProblem problem) {
@@ -50,6 +56,13 @@ public final class HealthEvent {
                 .with("fault", problem.kind().toString())
                 .with("where", problem.location())
                 .with("help", problem.advice());
+    }
+
+    private static EventFields topicFields(BlockedTopic blocked) {
+        return new EventFields()
+                .with("topic", blocked.topic().topicName)
+                .with("replicationFactor", blocked.replicationFactor())
+                .with("help", blocked.advice());
     }
 
     private static EventFields partitionFields(PartitionProblem problem) {
@@ -74,6 +87,7 @@ public final class HealthEvent {
                 .with("node", forecast.node())
                 .with("harmless", forecast.isHarmless())
                 .with("quorumHolds", forecast.quorumHolds())
-                .with("stops", topics);
+                .with("stops", topics)
+                .with("reason", forecast.describe());
     }
 }

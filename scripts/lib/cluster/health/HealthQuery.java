@@ -4,125 +4,168 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.utils.Utils;
+import scripts.lib.cluster.health.NodeDiagnosis.ControllerPort;
+import scripts.lib.cluster.health.NodeDiagnosis.Evidence;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.MinIsrCap;
 
-/** Queries a cluster's quorum, brokers and partitions in parallel, and combines the results. */
+/**
+ * Queries a cluster's quorum, brokers and partitions, and combines the results. Once the brokers are listed, a failed
+ * request doesn't abort the check. It is reported as {@link Unchecked}.
+ */
 public final class HealthQuery {
-    /** With these settings, the client soon gives up on an unresponsive broker and tries another one. */
-    private static final Object[] FAIL_FAST_CONFIG = {
-        "request.timeout.ms", 3000,
-        "socket.connection.setup.timeout.ms", 1000,
-        "reconnect.backoff.ms", 3000,
-        "reconnect.backoff.max.ms", 3000
-    };
+    /** A request that only one node can answer gets one retry. */
+    private static final int ATTEMPTS_PER_NODE = 2;
 
-    private final Cli.Common common;
+    private final HealthConnection connection;
+    private final Admin admin;
+    private final ExecutorService executor;
     private final Optional<Integer> nodeToRestart;
+    private final List<Unchecked> unchecked = new ArrayList<>();
 
-    public HealthQuery(Cli.Common common, Optional<Integer> nodeToRestart) {
-        this.common = common;
+    private HealthQuery(
+            HealthConnection connection, Admin admin, ExecutorService executor, Optional<Integer> nodeToRestart) {
+        this.connection = connection;
+        this.admin = admin;
+        this.executor = executor;
         this.nodeToRestart = nodeToRestart;
     }
 
-    public ClusterHealth run() throws Exception {
+    public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart) throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
-        Admin admin = common.admin(FAIL_FAST_CONFIG);
-        try (QuorumQuery quorumQuery = new QuorumQuery(common, FAIL_FAST_CONFIG)) {
-            Future<QuorumHealth> quorum = executor.submit(quorumQuery::run);
-
-            PartitionQuery partitionQuery = new PartitionQuery(admin);
-            Future<?> partitionsFetched = executor.submit(() -> {
-                partitionQuery.run();
-                return null;
-            });
-
-            BrokerQuery brokerQuery = new BrokerQuery(admin, executor);
-            try {
-                brokerQuery.run(() -> {
-                    quorum.get();
-                    return quorumQuery;
-                });
-            } catch (ExecutionException e) {
-                // The quorum query may throw a more specific error, such as an authentication failure.
-                quorum.get();
-                throw e;
+        try {
+            HealthConnection connection = HealthConnection.open(common, executor);
+            Admin admin = connection.newAdmin();
+            try (QuorumQuery quorumQuery = new QuorumQuery(connection)) {
+                return new HealthQuery(connection, admin, executor, nodeToRestart).query(quorumQuery);
+            } finally {
+                admin.close(Duration.ZERO);
             }
-
-            partitionsFetched.get();
-            return combine(quorum.get(), quorumQuery, brokerQuery, partitionQuery);
         } finally {
             executor.shutdownNow();
-            admin.close(Duration.ZERO);
         }
     }
 
-    private ClusterHealth combine(
-            QuorumHealth quorum, QuorumQuery quorumQuery, BrokerQuery brokerQuery, PartitionQuery partitionQuery)
-            throws Exception {
-        Set<Integer> outOfSync = partitionQuery.outOfSyncBrokers();
-        List<NodeProblem> problems = new ArrayList<>(brokerQuery.problems());
-        problems.addAll(findUnlistedDeadBrokers(brokerQuery.brokerIds(), outOfSync));
-        for (int id : quorum.absentVoters()) {
-            AbsentVoter voter = new AbsentVoter(id, quorumQuery.addressOf(id), brokerQuery.addressOf(id));
-            voter.addTo(problems, outOfSync.contains(id));
-        }
-        problems.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
+    private ClusterHealth query(QuorumQuery quorumQuery) throws Exception {
+        Future<QuorumHealth> pendingQuorum = executor.submit(quorumQuery::run);
+        BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
+        List<BrokerStatus> firstProbes = brokerQuery.run();
+        QuorumHealth quorum = pendingQuorum.get();
+        unchecked.addAll(quorumQuery.unchecked());
 
-        Set<Integer> brokers = new TreeSet<>(brokerQuery.brokerIds());
-        brokers.addAll(partitionQuery.brokersWithReplicas());
-
-        Set<Integer> down = NodeProblem.downBrokers(problems);
-        List<PartitionReplicas> partitions = partitionQuery.partitionsWithMinIsr(needsMinIsr(down));
-        List<String> notShown = describeMissingPermissions(quorumQuery, brokerQuery, partitionQuery);
-        return new ClusterHealth(quorum, List.copyOf(brokers), problems, partitions, notShown);
-    }
-
-    /** A fully replicated partition always meets its min ISR, so the value matters only if it loses a replica. */
-    private Predicate<PartitionReplicas> needsMinIsr(Set<Integer> down) {
-        return partition ->
-                partition.liveIsr(down).size() < partition.replicas().size()
-                        || nodeToRestart.filter(partition.replicas()::contains).isPresent();
-    }
-
-    /**
-     * Finds the dead brokers that the cluster doesn't list. Before version 4.0, Kafka doesn't list dead brokers. All
-     * versions also omit live brokers that lack the client's listener, so an unlisted broker counts as dead only if it
-     * is out of sync.
-     */
-    private static List<NodeProblem> findUnlistedDeadBrokers(List<Integer> listed, Set<Integer> outOfSync) {
-        return outOfSync.stream()
-                .filter(id -> !listed.contains(id))
-                .map(id -> new NodeProblem(NodeProblem.Kind.DEAD_BROKER, id, ""))
+        // A broker that is provably alive may only have been slow. One that has stopped fetching may have just died.
+        List<BrokerStatus> brokers = brokerQuery.probeAgain(firstProbes, broker -> {
+            Progress progress = quorumQuery.progressOf(broker.id());
+            return broker.responds() ? progress == Progress.SILENT : progress.provesAlive();
+        });
+        List<Integer> serving = brokers.stream()
+                .filter(broker -> broker.responds() && !broker.node().isFenced())
+                .map(BrokerStatus::id)
                 .toList();
+
+        // The ISRs are read last. An earlier ISR could still contain a broker that has been restarted since.
+        LogDirQuery logDirs = new LogDirQuery(admin, serving, connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+        PartitionQuery partitions = new PartitionQuery(admin);
+        partitions.run();
+        logDirs.await();
+        unchecked.addAll(logDirs.unchecked());
+        findHiddenTopics(logDirs, partitions).ifPresent(unchecked::add);
+
+        boolean areAllTopicsKnown =
+                unchecked.isEmpty() && partitions.unchecked().isEmpty();
+        NodeDiagnosis nodes = new NodeDiagnosis(new Evidence(
+                quorum,
+                quorumQuery::progressOf,
+                brokers,
+                checkControllerPorts(quorum, quorumQuery),
+                partitions.partitions(),
+                areAllTopicsKnown));
+        unchecked.addAll(nodes.unchecked());
+
+        addPartitionDetails(partitions, quorum, nodes, serving);
+        List<BlockedTopic> blockedTopics = findBlockedTopics(partitions, logDirs, nodes, serving);
+
+        List<NodeProblem> problems = new ArrayList<>(nodes.problems());
+        problems.addAll(logDirs.problems());
+        problems.sort(Comparator.comparing(NodeProblem::kind).thenComparing(NodeProblem::node));
+        return new ClusterHealth(
+                quorum,
+                nodes.brokers(),
+                problems,
+                nodes.uncertainBrokers(),
+                partitions.partitions(),
+                blockedTopics,
+                unchecked);
     }
 
-    private static List<String> describeMissingPermissions(
-            QuorumQuery quorumQuery, BrokerQuery brokerQuery, PartitionQuery partitionQuery) {
-        List<String> notShown = new ArrayList<>();
-        if (quorumQuery.isAccessDenied() || brokerQuery.isAccessDenied()) {
-            notShown.add("the quorum, the disks and further topics (the principal needs DESCRIBE on the cluster)");
+    private Map<Integer, ControllerPort> checkControllerPorts(QuorumHealth quorum, QuorumQuery quorumQuery) {
+        Map<Integer, ControllerPort> ports = new TreeMap<>();
+        for (int id : quorum.absentVoters()) {
+            Optional<Node> endpoint = quorumQuery.endpointOf(id);
+            endpoint.ifPresent(node -> {
+                String address = Utils.formatAddress(node.host(), node.port());
+                ports.put(id, new ControllerPort(address, connection.probe().isOpen(node)));
+            });
+        }
+        return ports;
+    }
+
+    private static Optional<Unchecked> findHiddenTopics(LogDirQuery logDirs, PartitionQuery partitions) {
+        Set<String> hidden = new TreeSet<>(logDirs.topicsOnDisk());
+        hidden.removeAll(partitions.topics());
+        if (hidden.isEmpty() || !partitions.isListed()) {
+            return Optional.empty();
         }
 
-        Set<String> hiddenTopics = new TreeSet<>(brokerQuery.topicsOnDisk());
-        hiddenTopics.removeAll(partitionQuery.topics());
-        if (!hiddenTopics.isEmpty()) {
-            int total = hiddenTopics.size() + partitionQuery.topics().size();
-            notShown.add(hiddenTopics.size() + " of " + total + " topics (the principal needs DESCRIBE on them)");
+        int total = hidden.size() + partitions.topics().size();
+        return Optional.of(
+                Unchecked.of(hidden.size() + " of " + total + " topics", "the principal needs DESCRIBE on them"));
+    }
+
+    private void addPartitionDetails(
+            PartitionQuery partitions, QuorumHealth quorum, NodeDiagnosis nodes, List<Integer> serving)
+            throws InterruptedException {
+        int timeoutMs = connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE);
+        if (!quorum.isLost()) {
+            partitions.addReassignments(timeoutMs);
         }
 
-        int hiddenConfigs = partitionQuery.hiddenConfigCount();
-        if (hiddenConfigs > 0) {
-            notShown.add("min ISR of " + hiddenConfigs + " topics (the principal needs DESCRIBE_CONFIGS on them)");
+        // If the brokers cap min ISR, a fully replicated partition meets it, and its value matters only after a loss.
+        MinIsrCap cap = serving.isEmpty() ? MinIsrCap.UNKNOWN : MinIsrCap.query(admin, serving.get(0), timeoutMs);
+        Set<Integer> down = NodeProblem.downBrokers(nodes.problems());
+        partitions.addMinIsrs(
+                partition -> cap != MinIsrCap.CAPPED
+                        || partition.liveIsr(down).size() < partition.replicas().size()
+                        || nodeToRestart.filter(partition.replicas()::contains).isPresent(),
+                cap);
+        unchecked.addAll(partitions.unchecked());
+    }
+
+    /** Kafka also assigns new replicas to fenced brokers, so these count too. */
+    private List<BlockedTopic> findBlockedTopics(
+            PartitionQuery partitions, LogDirQuery logDirs, NodeDiagnosis nodes, List<Integer> serving)
+            throws InterruptedException {
+        if (serving.isEmpty() || !partitions.isListed()) {
+            return List.of();
         }
-        return notShown;
+
+        Set<String> existingTopics = new TreeSet<>(partitions.topics());
+        existingTopics.addAll(logDirs.topicsOnDisk());
+
+        InternalTopicQuery query = new InternalTopicQuery(existingTopics);
+        query.run(admin, serving.get(0), nodes.brokers().size(), connection.timeoutForAttemptsMs(ATTEMPTS_PER_NODE));
+        unchecked.addAll(query.unchecked());
+        return query.blocked();
     }
 }

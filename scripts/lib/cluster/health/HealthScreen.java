@@ -62,7 +62,7 @@ public final class HealthScreen {
         return lines;
     }
 
-    /** Returns lines that count the healthy partitions and list the information hidden from the principal. */
+    /** Returns lines that count the healthy partitions and list the remaining advice and the unchecked parts. */
     private List<String> footer() {
         List<String> lines = new ArrayList<>();
         int healthyCount = health.partitions().size() - partitionProblems.size();
@@ -70,8 +70,14 @@ public final class HealthScreen {
             lines.add(PartitionState.HEALTHY.describe(healthyCount) + ".");
         }
 
-        for (String hidden : health.notShown()) {
-            lines.add("Not shown: " + hidden + ".");
+        if (health.reassignmentCount() > 0) {
+            lines.add(HealthText.reassignments(health.reassignmentCount()) + ".");
+        }
+        for (BlockedTopic blocked : health.blockedTopics()) {
+            lines.add("To fix " + blocked.topic().feature + ", " + blocked.advice() + ".");
+        }
+        if (!health.isFullyChecked()) {
+            lines.add("Not checked: " + HealthText.list(health.unchecked()) + ".");
         }
         return lines;
     }

@@ -31,7 +31,7 @@ final class HealthSummary {
         if (health.hasProblems()) {
             return describeProblems();
         }
-        return health.isFullyVisible() ? describeHealthy() : describePartlyVisible();
+        return health.isFullyChecked() ? describeHealthy() : describePartlyChecked();
     }
 
     private String describeProblems() {
@@ -40,6 +40,9 @@ final class HealthSummary {
             clauses.add(health.quorum().lossMessage());
         }
         clauses.addAll(partitionClauses(AFFECTING_CLIENTS));
+        for (BlockedTopic blocked : health.blockedTopics()) {
+            clauses.add(blocked.describe());
+        }
         for (NodeProblem.Kind kind : NodeProblem.Kind.values()) {
             nodeClause(kind).ifPresent(clauses::add);
         }
@@ -74,18 +77,23 @@ final class HealthSummary {
 
     private String spareVotersClause() {
         int spare = health.quorum().spareVoters();
+        if (spare < 0) {
+            return ", so a majority of the voters is missing";
+        }
         return spare == 0 ? ", and one more loss ends the quorum" : ", " + spare + " more may go";
     }
 
     private String describeHealthy() {
         String brokers = HealthText.count(health.brokers().size(), "broker");
-        return "All is well: " + partitionTotals() + ", " + brokers + voterTotals() + ".";
+        long moving = health.reassignmentCount();
+        String reassignments = moving == 0 ? "" : "; " + HealthText.reassignments(moving);
+        return "All is well: " + partitionTotals() + ", " + brokers + voterTotals() + reassignments + ".";
     }
 
-    private String describePartlyVisible() {
-        String visible =
-                health.partitions().isEmpty() ? "No topic is shown" : "Nothing wrong is seen in " + partitionTotals();
-        return visible + ", but not all is shown: " + String.join("; ", health.notShown()) + ".";
+    private String describePartlyChecked() {
+        String checked =
+                health.partitions().isEmpty() ? "No topic is visible" : "No problem was found in " + partitionTotals();
+        return checked + ". Not checked: " + HealthText.list(health.unchecked()) + ".";
     }
 
     private String partitionTotals() {

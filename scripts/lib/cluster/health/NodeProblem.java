@@ -18,13 +18,18 @@ public record NodeProblem(Kind kind, int node, String location) {
                 "broker",
                 "advertises an address that cannot be reached from here",
                 "advertise addresses that cannot be reached from here",
-                "correct advertised.listeners"),
+                "correct advertised.listeners, unless node %d is starting"),
         DEAD_VOTER("voter", "is dead", "are dead", "start node %d"),
         ABSENT_VOTER(
                 "voter",
                 "does not follow the active controller",
                 "do not follow the active controller",
                 "see why node %d does not reach it"),
+        LAGGING_VOTER(
+                "voter",
+                "is behind on the metadata log",
+                "are behind on the metadata log",
+                "wait for node %d to catch up"),
         DEAD_BROKER("broker", "is dead", "are dead", "start node %d"),
         SILENT_BROKER("broker", "does not answer", "do not answer", "resume or restart node %d"),
         FENCED_BROKER(
@@ -32,12 +37,23 @@ public record NodeProblem(Kind kind, int node, String location) {
                 "is fenced, and still answers clients",
                 "are fenced, and still answer clients",
                 "see why node %d does not reach the controllers"),
+        ABSENT_BROKER(
+                "broker",
+                "does not follow the active controller",
+                "do not follow the active controller",
+                "see why node %d does not reach the controllers"),
+        STARTING_BROKER("broker", "is still starting", "are still starting", "wait for node %d, and watch its log"),
         OFFLINE_DIRECTORY(
                 "broker",
                 "has an offline log directory",
                 "have offline log directories",
                 "see to the disk, then restart node %d"),
-        FULL_DISK("broker", "has a full disk", "have full disks", "make room there");
+        FULL_DISK("broker", "has a full disk", "have full disks", "make room there"),
+        DRAINED_BROKER(
+                "broker",
+                "is down and holds no replicas, but is still registered",
+                "are down and hold no replicas, but are still registered",
+                "if it is retired: kafka-cluster.sh unregister --id %d");
 
         private final String role;
         private final String singular;
@@ -53,11 +69,15 @@ public record NodeProblem(Kind kind, int node, String location) {
 
         /** Returns true if this problem makes all of the broker's replicas unavailable. */
         boolean isBrokerDown() {
-            return this == DEAD_BROKER || this == SILENT_BROKER || this == FENCED_BROKER;
+            return this == DEAD_BROKER
+                    || this == SILENT_BROKER
+                    || this == FENCED_BROKER
+                    || this == STARTING_BROKER
+                    || this == DRAINED_BROKER;
         }
 
         boolean isVoterProblem() {
-            return this == DEAD_VOTER || this == ABSENT_VOTER;
+            return this == DEAD_VOTER || this == ABSENT_VOTER || this == LAGGING_VOTER;
         }
 
         boolean isDiskProblem() {
@@ -66,8 +86,7 @@ public record NodeProblem(Kind kind, int node, String location) {
 
         /** Returns a clause about the given nodes, such as "brokers 2, 3 are dead". */
         String describe(List<Integer> nodes) {
-            String ids = nodes.stream().map(String::valueOf).collect(Collectors.joining(", "));
-            return nodes.size() == 1 ? role + " " + ids + " " + singular : role + "s " + ids + " " + plural;
+            return HealthText.nodes(role, nodes) + " " + (nodes.size() == 1 ? singular : plural);
         }
 
         /** Returns the name used in events, such as "dead-broker". */

@@ -3,129 +3,153 @@ package scripts.lib.cluster.health;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.core.cli.MinIsrCap;
 
-/** Fetches every partition that the principal is allowed to describe, and the min ISR of selected topics. */
+/** Fetches every partition that the principal is allowed to describe, with its reassignment and its min ISR. */
 final class PartitionQuery {
     private final Admin admin;
-    private final Map<String, List<TopicPartitionInfo>> partitionsByTopic = new TreeMap<>();
-    private int hiddenConfigCount;
+    private final Set<String> topics = new TreeSet<>();
+    private final List<PartitionReplicas> partitions = new ArrayList<>();
+    private final List<Unchecked> unchecked = new ArrayList<>();
+    private boolean isListed;
 
     PartitionQuery(Admin admin) {
         this.admin = admin;
     }
 
     /** Fetches the partitions of all topics, including internal topics. Call this before the other methods. */
-    void run() throws Exception {
-        ListTopicsOptions options = new ListTopicsOptions().listInternal(true);
-        Set<String> topics = admin.listTopics(options).names().get();
+    void run() throws InterruptedException {
+        try {
+            topics.addAll(admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .get());
+            isListed = true;
+        } catch (ExecutionException e) {
+            unchecked.add(Unchecked.of("the topics", Unchecked.reasonFor(e, "the principal needs DESCRIBE on them")));
+            return;
+        }
 
-        for (var response : admin.describeTopics(topics).topicNameValues().entrySet()) {
+        Map<String, Integer> failuresByReason = new TreeMap<>();
+        for (var response : new TreeMap<>(admin.describeTopics(topics).topicNameValues()).entrySet()) {
             try {
-                partitionsByTopic.put(
-                        response.getKey(), response.getValue().get().partitions());
-            } catch (ExecutionException e) {
-                if (!isTopicDeleted(e)) {
-                    throw e;
+                for (TopicPartitionInfo partition : response.getValue().get().partitions()) {
+                    partitions.add(toReplicas(response.getKey(), partition));
                 }
+            } catch (ExecutionException e) {
+                countFailure(failuresByReason, e, "the principal needs DESCRIBE on them");
             }
         }
+        addUnchecked("the partitions", failuresByReason);
     }
 
     Set<String> topics() {
-        return partitionsByTopic.keySet();
+        return topics;
     }
 
-    /** Returns the number of topics whose min ISR {@link #partitionsWithMinIsr} wasn't allowed to read. */
-    int hiddenConfigCount() {
-        return hiddenConfigCount;
+    /** Returns false if the request for the list of topics failed. */
+    boolean isListed() {
+        return isListed;
     }
 
-    Set<Integer> brokersWithReplicas() {
-        Set<Integer> brokers = new TreeSet<>();
-        for (TopicPartitionInfo partition : allPartitions()) {
-            brokers.addAll(sortedIds(partition.replicas()));
-        }
-        return brokers;
-    }
-
-    /**
-     * Returns the brokers that host replicas but don't share an ISR with another broker. An ISR with a single member
-     * doesn't count, because no other broker confirms that the member is alive.
-     */
-    Set<Integer> outOfSyncBrokers() {
-        Set<Integer> outOfSync = brokersWithReplicas();
-        for (TopicPartitionInfo partition : allPartitions()) {
-            for (Node replica : partition.replicas()) {
-                if (partition.isr().size() > 1 && partition.isr().contains(replica)) {
-                    outOfSync.remove(replica.id());
-                }
-            }
-        }
-        return outOfSync;
-    }
-
-    /** Returns all partitions. Fetches a topic's min ISR only if one of its partitions matches the predicate. */
-    List<PartitionReplicas> partitionsWithMinIsr(Predicate<PartitionReplicas> needsMinIsr) throws Exception {
-        List<PartitionReplicas> partitions = new ArrayList<>();
-        for (var topic : partitionsByTopic.entrySet()) {
-            for (TopicPartitionInfo partition : topic.getValue()) {
-                partitions.add(toReplicas(topic.getKey(), partition));
-            }
-        }
-
-        List<String> selectedTopics = partitions.stream()
-                .filter(needsMinIsr)
-                .map(PartitionReplicas::topic)
-                .distinct()
-                .toList();
-        Map<String, Integer> minIsrs = fetchMinIsrs(selectedTopics);
-
-        partitions.replaceAll(partition ->
-                partition.withMinIsr(minIsrs.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR)));
+    List<PartitionReplicas> partitions() {
         return partitions;
     }
 
-    private Map<String, Integer> fetchMinIsrs(List<String> topics) throws Exception {
-        Map<String, Integer> minIsrs = new TreeMap<>();
-        if (topics.isEmpty()) {
-            return minIsrs;
+    List<Unchecked> unchecked() {
+        return unchecked;
+    }
+
+    /** Marks the replicas that a reassignment is adding. This needs an active controller. */
+    void addReassignments(int timeoutMs) throws InterruptedException {
+        if (partitions.stream()
+                .allMatch(partition ->
+                        partition.isr().size() == partition.replicas().size())) {
+            return;
         }
 
-        List<ConfigResource> resources = topics.stream()
-                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+        try {
+            var options = new ListPartitionReassignmentsOptions().timeoutMs(timeoutMs);
+            Map<TopicPartition, PartitionReassignment> reassignments =
+                    admin.listPartitionReassignments(options).reassignments().get();
+
+            partitions.replaceAll(partition -> {
+                PartitionReassignment reassignment = reassignments.get(partition.partition());
+                return reassignment == null ? partition : partition.withAdding(reassignment.addingReplicas());
+            });
+        } catch (ExecutionException e) {
+            // The forecast of a restart counts only in-sync replicas, so a reassignment doesn't change it.
+            unchecked.add(new Unchecked("the reassignments", Unchecked.reasonFor(e, Unchecked.NEEDS_DESCRIBE), false));
+        }
+    }
+
+    /** Adds the min ISR to each topic that has a matching partition. */
+    void addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap) throws InterruptedException {
+        List<ConfigResource> selected = partitions.stream()
+                .filter(needsMinIsr)
+                .map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()))
+                .distinct()
                 .toList();
-        for (var response : admin.describeConfigs(resources).values().entrySet()) {
+        Map<String, Integer> minIsrs = selected.isEmpty() ? Map.of() : fetchMinIsrs(selected);
+
+        boolean dependsOnCap = partitions.stream()
+                .anyMatch(partition -> minIsrs.getOrDefault(partition.topic(), 0)
+                        > partition.replicas().size());
+        if (dependsOnCap && cap == MinIsrCap.UNKNOWN) {
+            String subject = "whether a min ISR above the number of replicas blocks writes";
+            unchecked.add(new Unchecked(subject, "the brokers' version is unknown", false));
+        }
+
+        partitions.replaceAll(partition ->
+                partition.withMinIsr(minIsrs.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR), cap));
+    }
+
+    private Map<String, Integer> fetchMinIsrs(List<ConfigResource> selected) throws InterruptedException {
+        Map<String, Integer> minIsrs = new TreeMap<>();
+        Map<String, Integer> failuresByReason = new TreeMap<>();
+
+        for (var response : admin.describeConfigs(selected).values().entrySet()) {
             try {
-                ConfigEntry minIsr = response.getValue().get().get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-                minIsrs.put(response.getKey().name(), Integer.valueOf(minIsr.value()));
+                OptionalInt minIsr =
+                        KafkaSettings.findInt(response.getValue().get(), TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+                minIsr.ifPresentOrElse(
+                        value -> minIsrs.put(response.getKey().name(), value),
+                        () -> failuresByReason.merge("the broker doesn't report it", 1, Integer::sum));
             } catch (ExecutionException e) {
-                if (e.getCause() instanceof AuthorizationException) {
-                    hiddenConfigCount++;
-                } else if (!isTopicDeleted(e)) {
-                    throw e;
-                }
+                countFailure(failuresByReason, e, "the principal needs DESCRIBE_CONFIGS on them");
             }
         }
+
+        addUnchecked("the min ISR", failuresByReason);
         return minIsrs;
     }
 
-    private List<TopicPartitionInfo> allPartitions() {
-        return partitionsByTopic.values().stream().flatMap(List::stream).toList();
+    /** A topic that was deleted in the meantime isn't a failure. */
+    private static void countFailure(Map<String, Integer> failuresByReason, ExecutionException e, String ifDenied) {
+        if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
+            failuresByReason.merge(Unchecked.reasonFor(e, ifDenied), 1, Integer::sum);
+        }
+    }
+
+    private void addUnchecked(String subject, Map<String, Integer> topicCountsByReason) {
+        topicCountsByReason.forEach((reason, count) ->
+                unchecked.add(Unchecked.of(subject + " of " + HealthText.count(count, "topic"), reason)));
     }
 
     private static PartitionReplicas toReplicas(String topic, TopicPartitionInfo partition) {
@@ -144,9 +168,5 @@ final class PartitionQuery {
 
     private static List<Integer> sortedIds(List<Node> nodes) {
         return nodes == null ? List.of() : nodes.stream().map(Node::id).sorted().toList();
-    }
-
-    private static boolean isTopicDeleted(ExecutionException e) {
-        return e.getCause() instanceof UnknownTopicOrPartitionException;
     }
 }

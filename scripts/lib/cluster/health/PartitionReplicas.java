@@ -5,6 +5,7 @@ package scripts.lib.cluster.health;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.cli.MinIsrCap;
 
 /**
  * A partition's leader and replicas, according to the cluster metadata.
@@ -12,7 +13,8 @@ import org.apache.kafka.common.TopicPartition;
  * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
  * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
  *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
- * @param minIsr the effective min ISR, which never exceeds the number of replicas, or {@link #UNKNOWN_MIN_ISR}
+ * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
+ * @param adding the replicas that a reassignment is adding. They are also in {@code replicas}.
  */
 public record PartitionReplicas(
         TopicPartition partition,
@@ -20,20 +22,35 @@ public record PartitionReplicas(
         List<Integer> isr,
         List<Integer> replicas,
         List<Integer> eligibleLeaders,
-        int minIsr) {
+        int minIsr,
+        List<Integer> adding) {
     static final int NO_LEADER_ID = -1;
 
     /** The min ISR wasn't fetched, or the principal isn't allowed to read it. */
     static final int UNKNOWN_MIN_ISR = 0;
 
+    /** Creates a partition that isn't being reassigned. */
+    public PartitionReplicas(
+            TopicPartition partition,
+            int leader,
+            List<Integer> isr,
+            List<Integer> replicas,
+            List<Integer> eligibleLeaders,
+            int minIsr) {
+        this(partition, leader, isr, replicas, eligibleLeaders, minIsr, List.of());
+    }
+
     String topic() {
         return partition.topic();
     }
 
-    /** Returns a copy with the topic's min ISR. Like a broker, this caps the value at the number of replicas. */
-    PartitionReplicas withMinIsr(int configuredMinIsr) {
-        int effectiveMinIsr = Math.min(configuredMinIsr, replicas.size());
-        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr);
+    PartitionReplicas withMinIsr(int configuredMinIsr, MinIsrCap cap) {
+        int effectiveMinIsr = cap.effectiveMinIsr(configuredMinIsr, replicas.size());
+        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, effectiveMinIsr, adding);
+    }
+
+    PartitionReplicas withAdding(List<Integer> addingReplicas) {
+        return new PartitionReplicas(partition, leader, isr, replicas, eligibleLeaders, minIsr, addingReplicas);
     }
 
     /** Returns the in-sync replicas on live brokers. A dead broker stays in the ISR until it is fenced. */
@@ -41,10 +58,13 @@ public record PartitionReplicas(
         return isr.stream().filter(id -> !downBrokers.contains(id)).toList();
     }
 
-    /** Returns the replicas that are out of sync or down. */
+    /** Returns the replicas that are out of sync or down. A new replica that is still being filled isn't missing. */
     List<Integer> missing(Set<Integer> downBrokers) {
         List<Integer> liveIsr = liveIsr(downBrokers);
-        return replicas.stream().filter(id -> !liveIsr.contains(id)).toList();
+        return replicas.stream()
+                .filter(id -> !liveIsr.contains(id))
+                .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                .toList();
     }
 
     /**
@@ -61,7 +81,7 @@ public record PartitionReplicas(
         if (liveCount < minIsr) {
             return PartitionState.UNDER_MIN_ISR;
         }
-        if (liveCount == replicas.size()) {
+        if (missing(downBrokers).isEmpty()) {
             return PartitionState.HEALTHY;
         }
         if (liveCount == 1) {

@@ -7,13 +7,13 @@ import java.util.List;
  *
  * @param controller the active controller's ID, or {@link #NO_CONTROLLER_ID}
  * @param voters the IDs of all voters
- * @param liveVoters the active controller and its followers or, if the quorum is lost, the voters that respond
+ * @param liveVoters the voters that are alive and caught up or, if the quorum is lost, the voters that respond
  * @param lossMessage a description of the lost quorum, or an empty string if the quorum is healthy or unknown
  */
 public record QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, String lossMessage) {
     static final int NO_CONTROLLER_ID = -1;
 
-    /** The cluster uses ZooKeeper, or the principal can't describe the quorum. An unknown quorum counts as healthy. */
+    /** The cluster uses ZooKeeper, or the quorum couldn't be checked. */
     static final QuorumHealth UNKNOWN = new QuorumHealth(NO_CONTROLLER_ID, List.of(), List.of(), "");
 
     boolean isLost() {
@@ -28,7 +28,7 @@ public record QuorumHealth(int controller, List<Integer> voters, List<Integer> l
         return voters.stream().filter(id -> !liveVoters.contains(id)).toList();
     }
 
-    /** Returns how many more voters can fail without losing the quorum. */
+    /** Returns how many more voters can fail. The result is negative if a majority isn't caught up. */
     int spareVoters() {
         int majority = voters.size() / 2 + 1;
         return liveVoters.size() - majority;
@@ -36,6 +36,7 @@ public record QuorumHealth(int controller, List<Integer> voters, List<Integer> l
 
     /** Returns true if the cluster can still elect partition leaders while the given node is down. */
     boolean holdsWithout(int node) {
-        return !isLost() && (!liveVoters.contains(node) || spareVoters() > 0);
+        int needed = liveVoters.contains(node) ? 1 : 0;
+        return !isLost() && (!isKnown() || spareVoters() >= needed);
     }
 }

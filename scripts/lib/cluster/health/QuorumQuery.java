@@ -6,116 +6,137 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.utils.Utils;
 import scripts.FindController;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.cli.Voters;
 
-/** Describes the metadata quorum. If no active controller responds, find-controller identifies the missing voters. */
+/** Watches the metadata quorum. If no active controller responds, find-controller identifies the missing voters. */
 final class QuorumQuery implements AutoCloseable {
-    private static final Duration DESCRIBE_QUORUM_TIMEOUT = Duration.ofSeconds(1);
-    private static final long NEVER_FETCHED = -1;
+    private static final int SAMPLE_INTERVAL_MS = 100;
 
-    private final Cli.Common common;
-    private final Object[] clientConfig;
+    /** The observation is repeated this often if there is an active controller, but a request to it failed. */
+    private static final int MAX_RETRIES = 2;
+
+    /** This allows for two unresponsive brokers before a third one forwards the request. */
+    private static final int ATTEMPTS_PER_RETRY = 3;
+
+    /** A single attempt of find-controller gets a quarter of its timeout, and opens several connections. */
+    private static final int FIND_CONTROLLER_CONNECTIONS = 12;
+
+    private final HealthConnection connection;
 
     /**
      * This query has a separate client. Without a quorum, the request times out and the client then avoids the broker,
      * but the other queries still need that broker.
      */
-    private Admin admin;
+    private final Admin admin;
 
-    /** The latest description of a working quorum, or null if there is none. */
-    private QuorumInfo quorumInfo;
+    private final List<Unchecked> unchecked = new ArrayList<>();
+    private Optional<QuorumInfo> latest = Optional.empty();
+    private Optional<QuorumObservation> observation = Optional.empty();
 
-    private boolean accessDenied;
-
-    /** @param clientConfig alternating names and values of Admin client properties */
-    QuorumQuery(Cli.Common common, Object... clientConfig) {
-        this.common = common;
-        this.clientConfig = clientConfig;
+    QuorumQuery(HealthConnection connection) {
+        this.connection = connection;
+        admin = connection.newAdmin();
     }
 
     /** Queries the quorum. Call this before the other methods. */
     QuorumHealth run() throws Exception {
-        admin = common.admin(clientConfig);
         try {
-            return refreshQuorumInfo() ? toQuorumHealth() : runFindController();
+            return observeOrFindLoss();
         } catch (UnsupportedVersionException e) {
             // A cluster that uses ZooKeeper has no metadata quorum.
             return QuorumHealth.UNKNOWN;
         } catch (ClusterAuthorizationException e) {
-            accessDenied = true;
-            return QuorumHealth.UNKNOWN;
+            unchecked.add(Unchecked.of("the quorum", Unchecked.NEEDS_DESCRIBE));
+        } catch (ApiException | Cli.Exit e) {
+            String reason = Cli.printable(Cli.reason(e)).replaceFirst("\\.$", "");
+            unchecked.add(Unchecked.of("the quorum", "the request failed: " + reason));
         }
+        return QuorumHealth.UNKNOWN;
     }
 
     @Override
     public void close() {
-        if (admin != null) {
-            admin.close(Duration.ZERO);
-        }
+        admin.close(Duration.ZERO);
     }
 
-    /** Returns true if the principal isn't allowed to describe the quorum. */
-    boolean isAccessDenied() {
-        return accessDenied;
+    List<Unchecked> unchecked() {
+        return unchecked;
     }
 
-    /** Returns the voter's address, or an empty string if it is unknown. Kafka reports addresses since version 3.9. */
-    String addressOf(int voterId) {
-        if (quorumInfo == null || !quorumInfo.nodes().containsKey(voterId)) {
-            return "";
-        }
-        return quorumInfo.nodes().get(voterId).endpoints().stream()
-                .map(endpoint -> Utils.formatAddress(endpoint.host(), endpoint.port()))
-                .findFirst()
-                .orElse("");
+    Progress progressOf(int node) {
+        return observation.map(seen -> seen.progressOf(node)).orElse(Progress.UNKNOWN);
     }
 
-    /**
-     * Queries the time of each node's last metadata fetch, in milliseconds on the active controller's clock. The result
-     * is empty if there is no active controller.
-     */
-    Map<Integer, Long> lastFetchTimes() throws InterruptedException {
-        Map<Integer, Long> fetchTimes = new TreeMap<>();
-        if (!refreshQuorumInfo()) {
-            return fetchTimes;
-        }
+    /** Returns the voter's controller endpoint. Kafka reports endpoints since version 3.9. */
+    Optional<Node> endpointOf(int voterId) {
+        return latest.map(quorum -> quorum.nodes().get(voterId))
+                .flatMap(node -> node.endpoints().stream().findFirst())
+                .map(endpoint -> new Node(voterId, endpoint.host(), endpoint.port()));
+    }
 
-        for (var replicas : List.of(quorumInfo.observers(), quorumInfo.voters())) {
-            for (var replica : replicas) {
-                fetchTimes.merge(
-                        replica.replicaId(), replica.lastFetchTimestamp().orElse(NEVER_FETCHED), Math::max);
+    private QuorumHealth observeOrFindLoss() throws Exception {
+        observation = observe(connection.requestTimeoutMs());
+        for (int retries = 0; observation.isEmpty(); retries++) {
+            QuorumHealth found = runFindController();
+            if (found.isLost() || !found.isKnown()) {
+                return found;
+            }
+            if (retries == MAX_RETRIES) {
+                unchecked.add(Unchecked.of("whether the voters are alive now", "the active controller didn't respond"));
+                return found;
+            }
+            observation = observe(connection.timeoutForAttemptsMs(ATTEMPTS_PER_RETRY));
+        }
+        return observation.get().toHealth();
+    }
+
+    /** Samples the quorum until each node's state is clear. The result is empty if the active controller is lost. */
+    private Optional<QuorumObservation> observe(int requestTimeoutMs) throws InterruptedException {
+        Optional<QuorumSample> first = sample(requestTimeoutMs);
+        long deadlineNanos = System.nanoTime() + connection.observationLimit().toNanos();
+
+        while (first.isPresent() && System.nanoTime() - deadlineNanos < 0) {
+            Thread.sleep(SAMPLE_INTERVAL_MS);
+            Optional<QuorumSample> last = sample(requestTimeoutMs);
+            if (last.isEmpty() || !last.get().hasSameLeaderAs(first.get())) {
+                first = last;
+                continue;
+            }
+
+            QuorumObservation seen = new QuorumObservation(first.get(), last.get());
+            if (seen.isComplete()) {
+                return Optional.of(seen);
             }
         }
-        return fetchTimes;
+        return Optional.empty();
     }
 
-    /** Describes the quorum again, and returns true if a majority of the voters follows its leader. */
-    private boolean refreshQuorumInfo() throws InterruptedException {
-        Optional<QuorumInfo> response = FindController.followedQuorum(admin, DESCRIBE_QUORUM_TIMEOUT);
-        response.ifPresent(info -> quorumInfo = info);
-        return response.isPresent();
-    }
-
-    private QuorumHealth toQuorumHealth() {
-        List<Integer> voters = quorumInfo.voters().stream()
-                .map(QuorumInfo.ReplicaState::replicaId)
-                .sorted()
-                .toList();
-        return new QuorumHealth(quorumInfo.leaderId(), voters, List.copyOf(Voters.followers(quorumInfo)), "");
+    /** The result is empty unless a majority of the voters follows the leader. */
+    private Optional<QuorumSample> sample(int timeoutMs) throws InterruptedException {
+        Optional<QuorumInfo> response = FindController.followedQuorum(admin, Duration.ofMillis(timeoutMs));
+        if (response.isPresent()) {
+            latest = response;
+        }
+        return response.map(QuorumSample::of);
     }
 
     /** Runs find-controller, which also tries the other nodes and reports the voters that don't respond. */
     private QuorumHealth runFindController() throws Exception {
-        List<String> options = new ArrayList<>(List.of("-b", common.bootstrapServer, "--timeout", "3s"));
+        Cli.Common common = connection.common();
+        long connectionsMs =
+                FIND_CONTROLLER_CONNECTIONS * connection.firstResponse().toMillis();
+        long timeoutMs = Math.min(Math.max(connection.requestTimeoutMs(), connectionsMs), connection.totalTimeoutMs());
+
+        List<String> options = new ArrayList<>(List.of("-b", common.bootstrapServer, "--timeout", timeoutMs + "ms"));
         if (common.commandConfig != null) {
             options.addAll(List.of("--command-config", common.commandConfig.toString()));
         }
@@ -126,14 +147,20 @@ final class QuorumQuery implements AutoCloseable {
 
         try {
             Standalone.call(script::call);
-            quorumInfo = script.found.orElse(null);
-            return quorumInfo == null ? QuorumHealth.UNKNOWN : toQuorumHealth();
         } catch (Cli.Exit exit) {
             if (exit.code != Cli.NO_CONTROLLER) {
                 throw exit;
             }
             return lostQuorum(events, exit.getMessage());
         }
+
+        latest = script.found;
+        return latest.map(QuorumQuery::fromOneSample).orElse(QuorumHealth.UNKNOWN);
+    }
+
+    private static QuorumHealth fromOneSample(QuorumInfo quorum) {
+        List<Integer> voters = QuorumSample.of(quorum).voters();
+        return new QuorumHealth(quorum.leaderId(), voters, List.copyOf(Voters.followers(quorum)), "");
     }
 
     /** Builds the result from the events and the error message of find-controller. */
@@ -145,7 +172,8 @@ final class QuorumQuery implements AutoCloseable {
 
         String message = error.replaceFirst("\\.$", "");
         if (voters.isEmpty()) {
-            message = new ConfiguredControllers(admin).describeLoss().orElse(message);
+            message =
+                    new ConfiguredControllers(admin, connection).describeLoss().orElse(message);
         }
         return new QuorumHealth(QuorumHealth.NO_CONTROLLER_ID, voters, responsive, message);
     }

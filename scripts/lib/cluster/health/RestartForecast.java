@@ -1,5 +1,6 @@
 package scripts.lib.cluster.health;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,47 +9,101 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
 
 /**
- * Predicts the impact of restarting a node, using the same rules as kill-node. The forecast also counts the node's
- * partitions that are already unwritable, because their recovery would have to wait for the node.
+ * Predicts the impact of restarting a node. The node's voter and its broker are evaluated separately, because one can
+ * be running while the other isn't. Unlike kill-node, the forecast also counts the node's partitions that are already
+ * unwritable, because their recovery would have to wait for the node.
  *
- * @param isDown whether the node is already down
+ * @param isDown whether the node is down in all of its roles
  * @param unwritable the partitions that would reject writes with acks=all during the restart
+ * @param unchecked the missing evidence that could make the restart unsafe
  */
-public record RestartForecast(int node, boolean isDown, ClusterHealth health, List<PartitionReplicas> unwritable) {
+public record RestartForecast(
+        int node, boolean isDown, ClusterHealth health, List<PartitionReplicas> unwritable, List<Unchecked> unchecked) {
     private static final int MAX_LISTED_TOPICS = 8;
 
-    /** @throws Cli.Exit if the cluster doesn't have the node */
+    /** @throws Cli.Exit if the node wasn't found */
     public static RestartForecast of(ClusterHealth health, int node) {
-        if (!health.nodes().contains(node)) {
-            String knownNodes = HealthText.joinIds(health.nodes());
-            throw new Cli.Exit(Cli.USAGE, "There is no node " + node + "; there are " + knownNodes + ".");
+        List<Unchecked> unchecked = new ArrayList<>(health.unchecked());
+        unchecked.removeIf(part -> !part.mattersForRestart());
+        requireNode(health, node, unchecked);
+
+        boolean isBrokerDown = !health.brokers().contains(node)
+                || (health.downBrokers().contains(node)
+                        && !health.uncertainBrokers().contains(node));
+        if (isBrokerDown && isVoterDown(health, node)) {
+            return new RestartForecast(node, true, health, List.of(), List.of());
         }
 
+        Set<Integer> down = new TreeSet<>(health.downBrokers());
+        List<PartitionReplicas> unwritable = down.contains(node) ? List.of() : findUnwritable(health, node, down);
+
+        down.addAll(health.uncertainBrokers());
+        if (unwritable.isEmpty()
+                && !isBrokerDown
+                && !findUnwritable(health, node, down).isEmpty()) {
+            String subject = "the state of " + HealthText.nodes("broker", health.uncertainBrokers());
+            unchecked.add(Unchecked.of(subject, "writes with acks=all depend on it"));
+        }
+        return new RestartForecast(node, false, health, unwritable, unchecked);
+    }
+
+    private static void requireNode(ClusterHealth health, int node, List<Unchecked> unchecked) {
+        if (health.nodes().contains(node)) {
+            return;
+        }
+
+        // The node may be a dedicated controller.
+        if (!health.quorum().isKnown() && !unchecked.isEmpty()) {
+            String message = "Node " + node + " wasn't found. Not checked: " + HealthText.list(unchecked) + ".";
+            throw new Cli.Exit(Cli.INCOMPLETE, message);
+        }
+        String knownNodes = HealthText.joinIds(health.nodes());
+        throw new Cli.Exit(Cli.USAGE, "There is no node " + node + "; there are " + knownNodes + ".");
+    }
+
+    /** Returns true if the node is provably not a working voter. */
+    private static boolean isVoterDown(ClusterHealth health, int node) {
         QuorumHealth quorum = health.quorum();
-        if (health.downBrokers().contains(node) || quorum.absentVoters().contains(node)) {
-            return new RestartForecast(node, true, health, List.of());
+        if (!quorum.isKnown()) {
+            // Any node could be a voter, unless the cluster has no quorum or uses ZooKeeper.
+            return quorum.isLost() || health.unchecked().stream().noneMatch(Unchecked::mattersForRestart);
         }
 
-        Set<Integer> downDuringRestart = new TreeSet<>(health.downBrokers());
-        downDuringRestart.add(node);
-        boolean canElectLeader = quorum.holdsWithout(node);
-        List<PartitionReplicas> unwritable = health.partitions().stream()
+        boolean isLagging = health.nodesWithProblem(Kind.LAGGING_VOTER::equals).contains(node);
+        return !quorum.liveVoters().contains(node) && !isLagging;
+    }
+
+    private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, Set<Integer> alreadyDown) {
+        Set<Integer> down = new TreeSet<>(alreadyDown);
+        down.add(node);
+
+        boolean canElectLeader = health.quorum().holdsWithout(node);
+        return health.partitions().stream()
                 .filter(partition -> partition.replicas().contains(node))
-                .filter(partition ->
-                        !partition.state(downDuringRestart, canElectLeader).isWritable())
+                .filter(partition -> !partition.state(down, canElectLeader).isWritable())
                 .toList();
-        return new RestartForecast(node, false, health, unwritable);
     }
 
     boolean quorumHolds() {
         return health.quorum().holdsWithout(node);
     }
 
+    /** Returns true only if the evidence proves that the restart is harmless. */
     boolean isHarmless() {
-        return unwritable.isEmpty() && quorumHolds();
+        return !isRefused() && unchecked.isEmpty();
+    }
+
+    private boolean isRefused() {
+        return !unwritable.isEmpty() || !quorumHolds() || isStarting();
+    }
+
+    /** Another restart would abort the broker's log recovery, which can take hours. */
+    private boolean isStarting() {
+        return health.nodesWithProblem(Kind.STARTING_BROKER::equals).contains(node);
     }
 
     /** Counts the unwritable partitions of each topic. The topic with the highest count comes first. */
@@ -67,13 +122,13 @@ public record RestartForecast(int node, boolean isDown, ClusterHealth health, Li
         if (isDown) {
             return Cli.OK;
         }
-        if (health.quorum().isLost() || !isHarmless()) {
+        if (isRefused()) {
             return Cli.REFUSED;
         }
-        return health.isFullyVisible() ? Cli.OK : Cli.INCOMPLETE;
+        return unchecked.isEmpty() ? Cli.OK : Cli.INCOMPLETE;
     }
 
-    /** Explains in one sentence why the restart is safe or unsafe. */
+    /** Explains why the restart is safe or unsafe. */
     String describe() {
         QuorumHealth quorum = health.quorum();
         if (isDown) {
@@ -84,14 +139,14 @@ public record RestartForecast(int node, boolean isDown, ClusterHealth health, Li
         if (quorum.isLost()) {
             return "No, restart no node that is alive: without a quorum, it does not come back.";
         }
-        return recommendation() + ": while node " + node + " restarts, " + describeImpact() + ".";
-    }
-
-    private String recommendation() {
-        if (!isHarmless()) {
-            return "No";
+        if (isStarting() && quorumHolds()) {
+            return "No: node " + node + " is still starting, and a restart would abort its log recovery.";
         }
-        return health.isFullyVisible() ? "Yes" : "As far as is shown, yes";
+        if (!isRefused() && !unchecked.isEmpty()) {
+            return "Unknown: restarting node " + node + " may be unsafe. Not checked: " + HealthText.list(unchecked)
+                    + ".";
+        }
+        return (isRefused() ? "No" : "Yes") + ": while node " + node + " restarts, " + describeImpact() + ".";
     }
 
     /** Describes the impact on writes and on the quorum. If the quorum would be lost, that comes first. */
@@ -103,9 +158,10 @@ public record RestartForecast(int node, boolean isDown, ClusterHealth health, Li
             return writes;
         }
 
-        return quorumHolds()
-                ? writes + "; the quorum holds" + describeRemainingVoters()
-                : "the quorum is lost" + describeRemainingVoters() + "; " + writes;
+        if (quorumHolds()) {
+            return writes + "; the quorum holds" + describeRemainingVoters();
+        }
+        return "the quorum is lost" + describeRemainingVoters() + (unwritable.isEmpty() ? "" : "; " + writes);
     }
 
     private String describeRemainingVoters() {

@@ -5,14 +5,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.*;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.*;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.requests.*;
-import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.internals.LogContext;
+import scripts.lib.core.cli.NetworkClients;
 
 /**
  * A connection to a node, with one request at a time: for the leader of the quorum, or for a broker's metadata. Not an
@@ -96,22 +93,7 @@ final class LeaderLink {
     /** Returns the client that holds the connections of all links; without metadata it opens none by itself. */
     static NetworkClient client(Properties properties) {
         properties.putAll(RECONNECTING);
-        return ClientUtils.createNetworkClient(
-                new AdminClientConfig(properties),
-                List.of(),
-                "watch-leaders",
-                new Metrics(),
-                "watch-leaders",
-                new LogContext(),
-                new ApiVersions(),
-                Time.SYSTEM,
-                1, // request at a time on a connection
-                Kind.BROKER.timeoutMs,
-                null,
-                new ManualMetadataUpdater(),
-                new DefaultHostResolver(),
-                null,
-                null);
+        return NetworkClients.create(properties, "watch-leaders", Kind.BROKER.timeoutMs);
     }
 
     /** Connects or asks, as due; the client's next poll sends it. Returns the latest time for the next call. */

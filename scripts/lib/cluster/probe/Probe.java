@@ -86,7 +86,7 @@ public class Probe {
      */
     public List<ProbeAnswer> run() throws Exception {
         clients = new ProbeClients(common, common.usable(common.client()), checkTimeout, this::admin);
-        metadata = new ProbeMetadata(checkTimeout);
+        metadata = new ProbeMetadata(checkTimeout, common.protocol());
         Future<List<ProbeAnswer>> cluster = clients.ask("describe cluster", metadata::describeCluster);
         Future<List<ProbeAnswer>> topics =
                 clients.ask("describe topics", admin -> metadata.describeTopics(admin, topic));

@@ -22,6 +22,7 @@ final class ProbeMetadata {
     record Led(int node, TopicPartition partition) {}
 
     private final Duration timeout;
+    private final String securityProtocol;
     final Set<Integer> silent = new ConcurrentSkipListSet<>();
     private volatile List<Integer> brokers = List.of();
     private volatile Set<String> names = Set.of();
@@ -29,8 +30,9 @@ final class ProbeMetadata {
     private volatile boolean topicsDescribed;
     volatile boolean hasController;
 
-    ProbeMetadata(Duration timeout) {
+    ProbeMetadata(Duration timeout, String securityProtocol) {
         this.timeout = timeout;
+        this.securityProtocol = securityProtocol;
     }
 
     String describeCluster(Admin admin) throws Exception {
@@ -38,7 +40,7 @@ final class ProbeMetadata {
         brokers = nodes.stream().map(Node::id).sorted().toList();
         int patience = (int) Math.min(timeout.toMillis(), ALIVE_WITHIN_MS);
         nodes.parallelStream()
-                .filter(node -> !Endpoint.answers(node.host(), node.port(), patience))
+                .filter(node -> !Endpoint.answers(node.host(), node.port(), patience, securityProtocol))
                 .forEach(node -> silent.add(node.id()));
         String dead = silent.isEmpty() ? "" : "; of these " + ProbeTable.commas(silent) + " in fact silent";
         return "brokers " + ProbeTable.commas(brokers) + dead;

@@ -60,7 +60,8 @@ public final class ClientHints {
         } catch (Exception e) {
             // what is known of the bootstrap addresses has to do
         }
-        Map<String, String> found = Endpoint.obstacles(nodes, 1000, Endpoint.ANY);
+        String protocol = common.protocol().endsWith("SSL") ? common.protocol() : Endpoint.ANY;
+        Map<String, String> found = Endpoint.obstacles(nodes, 1000, protocol);
         found.remove("");
         String silent = String.join(",", found.values());
         return silent.isEmpty() ? "watch-isr shows which partitions wait" : "no answer from " + silent;

@@ -6,8 +6,11 @@ import static java.util.stream.Collectors.*;
 import java.io.*;
 import java.net.*;
 import java.nio.ByteBuffer;
+import java.security.NoSuchAlgorithmException;
 import java.util.*;
 import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -18,7 +21,7 @@ import org.apache.kafka.common.utils.Utils;
 /** Finds out why a client cannot use a node: clients do not say that, they only time out. */
 public final class Endpoint {
     static final String CONTROLLER = "it is a controller's port: name a broker's";
-    static final String MUTE = "it does not answer (find-controller says who is missing)";
+    public static final String MUTE = "it does not answer (find-controller says who is missing)";
     static final String NOBODY =
             "nothing listens there (name yours with --bootstrap-server, or run './jbang cluster up')";
     static final String ANY = "any"; // security.protocol: the question is only whether Kafka answers
@@ -26,9 +29,20 @@ public final class Endpoint {
     /** The first version of the DescribeCluster request that can include fenced brokers. */
     private static final short LISTS_FENCED_BROKERS = 2;
 
+    private static final int TLS_ALERT = 0x15;
+    private static final int TLS_HANDSHAKE = 0x16;
+
+    /** A broker may take this many times as long to respond as the bootstrap server did. */
+    private static final int SLOWDOWN_TOLERATED = 4;
+
     /** Whether the Kafka process behind a port is alive: a stopped one still accepts connections. */
     public static boolean answers(String host, int port, int timeoutMs) {
         return obstacle(new Node(-1, host, port), timeoutMs, ANY).isEmpty();
+    }
+
+    /** Like the other overload, but also recognizes a TLS proxy if the client's security.protocol uses TLS. */
+    public static boolean answers(String host, int port, int timeoutMs, String protocol) {
+        return answersAs(new Node(-1, host, port), timeoutMs, protocol);
     }
 
     /** Returns true if Kafka responds on the node's port and, as far as can be determined, is that node. */
@@ -47,7 +61,7 @@ public final class Endpoint {
      * @throws IOException if Kafka doesn't respond at all; an SSLException if the listener uses TLS
      */
     public static boolean isAnotherNode(Node node, int timeoutMs, String protocol) throws IOException {
-        var apis = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+        ApiVersionsResponse apis = askVersions(node, timeoutMs, protocol);
         if (node.id() < 0 || !protocol.equals("PLAINTEXT") || apis.apiVersion(ApiKeys.METADATA.id) == null) {
             return false;
         }
@@ -86,7 +100,9 @@ public final class Endpoint {
         boolean isPlain = protocol.equals("PLAINTEXT");
         String hangUp = MUTE;
         try {
-            var api = (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+            long startNanos = System.nanoTime();
+            ApiVersionsResponse api = askVersions(node, timeoutMs, protocol);
+            long responseMs = (System.nanoTime() - startNanos) / 1_000_000;
             if (protocol.endsWith("SSL")) return "it uses no TLS, but security.protocol asks for it";
             if (!isPlain) return "";
             if (api.apiVersion(ApiKeys.METADATA.id) == null) return CONTROLLER;
@@ -94,7 +110,8 @@ public final class Endpoint {
             var all = new MetadataRequest.Builder(List.of(), true).build((short) 1);
             Collection<Node> brokers = ((MetadataResponse) ask(node, all, timeoutMs)).brokers();
             // Clients go on to the addresses that it names.
-            if (brokers.isEmpty() || obstacles(brokers, 1_500, ANY).containsKey("")) return "";
+            int brokerTimeoutMs = (int) Math.max(timeoutMs, SLOWDOWN_TOLERATED * responseMs);
+            if (brokers.isEmpty() || obstacles(brokers, brokerTimeoutMs, ANY).containsKey("")) return "";
             Node broker = brokers.iterator().next();
             return "it advertises " + broker.host() + ":" + broker.port() + ", unreachable (advertised.listeners)";
         } catch (SSLException e) {
@@ -107,6 +124,41 @@ public final class Endpoint {
             return "it is not Kafka";
         } catch (IOException | RuntimeException e) {
             return e instanceof SocketTimeoutException ? MUTE : hangUp;
+        }
+    }
+
+    /**
+     * Sends a plaintext ApiVersions request. Kafka's TLS listener responds with an alert, but a TLS proxy ignores
+     * the request or closes the connection. So if the client uses TLS, this also tries the start of a handshake.
+     *
+     * @throws SSLException if the listener uses TLS
+     */
+    private static ApiVersionsResponse askVersions(Node node, int timeoutMs, String protocol) throws IOException {
+        try {
+            return (ApiVersionsResponse) ask(node, new ApiVersionsRequest.Builder().build((short) 0), timeoutMs);
+        } catch (ConnectException | NoRouteToHostException e) {
+            throw e;
+        } catch (SocketTimeoutException | SocketException | EOFException e) {
+            if (protocol.endsWith("SSL") && respondsToTlsHello(node, timeoutMs)) {
+                throw new SSLException("it speaks TLS");
+            }
+            throw e;
+        }
+    }
+
+    private static boolean respondsToTlsHello(Node node, int timeoutMs) {
+        try (Socket socket = connect(node, timeoutMs)) {
+            // The hello includes the host name, by which a proxy may choose the broker.
+            SSLEngine engine = SSLContext.getDefault().createSSLEngine(node.host(), node.port());
+            engine.setUseClientMode(true);
+            ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+            engine.wrap(ByteBuffer.allocate(0), hello);
+            socket.getOutputStream().write(hello.array(), 0, hello.position());
+
+            int recordType = socket.getInputStream().read();
+            return recordType == TLS_HANDSHAKE || recordType == TLS_ALERT;
+        } catch (IOException | NoSuchAlgorithmException e) {
+            return false;
         }
     }
 
@@ -124,7 +176,7 @@ public final class Endpoint {
             out.write(question.array(), 0, question.remaining());
             DataInputStream in = new DataInputStream(socket.getInputStream());
             int size = in.readInt();
-            if (size >>> 24 == 0x15) throw new SSLException("it speaks TLS");
+            if (size >>> 24 == TLS_ALERT) throw new SSLException("it speaks TLS");
             if (size >>> 24 != 0) throw new ProtocolException("it is not Kafka");
             return ByteBuffer.wrap(in.readNBytes(size));
         }

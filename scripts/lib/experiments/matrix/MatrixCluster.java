@@ -132,7 +132,7 @@ public final class MatrixCluster {
     public void use(KillNode.NodeRuntime runtime) throws Exception {
         for (KillNode.Target node : runtime.nodes()) {
             boolean unknown = node.state().equals("unknown");
-            boolean isBroken = unknown ? KillNode.isGone(node) : !node.isRunning();
+            boolean isBroken = unknown ? KillNode.isGone(node, common.protocol()) : !node.isRunning();
             if (isBroken) {
                 String state = unknown ? " does not answer" : " is " + node.state();
                 throw new Cli.Exit(

@@ -8,11 +8,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.MinIsrCap;
 import support.CpuTime;
 
 /** Tests the output and exit codes of health for synthetic clusters, including large ones. */
@@ -35,7 +37,7 @@ class HealthScreenTest {
     }
 
     private static ClusterHealth cluster(List<NodeProblem> problems, PartitionReplicas... partitions) {
-        return new ClusterHealth(QUORUM, BROKERS, problems, List.of(partitions), List.of());
+        return new ClusterHealth(QUORUM, BROKERS, problems, Set.of(), List.of(partitions), List.of(), List.of());
     }
 
     private static NodeProblem problem(NodeProblem.Kind kind, int broker) {
@@ -63,7 +65,7 @@ class HealthScreenTest {
         List<NodeProblem> problems = BROKERS.subList(0, deadCount).stream()
                 .map(id -> problem(NodeProblem.Kind.DEAD_BROKER, id))
                 .toList();
-        return new ClusterHealth(QUORUM, BROKERS, problems, partitions, List.of());
+        return new ClusterHealth(QUORUM, BROKERS, problems, Set.of(), partitions, List.of(), List.of());
     }
 
     @ParameterizedTest
@@ -136,7 +138,7 @@ class HealthScreenTest {
     @Test
     void capsMinIsrAtReplicaCount() {
         PartitionReplicas twoReplicas =
-                partition("small", 0, List.of(1, 2), List.of(1, 2)).withMinIsr(3);
+                partition("small", 0, List.of(1, 2), List.of(1, 2)).withMinIsr(3, MinIsrCap.CAPPED);
 
         assertEquals(2, twoReplicas.minIsr(), "brokers cap min ISR at the number of replicas");
         assertEquals(Cli.MISSED, cluster(List.of(), partition(0, 1)).exitCode());
@@ -145,14 +147,17 @@ class HealthScreenTest {
 
     @Test
     void isInconclusiveWithoutFullPermissions() {
-        List<String> notShown = List.of("3 of 4 topics (the principal needs DESCRIBE on them)");
+        List<Unchecked> unchecked = List.of(Unchecked.of("3 of 4 topics", "the principal needs DESCRIBE on them"));
         for (List<PartitionReplicas> visible : List.of(List.<PartitionReplicas>of(), List.of(partition(0, 1, 2, 3)))) {
-            ClusterHealth health = new ClusterHealth(QuorumHealth.UNKNOWN, BROKERS, List.of(), visible, notShown);
+            ClusterHealth health = new ClusterHealth(
+                    QuorumHealth.UNKNOWN, BROKERS, List.of(), Set.of(), visible, List.of(), unchecked);
 
             assertEquals(Cli.INCOMPLETE, health.exitCode());
             assertEquals(Cli.INCOMPLETE, RestartForecast.of(health, 1).exitCode());
             assertFalse(lines(health).toString().contains("well"));
-            assertTrue(lines(health).get(0).endsWith("but not all is shown: " + notShown.get(0) + "."));
+            assertTrue(lines(health)
+                    .get(0)
+                    .endsWith("Not checked: " + unchecked.get(0).describe() + "."));
         }
     }
 

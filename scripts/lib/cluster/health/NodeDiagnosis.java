@@ -1,0 +1,194 @@
+package scripts.lib.cluster.health;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import scripts.lib.cluster.health.BrokerProbe.Response;
+import scripts.lib.cluster.health.NodeProblem.Kind;
+
+/**
+ * Derives the state of each broker and each voter from the evidence. The two roles of a combined node are diagnosed
+ * separately. For example, its controller already votes while its broker is still loading logs.
+ */
+final class NodeDiagnosis {
+    /**
+     * Everything that the queries found out about the nodes.
+     *
+     * @param controllerPorts the result of a connection attempt to each absent voter whose address is known
+     * @param areAllTopicsKnown whether {@code partitions} is provably complete
+     */
+    record Evidence(
+            QuorumHealth quorum,
+            IntFunction<Progress> progress,
+            List<BrokerStatus> brokers,
+            Map<Integer, ControllerPort> controllerPorts,
+            List<PartitionReplicas> partitions,
+            boolean areAllTopicsKnown) {}
+
+    record ControllerPort(String address, boolean isOpen) {}
+
+    private final Evidence evidence;
+    private final Map<Integer, BrokerStatus> listed = new TreeMap<>();
+    private final Set<Integer> withReplicas = new TreeSet<>();
+
+    /** An ISR with a single member doesn't count here, because no other broker confirms that the member is alive. */
+    private final Set<Integer> inSharedIsr = new TreeSet<>();
+
+    private final List<NodeProblem> problems = new ArrayList<>();
+    private final Set<Integer> uncertain = new TreeSet<>();
+    private final List<Unchecked> unchecked = new ArrayList<>();
+
+    NodeDiagnosis(Evidence evidence) {
+        this.evidence = evidence;
+        evidence.brokers().forEach(broker -> listed.put(broker.id(), broker));
+        for (PartitionReplicas partition : evidence.partitions()) {
+            withReplicas.addAll(partition.replicas());
+            if (partition.isr().size() > 1) {
+                inSharedIsr.addAll(partition.isr());
+            }
+        }
+
+        listed.values().forEach(this::diagnoseListedBroker);
+        withReplicas.stream().filter(id -> !listed.containsKey(id)).forEach(this::diagnoseUnlistedBroker);
+        evidence.quorum().absentVoters().forEach(this::diagnoseAbsentVoter);
+    }
+
+    /** Returns the IDs of all brokers that are registered or host a replica, in ascending order. */
+    List<Integer> brokers() {
+        Set<Integer> brokers = new TreeSet<>(listed.keySet());
+        brokers.addAll(withReplicas);
+        return List.copyOf(brokers);
+    }
+
+    List<NodeProblem> problems() {
+        return problems;
+    }
+
+    /** Returns the brokers that are neither provably serving nor provably down. */
+    Set<Integer> uncertainBrokers() {
+        return uncertain;
+    }
+
+    List<Unchecked> unchecked() {
+        return unchecked;
+    }
+
+    private void diagnoseListedBroker(BrokerStatus broker) {
+        if (broker.response() == Response.REJECTS) {
+            uncertain.add(broker.id());
+            unchecked.add(Unchecked.of("broker " + broker.id(), "the TLS handshake or the authentication failed"));
+            return;
+        }
+
+        Optional<Kind> kind;
+        if (broker.node().isFenced()) {
+            kind = Optional.of(diagnoseFenced(broker));
+        } else {
+            kind = broker.responds() ? diagnoseResponsive(broker) : Optional.of(diagnoseUnresponsive(broker));
+        }
+        kind.ifPresent(found -> problems.add(new NodeProblem(found, broker.id(), broker.address())));
+    }
+
+    /** Fencing doesn't prove that a broker is dead. It may be starting, paused, or isolated from the controller. */
+    private Kind diagnoseFenced(BrokerStatus broker) {
+        if (progressOf(broker.id()).provesAlive()) {
+            // The broker may have been unfenced since it was listed.
+            uncertain.add(broker.id());
+            return broker.responds() ? Kind.FENCED_BROKER : Kind.STARTING_BROKER;
+        }
+        if (broker.responds()) {
+            return Kind.FENCED_BROKER;
+        }
+        if (broker.isPortOpen()) {
+            return Kind.SILENT_BROKER;
+        }
+        return isDrained(broker.id()) ? Kind.DRAINED_BROKER : Kind.DEAD_BROKER;
+    }
+
+    /** An isolated broker responds to clients with its old metadata, in which it isn't fenced. */
+    private Optional<Kind> diagnoseResponsive(BrokerStatus broker) {
+        int id = broker.id();
+        Progress progress = progressOf(id);
+        if (progress == Progress.CAUGHT_UP || progress == Progress.UNKNOWN) {
+            return Optional.empty();
+        }
+
+        uncertain.add(id);
+        if (inSharedIsr.contains(id)) {
+            unchecked.add(Unchecked.of("the current ISRs", "broker " + id + " may have sent outdated metadata"));
+        }
+
+        if (progress == Progress.BEHIND) {
+            return Optional.empty();
+        }
+        if (withReplicas.contains(id) && !inSharedIsr.contains(id)) {
+            return Optional.of(Kind.FENCED_BROKER);
+        }
+        return isVoter(id) ? Optional.empty() : Optional.of(Kind.ABSENT_BROKER);
+    }
+
+    /** A dead broker is fenced only after its session has expired, and not at all without a quorum. */
+    private Kind diagnoseUnresponsive(BrokerStatus broker) {
+        int id = broker.id();
+        Progress progress = progressOf(id);
+        if (progress.provesAlive()) {
+            // Either the advertised address is wrong, or the node was restarted within its session.
+            uncertain.add(id);
+            return Kind.UNREACHABLE;
+        }
+
+        boolean isProvablyDown =
+                progress == Progress.SILENT || evidence.quorum().absentVoters().contains(id);
+        if (!isProvablyDown && !evidence.quorum().isLost()) {
+            uncertain.add(id);
+        }
+        return isProvablyDown && !broker.isPortOpen() ? Kind.DEAD_BROKER : Kind.SILENT_BROKER;
+    }
+
+    /**
+     * Before version 4.0, Kafka doesn't list fenced brokers. All versions also omit live brokers that lack the client's
+     * listener, so an unlisted broker counts as down only if it is out of sync.
+     */
+    private void diagnoseUnlistedBroker(int id) {
+        Progress progress = progressOf(id);
+        if (inSharedIsr.contains(id)) {
+            if (progress != Progress.CAUGHT_UP) {
+                uncertain.add(id);
+            }
+        } else if (progress.provesAlive()) {
+            uncertain.add(id);
+            problems.add(new NodeProblem(Kind.STARTING_BROKER, id, ""));
+        } else {
+            problems.add(new NodeProblem(Kind.DEAD_BROKER, id, ""));
+        }
+    }
+
+    private void diagnoseAbsentVoter(int id) {
+        ControllerPort port = evidence.controllerPorts().getOrDefault(id, new ControllerPort("", false));
+
+        // Prefer the broker port, because the controller port may be unreachable from here, as it is in Docker.
+        boolean isAlive = listed.containsKey(id) ? listed.get(id).isPortOpen() : port.isOpen();
+        Kind kind = isAlive ? Kind.ABSENT_VOTER : Kind.DEAD_VOTER;
+
+        problems.add(
+                new NodeProblem(progressOf(id) == Progress.BEHIND ? Kind.LAGGING_VOTER : kind, id, port.address()));
+    }
+
+    /** In a cluster without any partitions, an empty broker isn't a sign of planned work. */
+    private boolean isDrained(int id) {
+        return evidence.areAllTopicsKnown() && !withReplicas.isEmpty() && !withReplicas.contains(id) && !isVoter(id);
+    }
+
+    private boolean isVoter(int id) {
+        return evidence.quorum().voters().contains(id);
+    }
+
+    private Progress progressOf(int id) {
+        return evidence.progress().apply(id);
+    }
+}

@@ -1,0 +1,72 @@
+package scripts.lib.cluster.health;
+
+import java.util.List;
+import scripts.lib.cluster.health.QuorumSample.Replica;
+
+/**
+ * Compares two samples of the quorum from the same leader epoch. One sample can't prove that a node is alive, because
+ * a node that has just died still has a recent fetch time.
+ */
+record QuorumObservation(QuorumSample first, QuorumSample last) {
+    /**
+     * The active controller holds a fetch for up to 500 ms, and updates the node's times again when it responds. So a
+     * dead node's times can advance for that long.
+     */
+    private static final long HELD_FETCH_MS = 750;
+
+    /** This is the default of controller.quorum.fetch.timeout.ms, which Strimzi uses for the same decision. */
+    private static final long MAX_LAG_MS = 2_000;
+
+    /** A node that hasn't fetched for this long is unlikely to fetch if the observation continues. */
+    private static final long MAX_FETCH_AGE_MS = 3_000;
+
+    /** A live node fetches twice a second, so it has proved that it is alive by this time. */
+    private static final long MIN_DURATION_MS = 1_500;
+
+    private static final long MAX_DURATION_MS = 4_000;
+
+    Progress progressOf(int node) {
+        if (node == last.leader()) {
+            return Progress.CAUGHT_UP;
+        }
+
+        Replica replica = last.replica(node);
+        long provingTimeMs = first.timeMs() + HELD_FETCH_MS;
+        boolean hasNewRecords =
+                replica.logEndOffset() > first.replica(first.leader()).logEndOffset();
+        boolean isRecent = last.timeMs() - replica.lastCaughtUpMs() < MAX_LAG_MS;
+        if (isRecent && (hasNewRecords || replica.lastCaughtUpMs() > provingTimeMs)) {
+            return Progress.CAUGHT_UP;
+        }
+
+        boolean isFetching = replica.lastFetchMs() > provingTimeMs && fetchAgeMs(node) < MAX_LAG_MS;
+        return isFetching ? Progress.BEHIND : Progress.SILENT;
+    }
+
+    /** Returns true if watching any longer is unlikely to change the result. */
+    boolean isComplete() {
+        return durationMs() >= MAX_DURATION_MS
+                || last.replicas().keySet().stream().allMatch(this::isSettled);
+    }
+
+    /** Only the voters that are provably alive and caught up count as live. */
+    QuorumHealth toHealth() {
+        List<Integer> liveVoters = last.voters().stream()
+                .filter(id -> progressOf(id) == Progress.CAUGHT_UP)
+                .toList();
+        return new QuorumHealth(last.leader(), last.voters(), liveVoters, "");
+    }
+
+    private boolean isSettled(int node) {
+        boolean isLongSilent = durationMs() >= MIN_DURATION_MS && fetchAgeMs(node) > MAX_FETCH_AGE_MS;
+        return durationMs() > 0 && (isLongSilent || progressOf(node) == Progress.CAUGHT_UP);
+    }
+
+    private long fetchAgeMs(int node) {
+        return last.timeMs() - last.replica(node).lastFetchMs();
+    }
+
+    private long durationMs() {
+        return last.timeMs() - first.timeMs();
+    }
+}

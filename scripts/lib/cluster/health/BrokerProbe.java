@@ -1,6 +1,7 @@
 package scripts.lib.cluster.health;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Objects;
@@ -27,7 +28,9 @@ final class BrokerProbe {
         RESPONDS,
         /** The port accepts connections, as it does if the process is paused or still starting. */
         SILENT,
-        /** The port doesn't accept connections, or a broker of another cluster has taken it. */
+        /** The host neither accepts nor refuses connections, or its name is unknown. */
+        NO_ROUTE,
+        /** The port refuses connections, or a broker of another cluster has taken it. */
         CLOSED,
         /** The TLS handshake or the authentication failed. */
         REJECTS
@@ -48,8 +51,10 @@ final class BrokerProbe {
 
     /** @param clusterId the ID of the broker's cluster, or an empty string if it is unknown */
     Response check(Node broker, String clusterId) throws InterruptedException {
-        if (!isOpen(broker)) {
-            return Response.CLOSED;
+        try {
+            Endpoint.connect(broker, timeoutMs).close();
+        } catch (IOException e) {
+            return e instanceof ConnectException ? Response.CLOSED : Response.NO_ROUTE;
         }
 
         try {

@@ -18,6 +18,12 @@ record BrokerStatus(Node node, BrokerProbe.Response response) {
     }
 
     boolean isPortOpen() {
-        return response != BrokerProbe.Response.CLOSED;
+        return response != BrokerProbe.Response.CLOSED && response != BrokerProbe.Response.NO_ROUTE;
+    }
+
+    /** Returns true if a client may choose this broker for a request, and then wait until the request times out. */
+    boolean delaysClients() {
+        boolean hangs = response == BrokerProbe.Response.SILENT || response == BrokerProbe.Response.NO_ROUTE;
+        return hangs && !node.isFenced();
     }
 }

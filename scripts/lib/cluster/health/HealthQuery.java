@@ -11,7 +11,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.utils.Utils;
@@ -25,8 +24,8 @@ import scripts.lib.core.cli.MinIsrCap;
  * request doesn't abort the check. It is reported as {@link Unchecked}.
  */
 public final class HealthQuery {
-    /** A request that only one node can answer gets one retry. */
-    private static final int ATTEMPTS_PER_NODE = 2;
+    /** A request that hangs if one particular node fails gets this many attempts, instead of all of --timeout. */
+    private static final int ATTEMPTS_PER_NODE = 3;
 
     private final HealthConnection connection;
     private final Admin admin;
@@ -58,10 +57,10 @@ public final class HealthQuery {
     }
 
     private ClusterHealth query(QuorumQuery quorumQuery) throws Exception {
-        Future<QuorumHealth> pendingQuorum = executor.submit(quorumQuery::run);
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
-        QuorumHealth quorum = pendingQuorum.get();
+        int attempts = 1 + (int) firstProbes.stream().filter(BrokerStatus::delaysClients).count();
+        QuorumHealth quorum = quorumQuery.run(attempts);
         unchecked.addAll(quorumQuery.unchecked());
 
         // A broker that is provably alive may only have been slow. One that has stopped fetching may have just died.

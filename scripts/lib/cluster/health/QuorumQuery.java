@@ -24,8 +24,8 @@ final class QuorumQuery implements AutoCloseable {
     /** The observation is repeated this often if there is an active controller, but a request to it failed. */
     private static final int MAX_RETRIES = 2;
 
-    /** This allows for two unresponsive brokers before a third one forwards the request. */
-    private static final int ATTEMPTS_PER_RETRY = 3;
+    /** A broker that responds to clients may still be unable to reach the active controller. */
+    private static final int EXTRA_ATTEMPTS_PER_RETRY = 2;
 
     /** A single attempt of find-controller gets a quarter of its timeout, and opens several connections. */
     private static final int FIND_CONTROLLER_CONNECTIONS = 12;
@@ -47,10 +47,14 @@ final class QuorumQuery implements AutoCloseable {
         admin = connection.newAdmin();
     }
 
-    /** Queries the quorum. Call this before the other methods. */
-    QuorumHealth run() throws Exception {
+    /**
+     * Queries the quorum. Call this before the other methods.
+     *
+     * @param attempts how many brokers the client may have to try before one of them responds
+     */
+    QuorumHealth run(int attempts) throws Exception {
         try {
-            return observeOrFindLoss();
+            return observeOrFindLoss(attempts);
         } catch (UnsupportedVersionException e) {
             // A cluster that uses ZooKeeper has no metadata quorum.
             return QuorumHealth.UNKNOWN;
@@ -83,8 +87,8 @@ final class QuorumQuery implements AutoCloseable {
                 .map(endpoint -> new Node(voterId, endpoint.host(), endpoint.port()));
     }
 
-    private QuorumHealth observeOrFindLoss() throws Exception {
-        observation = observe(connection.requestTimeoutMs());
+    private QuorumHealth observeOrFindLoss(int attempts) throws Exception {
+        observation = observe(connection.timeoutForAttemptsMs(attempts));
         for (int retries = 0; observation.isEmpty(); retries++) {
             QuorumHealth found = runFindController();
             if (found.isLost() || !found.isKnown()) {
@@ -94,7 +98,7 @@ final class QuorumQuery implements AutoCloseable {
                 unchecked.add(Unchecked.of("whether the voters are alive now", "the active controller didn't respond"));
                 return found;
             }
-            observation = observe(connection.timeoutForAttemptsMs(ATTEMPTS_PER_RETRY));
+            observation = observe(connection.timeoutForAttemptsMs(attempts + EXTRA_ATTEMPTS_PER_RETRY));
         }
         return observation.get().toHealth();
     }

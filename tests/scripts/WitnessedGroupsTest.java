@@ -6,11 +6,13 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -129,6 +131,89 @@ class WitnessedGroupsTest {
         assertEquals(20, verdict.count(ConsumerAnomaly.EXPIRED), verdict.sentence());
         assertEquals(30, verdict.count(ConsumerAnomaly.SKIPPED), verdict.sentence());
         assertEquals(Cli.ANOMALY, verdict.exitCode());
+    }
+
+    /** A consumer that seeks as soon as it gets a partition never sends an OffsetFetch request. */
+    @ParameterizedTest
+    @ValueSource(strings = {"classic", "consumer", "manual", "transactional"})
+    void ignoringCommittedOffsetSkipsRecords(String mode) throws Exception {
+        String topic = "ignored-" + mode;
+        TopicPartition partition = new TopicPartition(topic, 0);
+        TestCluster.createTopic(topic, "--partitions", "1");
+        produce(topic, 50);
+        try (Admin admin = TestCluster.admin()) {
+            admin.alterConsumerGroupOffsets("of-" + topic, Map.of(partition, new OffsetAndMetadata(10)))
+                    .all()
+                    .get();
+        }
+
+        ConsumerVerdict verdict = runThroughWitness(servers -> {
+            String protocol = mode.equals("consumer") ? "consumer" : "classic";
+            try (var consumer = subscribe(servers, topic, "group.protocol", protocol, "enable.auto.commit", "false")) {
+                if (mode.equals("manual")) {
+                    consumer.unsubscribe();
+                    consumer.assign(List.of(partition));
+                    consumer.seek(partition, 40);
+                } else {
+                    consumer.subscribe(List.of(topic), seekOnAssignment(consumer, 40));
+                }
+                pollUntil(consumer, 50);
+
+                if (mode.equals("transactional")) {
+                    commitInTransaction(servers, consumer, partition);
+                } else {
+                    consumer.commitSync();
+                }
+            }
+        });
+
+        assertEquals(30, verdict.count(ConsumerAnomaly.SKIPPED), verdict.sentence());
+        assertEquals(Cli.ANOMALY, verdict.exitCode());
+    }
+
+    /** The proxy's lookup finds no offset, so the group may start anywhere. */
+    @Test
+    void newGroupMayStartAfterExistingRecords() throws Exception {
+        TopicPartition partition = new TopicPartition("new-group", 0);
+        TestCluster.createTopic("new-group", "--partitions", "1");
+        produce("new-group", 50);
+
+        ConsumerVerdict verdict = runThroughWitness(servers -> {
+            try (var consumer = subscribe(servers, "new-group", "enable.auto.commit", "false")) {
+                consumer.unsubscribe();
+                consumer.assign(List.of(partition));
+                consumer.seek(partition, 40);
+                pollUntil(consumer, 50);
+                consumer.commitSync(Map.of(partition, new OffsetAndMetadata(45)));
+                consumer.commitSync();
+            }
+        });
+
+        assertEquals(Cli.OK, verdict.exitCode(), verdict.sentence());
+    }
+
+    private static ConsumerRebalanceListener seekOnAssignment(KafkaConsumer<String, String> consumer, long offset) {
+        return new ConsumerRebalanceListener() {
+            @Override
+            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                partitions.forEach(partition -> consumer.seek(partition, offset));
+            }
+
+            @Override
+            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+        };
+    }
+
+    private static void commitInTransaction(
+            String servers, KafkaConsumer<String, String> consumer, TopicPartition partition) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", servers, "transactional.id", partition.topic());
+        try (var producer = new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.sendOffsetsToTransaction(
+                    Map.of(partition, new OffsetAndMetadata(consumer.position(partition))), consumer.groupMetadata());
+            producer.commitTransaction();
+        }
     }
 
     @ParameterizedTest

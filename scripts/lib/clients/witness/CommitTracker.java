@@ -1,10 +1,13 @@
 package scripts.lib.clients.witness;
 
+import java.io.IOException;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
@@ -17,7 +20,7 @@ import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.clients.witness.WitnessedConsumers.Commit;
 
 /** Tracks the offsets that consumer groups commit, and the committed offsets that they fetch. */
-record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions transactions) {
+record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions transactions, MetadataLookup lookup) {
     /** The coordinator can return these errors after it has appended the commit, so the commit may be stored. */
     private static final Set<Errors> INDETERMINATE_ERRORS = EnumSet.of(
             Errors.COORDINATOR_NOT_AVAILABLE,
@@ -42,7 +45,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         Map<Partition, Long> offsets = new HashMap<>();
         for (var topic : group.topics()) {
             for (var result : topic.partitions()) {
-                if (hasOffset(result.errorCode(), result.committedOffset())) {
+                if (isSuccess(group.errorCode(), result.errorCode())) {
                     Partition partition = topics.partition(topic.name(), topic.topicId(), result.partitionIndex());
                     offsets.put(partition, result.committedOffset());
                 }
@@ -56,7 +59,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         Map<Partition, Long> offsets = new HashMap<>();
         for (var topic : response.topics()) {
             for (var result : topic.partitions()) {
-                if (hasOffset(result.errorCode(), result.committedOffset())) {
+                if (isSuccess(response.errorCode(), result.errorCode())) {
                     Partition partition = topics.partition(topic.name(), Uuid.ZERO_UUID, result.partitionIndex());
                     offsets.put(partition, result.committedOffset());
                 }
@@ -65,9 +68,45 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         return offsets;
     }
 
-    /** The coordinator returns offset -1 if the group hasn't committed an offset for the partition. */
-    private static boolean hasOffset(short errorCode, long offset) {
-        return errorCode == Errors.NONE.code() && offset >= 0;
+    /** Offset -1 means that the group has no committed offset, but only in a response without an error. */
+    private static boolean isSuccess(short groupErrorCode, short partitionErrorCode) {
+        return groupErrorCode == Errors.NONE.code() && partitionErrorCode == Errors.NONE.code();
+    }
+
+    /**
+     * Asks the cluster for the offsets that the commit is about to overwrite. The proxy doesn't forward the commit until
+     * this method returns. An earlier lookup could be outdated by now, because other members may bypass the proxy.
+     */
+    private void lookUpOffsets(Commit commit, Set<Partition> partitions) {
+        // Without metadata, a topic's name is only its ID. The coordinator would report no offset under that name.
+        Set<TopicPartition> names = partitions.stream()
+                .filter(partition ->
+                        !partition.topic().name().equals(partition.topic().id()))
+                .map(CommitTracker::byName)
+                .collect(Collectors.toSet());
+
+        Map<TopicPartition, Long> offsets = Map.of();
+        String failure = "no result for the partition";
+        try {
+            if (!names.isEmpty()) {
+                offsets = lookup.committedOffsets(commit.group(), names);
+            }
+        } catch (IOException e) {
+            failure = e.getMessage();
+        }
+
+        for (Partition partition : partitions) {
+            Long offset = offsets.get(byName(partition));
+            if (offset == null) {
+                consumers.onLookupFailed(commit, partition, failure);
+            } else {
+                consumers.onOffsetLookedUp(commit, partition, offset);
+            }
+        }
+    }
+
+    private static TopicPartition byName(Partition partition) {
+        return new TopicPartition(partition.topic().name(), partition.number());
     }
 
     /** Records the commit as pending right away, because another member may fetch it before the response arrives. */
@@ -82,6 +121,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         }
 
         Commit commit = new Commit(request.groupId(), request.generationIdOrMemberEpoch(), offsets);
+        lookUpOffsets(commit, consumers.unverifiedPartitions(client, commit));
         consumers.onCommitSent(client, commit);
         return response -> onCommitResponse(client, commit, requested, (OffsetCommitResponseData) response);
     }
@@ -117,6 +157,7 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
         }
 
         Commit commit = new Commit(request.groupId(), request.generationIdOrMemberEpoch(), offsets);
+        lookUpOffsets(commit, consumers.unverifiedPartitions(commit));
         Transaction transaction =
                 transactions.getOrStart(request.transactionalId(), request.producerId(), request.producerEpoch());
 

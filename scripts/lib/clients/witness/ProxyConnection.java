@@ -172,6 +172,10 @@ final class ProxyConnection {
      */
     private synchronized void abandonRequests() {
         discardsRequests = true;
+        abandonPendingRequests();
+    }
+
+    private void abandonPendingRequests() {
         for (PendingRequest request = pollPending(); request != null; request = pollPending()) {
             request.abandon();
         }
@@ -297,14 +301,17 @@ final class ProxyConnection {
     private void onResponse(ByteBuffer frame) throws IOException {
         waitWhileSilenced();
 
-        boolean isSaslToken = expectsSaslTokens && !matchesOldestPending(frame);
+        boolean isSaslToken = expectsSaslTokens && !isResponseTo(pendingRequests.peek(), frame);
         if (isSaslToken) {
             sendToClient(frame);
             return;
         }
 
         PendingRequest request = isPassThrough ? null : pollPending();
-        if (request == null || request.correlationId() != frame.getInt(RESPONSE_CORRELATION_ID_POSITION)) {
+        if (!isResponseTo(request, frame)) {
+            if (request != null) {
+                request.abandon();
+            }
             switchToPassThrough();
             sendToClient(frame);
         } else if (request.action().endsConnection()) {
@@ -327,11 +334,10 @@ final class ProxyConnection {
         }
     }
 
-    private boolean matchesOldestPending(ByteBuffer frame) {
-        PendingRequest oldest = pendingRequests.peek();
-        return oldest != null
+    private static boolean isResponseTo(PendingRequest request, ByteBuffer frame) {
+        return request != null
                 && frame.remaining() >= MIN_RESPONSE_FRAME_BYTES
-                && frame.getInt(RESPONSE_CORRELATION_ID_POSITION) == oldest.correlationId();
+                && frame.getInt(RESPONSE_CORRELATION_ID_POSITION) == request.correlationId();
     }
 
     private void switchToPassThrough() {
@@ -340,6 +346,9 @@ final class ProxyConnection {
             pendingPermits.release(MAX_PENDING_REQUESTS);
         }
         isPassThrough = true;
+
+        // The remaining requests can no longer be matched with their responses.
+        abandonPendingRequests();
     }
 
     /** A {@code drop} fault closes the connection immediately. A {@code swallow} fault leaves it open but stalled. */

@@ -25,11 +25,12 @@ record RequestDispatcher(
                 ledger.topics,
                 ledger,
                 new FetchTracker(ledger.topics, ledger.consumers),
-                new CommitTracker(ledger.topics, ledger.consumers, ledger.transactions));
+                new CommitTracker(ledger.topics, ledger.consumers, ledger.transactions, ledger.lookup));
     }
 
     /**
-     * Returns the handler for the request's response, or null if the response doesn't affect the ledger.
+     * Returns the handler for the request's response, or null if the response doesn't affect the ledger. This
+     * method may block while it looks up the offsets that a commit is about to overwrite.
      *
      * @param body the request body, which is either consumed completely or left untouched
      */

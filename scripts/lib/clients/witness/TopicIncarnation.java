@@ -30,9 +30,15 @@ final class TopicIncarnation {
         return id;
     }
 
-    /** The ID may become known only later, because older protocol versions don't include it. */
-    void setId(String id) {
-        this.id = id;
+    /**
+     * Sets the ID unless the topic already has one, and returns the ID that the topic has afterwards. The ID may become
+     * known late, because older protocol versions don't include it.
+     */
+    synchronized String setIdIfAbsent(String newId) {
+        if (id == null) {
+            id = newId;
+        }
+        return id;
     }
 
     /** Returns the highest partition count that clients have seen in metadata. */

@@ -1,7 +1,6 @@
 package scripts.lib.clients.witness;
 
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.Uuid;
@@ -77,11 +76,12 @@ final class Topics {
         // A topic that is known only by name adopts this ID, unless the cluster has reported a different ID for it.
         String nameOrId = name == null || name.isEmpty() ? id : name;
         TopicIncarnation latest = latestByName.get(nameOrId);
-        boolean isSameTopic = latest != null
-                && Objects.requireNonNullElse(lookUpId(latest), id).equals(id);
+        if (latest != null) {
+            lookUpId(latest);
+        }
+        boolean isSameTopic = latest != null && latest.setIdIfAbsent(id).equals(id);
         TopicIncarnation topic = isSameTopic ? latest : new TopicIncarnation(nameOrId, id);
 
-        topic.setId(id);
         byId.put(id, topic);
         latestByName.put(nameOrId, topic);
         return topic;
@@ -94,7 +94,8 @@ final class Topics {
     /** Returns the topic's ID. If the ID is unknown, this starts a background lookup and returns null. */
     String lookUpId(TopicIncarnation topic) {
         if (topic.id() == null) {
-            topic.setId(lookup.topicId(topic.name));
+            // Another connection may learn the ID from a Metadata response in the meantime.
+            topic.setIdIfAbsent(lookup.topicId(topic.name));
         }
         return topic.id();
     }

@@ -37,6 +37,7 @@ public final class WitnessLedger implements Closeable {
     private record ProducerKey(Client client, TopicIncarnation topic, long producerId, short acks) {}
 
     final Cli.Common common;
+    final MetadataLookup lookup;
     final Topics topics;
     final Transactions transactions = new Transactions();
     final WitnessedConsumers consumers;
@@ -44,7 +45,6 @@ public final class WitnessLedger implements Closeable {
     private final long startMs = System.currentTimeMillis();
     private final String runId = Long.toString(startMs, Character.MAX_RADIX);
     private final LedgerLines lines;
-    private final MetadataLookup lookup;
     private final LongSupplier clockUs;
 
     private final List<WitnessedProducer> producers = new ArrayList<>();

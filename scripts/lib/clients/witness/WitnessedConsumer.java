@@ -61,6 +61,11 @@ final class WitnessedConsumer {
         return delivered.keySet().stream().anyMatch(partition -> partition.topic() == topic);
     }
 
+    /** A client that has fetched without a known group may read for any group. */
+    boolean mayReadFor(String group) {
+        return groups.contains(group) || groups.contains(NO_GROUP);
+    }
+
     /** Returns the client's group if all of its fetches can be attributed to a single group. */
     Optional<String> onlyGroup() {
         if (groups.size() != 1) {

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 
@@ -73,7 +74,7 @@ final class WitnessedConsumers {
         fetchOffsets.forEach((partition, offset) -> {
             boolean isNewPosition = consumer.onFetch(partition, offset);
             if (isNewPosition) {
-                consumer.onlyGroup().ifPresent(name -> group(name).onFetchStart(partition, offset));
+                onNewPosition(consumer, partition, offset);
             }
         });
 
@@ -82,15 +83,49 @@ final class WitnessedConsumers {
         }
     }
 
+    private void onNewPosition(WitnessedConsumer consumer, Partition partition, long offset) {
+        consumer.onlyGroup().ifPresent(name -> group(name).onFetchStart(partition, offset));
+
+        groups.forEach((name, group) -> {
+            if (consumer.mayReadFor(name)) {
+                group.onSeek(partition, offset);
+            }
+        });
+    }
+
     /** Records the delivery of the offsets from {@code startOffset} (inclusive) to {@code endOffset} (exclusive). */
     synchronized void onDelivery(Client client, Partition partition, long startOffset, long endOffset) {
         consumer(client).onDelivery(partition, startOffset, endOffset);
     }
 
-    /** Records the committed offsets from an OffsetFetch response. */
+    /** Records the committed offsets from an OffsetFetch response. A negative offset means that there is none. */
     synchronized void onOffsetsFetched(Client client, String group, Map<Partition, Long> offsets) {
         consumer(client).addGroup(group);
         offsets.forEach(group(group)::onOffsetFetched);
+    }
+
+    /** Returns the partitions for which the commit would overwrite an offset that the proxy isn't sure of. */
+    synchronized Set<Partition> unverifiedPartitions(Commit commit) {
+        WitnessedGroup group = group(commit.group);
+        return commit.offsets.keySet().stream()
+                .filter(partition -> !group.isVerified(partition))
+                .collect(Collectors.toSet());
+    }
+
+    /** Leaves out the partitions that an operator resets, because the previous offset doesn't matter for a reset. */
+    synchronized Set<Partition> unverifiedPartitions(Client client, Commit commit) {
+        return unverifiedPartitions(commit).stream()
+                .filter(partition -> isConsumerCommit(client, commit, partition))
+                .collect(Collectors.toSet());
+    }
+
+    /** Records the offset that the cluster reported just before the commit. */
+    synchronized void onOffsetLookedUp(Commit commit, Partition partition, long offset) {
+        group(commit.group).onOffsetLookedUp(partition, offset);
+    }
+
+    synchronized void onLookupFailed(Commit commit, Partition partition, String reason) {
+        group(commit.group).onLookupFailed(partition, commit.generation, reason);
     }
 
     /** Records a commit request. The coordinator may store the commit at any time from now on. */
@@ -100,6 +135,7 @@ final class WitnessedConsumers {
         WitnessedGroup group = group(commit.group);
         commit.offsets.forEach((partition, offset) -> {
             if (isConsumerCommit(client, commit, partition)) {
+                group.recordGeneration(partition, commit.generation);
                 group.onCommitSent(partition, offset);
             } else {
                 group.onResetSent(partition, offset);
@@ -137,6 +173,10 @@ final class WitnessedConsumers {
     /** Records offsets that the coordinator added to a transaction. They count only if the transaction commits. */
     synchronized void onTransactionalCommit(Client producer, Transaction transaction, Commit commit) {
         consumer(producer).addGroup(commit.group);
+        for (Partition partition : commit.offsets.keySet()) {
+            group(commit.group).recordGeneration(partition, commit.generation);
+        }
+
         if (transaction.state() == Transaction.State.COMMITTED) {
             commit.offsets.forEach(group(commit.group)::onCommitStored);
         }

@@ -16,12 +16,21 @@ import scripts.lib.core.events.EventFields;
  *
  * <p>The position also moves when an operator resets the offsets, or when a member that bypasses the proxy commits.
  * Such jumps aren't recorded as committed ranges, because the observed consumers didn't skip those records.
+ *
+ * <p>A consumer may commit without ever fetching the group's offset. The proxy therefore looks up the offset before it
+ * forwards a commit, unless the position is <i>verified</i>: the coordinator has confirmed it, and no consumer has
+ * jumped past it since.
  */
 final class WitnessedGroup {
     /** Limits memory use during a long coordinator outage. Only the highest offsets matter, so those are kept. */
     private static final int MAX_PENDING_OFFSETS = 1000;
 
     private record PartitionOffset(Partition partition, long offset) {}
+
+    private record FirstFetch(long offset, boolean isPartitionAdded) {}
+
+    /** A lookup that failed. The group's offset may have been anywhere from {@code lowestOffset} on. */
+    private record FailedLookup(long lowestOffset, String reason) {}
 
     private final String name;
     private final LedgerLines lines;
@@ -32,6 +41,17 @@ final class WitnessedGroup {
 
     /** The last known committed offset of each partition, or the starting offset before the first commit. */
     private final Map<Partition, Long> positions = new HashMap<>();
+
+    private final Set<Partition> verifiedPartitions = new HashSet<>();
+
+    /** A first fetch is the group's starting offset only if the group turns out to have no committed offset. */
+    private final Map<Partition, FirstFetch> firstFetches = new HashMap<>();
+
+    /** The generation of each partition's last commit, unless a client has fetched the offset since. */
+    private final Map<Partition, Integer> commitGenerations = new HashMap<>();
+
+    /** A failed lookup is written to the ledger only if a commit may have overwritten the unknown offset. */
+    private final Map<Partition, FailedLookup> failedLookups = new HashMap<>();
 
     /** For each offset, the number of consumer commits that may be stored because they lack a definite response. */
     private final Map<Partition, NavigableMap<Long, Integer>> pendingCommits = new HashMap<>();
@@ -52,12 +72,71 @@ final class WitnessedGroup {
         this.topics = topics;
     }
 
-    /** Records an offset from an OffsetFetch response. If it matches a pending commit, it confirms that commit. */
+    boolean isVerified(Partition partition) {
+        return verifiedPartitions.contains(partition);
+    }
+
+    /** Records an offset from a client's OffsetFetch response. A negative offset means that the group has none. */
     void onOffsetFetched(Partition partition, long offset) {
-        if (pendingCommits(partition).containsKey(offset)) {
+        commitGenerations.remove(partition);
+        onOffsetReported(partition, offset);
+    }
+
+    /** Records the result of the proxy's own lookup. A negative offset means that the group has none. */
+    void onOffsetLookedUp(Partition partition, long offset) {
+        // If another connection has verified the position during the lookup, the result may be outdated.
+        if (isVerified(partition)) {
+            return;
+        }
+
+        // The group has already passed the offsets before its position, so a lower offset can't reveal skipped records.
+        if (offset < positions.getOrDefault(partition, offset)) {
+            verifiedPartitions.add(partition);
+        } else {
+            onOffsetReported(partition, offset);
+        }
+    }
+
+    /** If the coordinator's offset matches a pending commit, it confirms that commit. */
+    private void onOffsetReported(Partition partition, long offset) {
+        NavigableMap<Long, Integer> pending = pendingCommits(partition);
+        if (offset < 0) {
+            markVerified(partition);
+            writeStartOffset(partition);
+        } else if (pending.containsKey(offset)) {
             onCommitStored(partition, offset);
         } else {
-            positions.put(partition, offset);
+            Long overtakenCommit = pending.lowerKey(offset);
+            if (overtakenCommit != null) {
+                writeFailedLookup(partition, overtakenCommit);
+            }
+            moveTo(partition, offset);
+        }
+    }
+
+    /**
+     * Records that the offset is unknown. An earlier position remains valid unless the group has rebalanced since it was
+     * committed, because only a rebalance can give the partition to a member that bypasses the proxy.
+     */
+    void onLookupFailed(Partition partition, int generation, String reason) {
+        boolean hasRebalanced = commitGenerations.getOrDefault(partition, generation) != generation;
+        if (isVerified(partition) || (positions.containsKey(partition) && !hasRebalanced)) {
+            verifiedPartitions.add(partition);
+            return;
+        }
+
+        failedLookups.putIfAbsent(partition, new FailedLookup(positions.getOrDefault(partition, 0L), reason));
+        positions.remove(partition);
+    }
+
+    void recordGeneration(Partition partition, int generation) {
+        commitGenerations.put(partition, generation);
+    }
+
+    /** A consumer that jumps ahead either skips records, or continues after a member that bypasses the proxy. */
+    void onSeek(Partition partition, long offset) {
+        if (offset > positions.getOrDefault(partition, offset)) {
+            verifiedPartitions.remove(partition);
         }
     }
 
@@ -67,16 +146,41 @@ final class WitnessedGroup {
      */
     void onFetchStart(Partition partition, long offset) {
         int initialCount = initialPartitionCounts.computeIfAbsent(partition.topic(), TopicIncarnation::partitionCount);
-        if (positions.putIfAbsent(partition, offset) != null) {
+        if (positions.containsKey(partition)) {
             return;
         }
 
-        EventFields line = newLine(partition).with("began", offset);
         boolean wasAddedLater = initialCount > 0 && partition.number() >= initialCount;
-        if (wasAddedLater) {
+        firstFetches.putIfAbsent(partition, new FirstFetch(offset, wasAddedLater));
+        if (isVerified(partition)) {
+            writeStartOffset(partition);
+        }
+    }
+
+    /** Makes the first fetch the group's position. Call this only if the group has no committed offset. */
+    private void writeStartOffset(Partition partition) {
+        FirstFetch fetch = firstFetches.remove(partition);
+        if (fetch == null) {
+            return;
+        }
+        positions.put(partition, fetch.offset());
+
+        EventFields line = newLine(partition).with("began", fetch.offset());
+        if (fetch.isPartitionAdded()) {
             line.with("added", true);
         }
         lines.write(line);
+    }
+
+    private void moveTo(Partition partition, long offset) {
+        positions.put(partition, offset);
+        firstFetches.remove(partition);
+        markVerified(partition);
+    }
+
+    private void markVerified(Partition partition) {
+        verifiedPartitions.add(partition);
+        failedLookups.remove(partition);
     }
 
     /**
@@ -109,7 +213,7 @@ final class WitnessedGroup {
             ambiguousOffsets.add(new PartitionOffset(partition, pendingOffset));
         }
 
-        positions.put(partition, offset);
+        moveTo(partition, offset);
     }
 
     void onCommitSent(Partition partition, long offset) {
@@ -127,13 +231,14 @@ final class WitnessedGroup {
     void onCommitStored(Partition partition, long offset) {
         // This commit supersedes all pending commits up to the same offset.
         pendingCommits(partition).headMap(offset, true).clear();
+        writeFailedLookup(partition, offset);
 
         if (ambiguousOffsets.remove(new PartitionOffset(partition, offset))) {
             writeIndeterminateRange(partition, offset);
         } else if (positions.getOrDefault(partition, offset) < offset) {
             committed.computeIfAbsent(partition, this::newRanges).add(positions.get(partition), offset);
         }
-        positions.put(partition, offset);
+        moveTo(partition, offset);
     }
 
     boolean mayHaveCommitted() {
@@ -170,8 +275,22 @@ final class WitnessedGroup {
     private void writePendingCommits(Partition partition) {
         NavigableMap<Long, Integer> pending = pendingCommits(partition);
         if (!pending.isEmpty()) {
+            writeFailedLookup(partition, pending.lastKey());
             writeIndeterminateRange(partition, pending.lastKey());
         }
+    }
+
+    /** If the group's previous offset is unknown, records that a commit may have passed any offset before its own. */
+    private void writeFailedLookup(Partition partition, long committedOffset) {
+        FailedLookup failure = failedLookups.remove(partition);
+        if (failure == null || failure.lowestOffset() >= committedOffset) {
+            return;
+        }
+
+        lines.write(newLine(partition)
+                .with("unanswered", List.of(failure.lowestOffset(), committedOffset))
+                .with("lookupError", failure.reason()));
+        wroteIndeterminateRange = true;
     }
 
     /** Records that a consumer may have committed the offsets from the current position to {@code endOffset}. */

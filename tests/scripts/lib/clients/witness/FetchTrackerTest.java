@@ -28,6 +28,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the delivered and committed offset ranges that fetches and commits produce in the ledger. */
 class FetchTrackerTest {
@@ -41,24 +43,29 @@ class FetchTrackerTest {
     Path directory;
 
     private LedgerLines lines;
+    private boolean isLedgerClosed;
     private FetchTracker fetches;
     private CommitTracker commits;
     private final Transactions transactions = new Transactions();
+    private final StubMetadataLookup lookup = new StubMetadataLookup(name -> "id of " + name, false);
     private WitnessedConsumers consumers;
 
     @BeforeEach
     void createTrackers() throws IOException {
         lines = new LedgerLines(directory.resolve("ledger"));
-        Topics topics = new Topics(new StubMetadataLookup(name -> "id of " + name, false));
+        Topics topics = new Topics(lookup);
         consumers = new WitnessedConsumers("run", lines, topics);
         fetches = new FetchTracker(topics, consumers);
-        commits = new CommitTracker(topics, consumers, transactions);
+        commits = new CommitTracker(topics, consumers, transactions, lookup);
     }
 
     /** Closes the ledger, and returns the value of the field from every line that contains it. */
     private List<Object> ledgerValues(String field) throws IOException {
-        consumers.finish();
-        lines.close();
+        if (!isLedgerClosed) {
+            consumers.finish();
+            lines.close();
+            isLedgerClosed = true;
+        }
 
         List<Object> values = new ArrayList<>();
         for (String line : Files.readAllLines(directory.resolve("ledger"))) {
@@ -103,13 +110,28 @@ class FetchTrackerTest {
         fetches.onFetch(client, fetchRequest(0, -1, offset)).onResponse(fetchResponse(0, baseOffset, recordCount));
     }
 
+    private void setClusterOffset(long offset) {
+        lookup.offsets = (group, partition) -> offset;
+    }
+
+    private void denyLookups() {
+        lookup.offsets = (group, partition) -> {
+            throw new IOException("GroupAuthorizationException");
+        };
+    }
+
     private void fetchCommittedOffset(Client client, long offset) {
+        fetchCommittedOffset(client, offset, Errors.NONE);
+    }
+
+    private void fetchCommittedOffset(Client client, long offset, Errors error) {
         var partition = new OffsetFetchResponseData.OffsetFetchResponsePartition().setCommittedOffset(offset);
         var topic = new OffsetFetchResponseData.OffsetFetchResponseTopic()
                 .setName("t")
                 .setPartitions(List.of(partition));
         commits.onOffsetFetch(client, new OffsetFetchRequestData().setGroupId("g"))
-                .onResponse(new OffsetFetchResponseData().setTopics(List.of(topic)));
+                .onResponse(
+                        new OffsetFetchResponseData().setErrorCode(error.code()).setTopics(List.of(topic)));
     }
 
     private ResponseHandler sendCommit(Client client, int generation, long offset) {
@@ -281,5 +303,116 @@ class FetchTrackerTest {
         }
 
         assertEquals(List.of(List.of(0, 10)), ledgerValues("committed"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, NO_GENERATION})
+    void looksUpOffsetThatConsumerNeverFetched(int generation) throws IOException {
+        setClusterOffset(100);
+        fetch(APP, 200, 200, 20);
+        commit(APP, generation, 220, Errors.NONE);
+
+        assertEquals(List.of(List.of(100, 220)), ledgerValues("committed"));
+    }
+
+    @Test
+    void looksUpOffsetBeforeTransactionalCommit() throws IOException {
+        setClusterOffset(100);
+        fetch(APP, 200, 200, 20);
+        commitInTransaction(220);
+        Transaction transaction = transactions.getOrStart("x", 0, (short) 0);
+        transactions.end(transaction, Transaction.State.COMMITTED);
+        consumers.onTransactionEnd(transaction);
+
+        assertEquals(List.of(List.of(100, 220)), ledgerValues("committed"));
+    }
+
+    @Test
+    void doesNotTreatFailedOffsetFetchAsNewGroup() throws IOException {
+        setClusterOffset(100);
+        fetchCommittedOffset(APP, NO_OFFSET, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        fetch(APP, 200, 200, 20);
+        commit(APP, 1, 220, Errors.NONE);
+
+        assertEquals(List.of(List.of(100, 220)), ledgerValues("committed"));
+        assertEquals(List.of(), ledgerValues("began"));
+    }
+
+    @Test
+    void startsAtFirstFetchIfLookupFindsNoOffset() throws IOException {
+        fetchCommittedOffset(APP, NO_OFFSET, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        fetch(APP, 200, 200, 20);
+        commit(APP, 1, 220, Errors.NONE);
+
+        assertEquals(List.of(List.of(200, 220)), ledgerValues("committed"));
+        assertEquals(List.of(200), ledgerValues("began"));
+    }
+
+    @Test
+    void needsNoLookupForOrdinaryConsumerOrOperator() throws IOException {
+        lookup.offsets = (group, partition) -> {
+            throw new AssertionError("the lookup would delay the commit");
+        };
+        commit(ADMIN, NO_GENERATION, 100, Errors.UNKNOWN_MEMBER_ID);
+        fetchCommittedOffset(APP, NO_OFFSET);
+        fetch(APP, 200, 200, 20);
+        commit(APP, 1, 210, Errors.NONE);
+        commit(APP, 2, 220, Errors.NONE);
+
+        assertEquals(List.of(List.of(200, 220)), ledgerValues("committed"));
+    }
+
+    /** The consumer stores its offsets outside Kafka, so it never fetches them. */
+    @Test
+    void looksUpOffsetAgainAfterMemberThatBypassesProxy() throws IOException {
+        setClusterOffset(0);
+        fetch(APP, 0, 0, 10);
+        commit(APP, 1, 10, Errors.NONE);
+        setClusterOffset(500);
+        fetch(APP, 500, 500, 10);
+        commit(APP, 3, 510, Errors.NONE);
+
+        assertEquals(List.of(List.of(0, 10), List.of(500, 510)), ledgerValues("committed"));
+    }
+
+    @Test
+    void recordsFailedLookup() throws IOException {
+        denyLookups();
+        fetch(APP, 200, 200, 30);
+        commit(APP, 1, 220, Errors.NONE);
+        commit(APP, 1, 230, Errors.NONE);
+
+        assertEquals(List.of(List.of(0, 220)), ledgerValues("unanswered"));
+        assertEquals(List.of("GroupAuthorizationException"), ledgerValues("lookupError"));
+        assertEquals(List.of(List.of(220, 230)), ledgerValues("committed"));
+    }
+
+    /** The second lookup succeeds only if the first commit wasn't stored, because that commit overwrites the offset. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repeatsFailedLookupAfterIndeterminateCommit(boolean wasStored) throws IOException {
+        denyLookups();
+        fetch(APP, 200, 200, 30);
+        commit(APP, 1, 220, Errors.COORDINATOR_NOT_AVAILABLE);
+        setClusterOffset(wasStored ? 220 : 100);
+        commit(APP, 1, 230, Errors.NONE);
+
+        assertEquals(wasStored ? List.of(List.of(0, 220)) : List.of(), ledgerValues("unanswered"));
+        assertEquals(List.of(List.of(wasStored ? 220 : 100, 230)), ledgerValues("committed"));
+    }
+
+    /** Without a rebalance, no other member can have moved the offset. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keepsPositionAfterFailedLookupUnlessGroupRebalanced(boolean hasRebalanced) throws IOException {
+        denyLookups();
+        fetchCommittedOffset(APP, 0);
+        fetch(APP, 0, 0, 10);
+        commit(APP, 1, 10, Errors.NONE);
+        fetch(APP, 500, 500, 10);
+        commit(APP, hasRebalanced ? 3 : 1, 510, Errors.NONE);
+
+        assertEquals(hasRebalanced ? List.of(List.of(10, 510)) : List.of(), ledgerValues("unanswered"));
+        assertEquals(List.of(List.of(0, hasRebalanced ? 10 : 510)), ledgerValues("committed"));
     }
 }

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
@@ -161,7 +162,9 @@ final class SimulatedCluster {
 
         AtomicLong clockUs = new AtomicLong(START_TIME_US);
         Cli.Common common = Connection.of("witness", new PrintWriter(Writer.nullWriter()), event -> {}, List.of());
-        ledger = new WitnessLedger(ledgerFile, common, new StubMetadataLookup(this::topicId, false), clockUs::get);
+        StubMetadataLookup lookup = new StubMetadataLookup(this::topicId, false);
+        lookup.offsets = this::committedOffset;
+        ledger = new WitnessLedger(ledgerFile, common, lookup, clockUs::get);
         network = new SimulatedNetwork(ledger, clockUs, setup.usesOldProtocol, trace);
         coordinator = new SimulatedTransactionCoordinator(setup.bumpsEpochs);
 
@@ -268,6 +271,14 @@ final class SimulatedCluster {
 
     private String topicId(String name) {
         return topics.get(name).id.toString();
+    }
+
+    private long committedOffset(String groupName, TopicPartition partition) {
+        SimulatedConsumerGroup group = groups.stream()
+                .filter(candidate -> candidate.name.equals(groupName))
+                .findFirst()
+                .orElseThrow();
+        return group.progress(new TopicIdPartition(topics.get(partition.topic()).id, partition)).committedOffset;
     }
 
     /** Stops the clients and checks the witness ledger. Returns no verdicts if the ledger is empty. */

@@ -30,6 +30,10 @@ public final class WireBroker implements AutoCloseable {
     public static final int NODE_ID = 7;
 
     final BlockingQueue<ApiKeys> received = new LinkedBlockingQueue<>();
+
+    /** If this is set, responses carry a correlation ID that matches no request. */
+    volatile boolean sendsWrongCorrelationId;
+
     private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("localhost"));
 
     WireBroker() throws IOException {
@@ -125,6 +129,9 @@ public final class WireBroker implements AutoCloseable {
         }
 
         ResponseHeader responseHeader = header.toResponseHeader();
+        if (sendsWrongCorrelationId) {
+            responseHeader.data().setCorrelationId(-header.correlationId());
+        }
         WireClient.sendFrame(
                 client,
                 RequestUtils.serialize(

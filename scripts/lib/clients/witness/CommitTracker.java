@@ -74,8 +74,8 @@ record CommitTracker(Topics topics, WitnessedConsumers consumers, Transactions t
     }
 
     /**
-     * Asks the cluster for the offsets that the commit is about to overwrite. The proxy doesn't forward the commit until
-     * this method returns. An earlier lookup could be outdated by now, because other members may bypass the proxy.
+     * Asks the cluster for the offsets that the commit is about to overwrite. The proxy doesn't forward the commit
+     * until this method returns. An earlier lookup could be outdated, because other members may bypass the proxy.
      */
     private void lookUpOffsets(Commit commit, Set<Partition> partitions) {
         // Without metadata, a topic's name is only its ID. The coordinator would report no offset under that name.

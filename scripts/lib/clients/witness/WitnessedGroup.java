@@ -115,8 +115,8 @@ final class WitnessedGroup {
     }
 
     /**
-     * Records that the offset is unknown. An earlier position remains valid unless the group has rebalanced since it was
-     * committed, because only a rebalance can give the partition to a member that bypasses the proxy.
+     * Records that the offset is unknown. An earlier position remains valid unless the group has rebalanced since it
+     * was committed, because only a rebalance can give the partition to a member that bypasses the proxy.
      */
     void onLookupFailed(Partition partition, int generation, String reason) {
         boolean hasRebalanced = commitGenerations.getOrDefault(partition, generation) != generation;

@@ -43,7 +43,7 @@ final class CommitChecker extends LogCheck {
     /** An unreliable ledger may lack deliveries or mix up two topics, so its anomalies don't fail the check. */
     private final boolean isLedgerReliable;
 
-    /** Whether a commit with an unknown outcome covers undelivered offsets. */
+    /** Whether a commit with an unknown outcome or an unknown previous offset may cover undelivered offsets. */
     private boolean hasUncertainCommit;
 
     private long neverRead;
@@ -62,6 +62,7 @@ final class CommitChecker extends LogCheck {
 
         commits.confirmed.forEach((partition, offsets) -> checkConfirmedCommits(partition, offsets, ledger.consumers));
         commits.uncertain.forEach((partition, offsets) -> checkUncertainCommits(partition, offsets, ledger.consumers));
+        commits.failedLookups.forEach(lookup -> checkFailedLookup(lookup, ledger.consumers));
         checkStartOffsets(commits, ledger.consumers);
     }
 
@@ -142,6 +143,23 @@ final class CommitChecker extends LogCheck {
         hasUncertainCommit = true;
         incomplete.add("whether the group committed offset " + (offsets.last() + 1) + " of partition " + partition
                 + " is unknown, as the answer got lost");
+    }
+
+    /** The group's previous offset matters only if its consumers use the proxy and didn't receive every record. */
+    private void checkFailedLookup(ConsumerLedger.FailedLookup lookup, List<ConsumerLedger.Consumer> consumers) {
+        boolean wasFetched = consumers.stream()
+                .anyMatch(consumer -> consumer.mayReadFor(group)
+                        && !consumer.deliveredRanges(topic, topicId, lookup.partition())
+                                .isEmpty());
+        OffsetRanges offsets = new OffsetRanges();
+        offsets.add(lookup.range());
+
+        if (wasFetched
+                && !offsets.without(possiblyDelivered(lookup.partition(), consumers))
+                        .isEmpty()) {
+            hasUncertainCommit = true;
+            incomplete.add(lookup.describe());
+        }
     }
 
     /**

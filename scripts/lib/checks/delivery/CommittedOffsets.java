@@ -9,14 +9,29 @@ import scripts.lib.core.util.OffsetRanges;
 /**
  * The offsets that a group committed past in one topic, as recorded by the witness proxy.
  *
+ * @param topicId distinguishes the topic from deleted topics with the same name, or is null if it is unknown
  * @param partitions the offsets, by partition number
+ * @param incomplete the reasons why the group may have committed past other offsets too
  */
-public record CommittedOffsets(String group, String topic, Map<Integer, OffsetRanges> partitions) {
+public record CommittedOffsets(
+        String group, String topic, String topicId, Map<Integer, OffsetRanges> partitions, List<String> incomplete) {
+    public CommittedOffsets(String group, String topic, Map<Integer, OffsetRanges> partitions) {
+        this(group, topic, null, partitions, List.of());
+    }
+
     /** Reads the confirmed commits of all groups from witness ledgers, for the topics that match the filter. */
     public static List<CommittedOffsets> read(List<File> ledgers, TopicFilter topics) throws IOException {
         return ConsumerLedger.read(ledgers).commits().stream()
-                .filter(commits -> topics.includes(commits.topic) && !commits.confirmed.isEmpty())
-                .map(commits -> new CommittedOffsets(commits.group, commits.topic, commits.confirmed))
+                .filter(commits -> topics.includes(commits.topic))
+                .filter(commits -> !commits.confirmed.isEmpty() || !commits.failedLookups.isEmpty())
+                .map(CommittedOffsets::of)
                 .toList();
+    }
+
+    private static CommittedOffsets of(ConsumerLedger.GroupCommits commits) {
+        List<String> incomplete = commits.failedLookups.stream()
+                .map(ConsumerLedger.FailedLookup::describe)
+                .toList();
+        return new CommittedOffsets(commits.group, commits.topic, commits.topicId, commits.confirmed, incomplete);
     }
 }

@@ -62,6 +62,18 @@ final class ConsumerLedger {
     /** A range of delivered offsets. The topic ID is null if it is unknown. */
     private record Delivery(String topicId, Range range) {}
 
+    /**
+     * A commit that overwrote an offset that the proxy couldn't look up.
+     *
+     * @param range the offsets that the commit may have passed
+     */
+    record FailedLookup(int partition, Range range, String error) {
+        String describe() {
+            return "the group's offset in partition " + partition + " before it committed offset " + (range.last() + 1)
+                    + " is unknown, because the proxy couldn't fetch it (" + error + ")";
+        }
+    }
+
     /** The commits of one group in one topic. All maps are keyed by partition. */
     static final class GroupCommits {
         final String group;
@@ -75,6 +87,8 @@ final class ConsumerLedger {
 
         /** The offsets that the group may have committed past, because no response settled the commit's outcome. */
         final Map<Integer, OffsetRanges> uncertain = new TreeMap<>();
+
+        final List<FailedLookup> failedLookups = new ArrayList<>();
 
         /** The offsets at which the group started, for partitions in which it had no committed offset. */
         final Map<Integer, Long> startOffsets = new TreeMap<>();
@@ -111,6 +125,11 @@ final class ConsumerLedger {
             if (range.isEmpty()) {
                 return false;
             }
+            if (line.get("lookupError") instanceof String error) {
+                failedLookups.add(new FailedLookup(partition, range.get(), error));
+                return true;
+            }
+
             Map<Integer, OffsetRanges> offsets = isConfirmed ? confirmed : uncertain;
             offsets.computeIfAbsent(partition, p -> new OffsetRanges()).add(range.get());
             return true;

@@ -242,6 +242,27 @@ class CommitCheckerTest {
         assertEquals(result, checker.verdict().outcome().result());
     }
 
+    @ParameterizedTest
+    @CsvSource({"20, INCOMPLETE", "0, PASS"})
+    void isIncompleteIfUnknownOffsetMayHideSkippedRecords(int firstDelivered, Verdict.Result result)
+            throws IOException {
+        CommitChecker checker = checkerFor(
+                HEADER.formatted(1),
+                MEMBERSHIP.formatted(1, "g"),
+                DELIVERED.formatted(1, firstDelivered, 60),
+                COMMITTED.formatted(0, 40).replace("\"committed", "\"lookupError\":\"denied\",\"unanswered"),
+                COMMITTED.formatted(40, 60),
+                END);
+
+        ConsumerVerdict verdict = checker.verdict();
+
+        assertEquals(result, verdict.outcome().result());
+        assertEquals(
+                result == Verdict.Result.INCOMPLETE,
+                verdict.sentence().contains("the proxy couldn't fetch it (denied)"),
+                verdict.sentence());
+    }
+
     @Test
     void isIncompleteIfLedgerLacksEndLine() throws IOException {
         CommitChecker checker = checkerFor(

@@ -51,6 +51,7 @@ import scripts.lib.experiments.lab.LabSurvivor;
 import scripts.lib.experiments.lab.LabVerdict;
 import scripts.lib.experiments.lab.ReportedProcessedStep;
 import scripts.lib.experiments.lab.ReportedStoredStep;
+import scripts.lib.experiments.lab.ScenarioFailure;
 import scripts.lib.experiments.lab.ScenarioRun;
 import scripts.lib.experiments.lab.SetupReporter;
 import scripts.lib.experiments.scenario.LabScenario;
@@ -143,6 +144,9 @@ public class Lab implements Callable<Integer> {
     private RunLock clusterLock;
     private Interrupts interrupts;
 
+    /** The reason why a step of the scenario failed, or null. */
+    private Exception stepFailure;
+
     public static void main(String... args) {
         System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
@@ -171,6 +175,11 @@ public class Lab implements Callable<Integer> {
             return fail(e);
         }
         int code = verdict.exitCode();
+        if (stepFailure != null && code != Cli.ANOMALY) {
+            finish(verdict.sentence(journal.words, folder), common.exit(stepFailure).code);
+            throw stepFailure;
+        }
+
         boolean isWritten = finish(verdict.sentence(journal.words, folder), code);
         return isWritten || code != 0 ? code : 1;
     }
@@ -187,10 +196,23 @@ public class Lab implements Callable<Integer> {
                     INTERRUPTED);
             return INTERRUPTED;
         }
-        String why = exit.code == 1 ? Cli.reason(cause) : exit.getMessage();
         int step = journal.unfinishedStep();
-        finish(text("ended.incomplete", step, journal.titleOf(step), why), exit.code);
+        finish(text("ended.incomplete", step, journal.titleOf(step), describe(cause)), exit.code);
         throw cause;
+    }
+
+    private String describe(Exception failure) {
+        Cli.Exit exit = common.exit(failure);
+        return exit.code == Cli.FAILED ? Cli.reason(failure) : exit.getMessage();
+    }
+
+    /** Passes an exception on if Ctrl-C or an alarm caused it, because both must end the run at once. */
+    private void rethrowIfCancelled(Exception e) throws Exception {
+        if (alarm.reason().isPresent()
+                || Thread.currentThread().isInterrupted()
+                || common.exit(e).code == INTERRUPTED) {
+            throw e;
+        }
     }
 
     private void prepare() throws Exception {
@@ -265,6 +287,7 @@ public class Lab implements Callable<Integer> {
     private void experiment() throws Exception {
         background.submit(journal.machine::watch);
         bootCluster();
+        journal.machine.stopEvaluating();
         createTopics();
         loadTest();
         consumers.leaveOutEarlierRecords(cluster);
@@ -280,15 +303,59 @@ public class Lab implements Callable<Integer> {
         LabSurvivor survivor = new LabSurvivor(cluster, journal, faults);
         ScenarioRun run = new ScenarioRun(scenario, parts, PROBED);
         LabMystery mystery = riddle == null ? null : new LabMystery(riddle.fault(), journal, common);
-        if (mystery == null) run.run();
-        else play(mystery, run);
+        LabChecks checks = new LabChecks(cluster, faults, journal, folder, verdict, word, processed);
+
+        runScenario(run, mystery);
+        if (stepFailure != null) {
+            recoverAndCheck(run, checks, survivor);
+            return;
+        }
+
+        check(checks, survivor);
+        if (mystery != null) {
+            mystery.gradeAnswers(verdict, run().command());
+        }
+    }
+
+    /** Runs the scenario until it ends or a step fails. The mystery is null for an ordinary scenario. */
+    private void runScenario(ScenarioRun run, LabMystery mystery) throws Exception {
+        journal.machine.restartEvaluating();
+        try {
+            if (mystery == null) {
+                run.run();
+            } else {
+                play(mystery, run);
+            }
+        } catch (Exception e) {
+            rethrowIfCancelled(e);
+
+            stepFailure = e;
+            int step = journal.unfinishedStep();
+            verdict.scenarioFailure = Optional.of(new ScenarioFailure(step, journal.titleOf(step), describe(e)));
+            journal.line(describe(e));
+        } finally {
+            journal.machine.stopEvaluating();
+        }
+    }
+
+    /** A further failure is only noted, because the failed step remains the reason why the run is incomplete. */
+    private void recoverAndCheck(ScenarioRun run, LabChecks checks, LabSurvivor survivor) throws Exception {
+        try {
+            if (run.recover()) {
+                check(checks, survivor);
+            }
+        } catch (Exception e) {
+            rethrowIfCancelled(e);
+            common.say("%s", describe(e));
+        }
+    }
+
+    private void check(LabChecks checks, LabSurvivor survivor) throws Exception {
         verdict.sent = producer.end();
         screen.writesEnd();
         verdict.program = producer.report();
-        List<String> topics = List.of(LOAD, CRITICAL);
-        new LabChecks(cluster, faults, journal, folder, verdict, word, processed)
-                .run(producer, consumers, survivor, topics);
-        if (mystery != null) mystery.gradeAnswers(verdict, run().command());
+
+        checks.run(producer, consumers, survivor, List.of(LOAD, CRITICAL));
         Stream.of(producer.failure(), consumers.failure())
                 .flatMap(Optional::stream)
                 .forEach(verdict.failures::add);

@@ -382,10 +382,12 @@
 //SOURCES ../lib/experiments/lab/ProbeMeaning.java
 //SOURCES ../lib/experiments/lab/ReportedProcessedStep.java
 //SOURCES ../lib/experiments/lab/ReportedStoredStep.java
+//SOURCES ../lib/experiments/lab/ScenarioFailure.java
 //SOURCES ../lib/experiments/lab/ScenarioLinks.java
 //SOURCES ../lib/experiments/lab/ScenarioRun.java
 //SOURCES ../lib/experiments/lab/ScenarioTexts.java
 //SOURCES ../lib/experiments/lab/SetupReporter.java
+//SOURCES ../lib/experiments/lab/StallCause.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
 //SOURCES ../lib/experiments/matrix/ListedProgram.java
 //SOURCES ../lib/experiments/matrix/MatrixAdvice.java

@@ -131,7 +131,7 @@ public class LabTest {
                 notebook);
         assertTrue(run.out().lines().anyMatch(l -> l.matches("#  FAULT +AT +CONTROLLER +LEADERS, ISR .*")), run.out());
         for (String said :
-                List.of("from frozen metadata", "acknowledged and invisible", "No node answers: metadata quorum, "))
+                List.of("from frozen metadata", "acknowledged and invisible", "on any node: metadata quorum, "))
             assertTrue(notebook.contains(said), said + " in " + notebook);
     }
 

@@ -25,6 +25,7 @@ public final class LogExplainer {
     private static final Pattern NUMBER = Pattern.compile("-?\\d+");
     private static final Pattern VOTE = Pattern.compile("(\\d+)=(?:VoterState.*?state=)?(UNRECORDED|GRANTED|REJECTED)");
     private static final Pattern VOTER = Pattern.compile("(\\d+)=");
+    private static final Pattern PREVIOUS_ELR = Pattern.compile(", elr: \\[([\\d, ]*)\\] -> ");
     private static final Pattern REPLICA = Pattern.compile("ReplicaKey\\(id=(\\d+)|(?<=[\\[ ])(\\d+)(?=[,\\]])");
 
     /** A sentence, and when the log says that it happened; empty if it does not say so. */
@@ -146,9 +147,10 @@ public final class LogExplainer {
         rule(
                 "state change for (\\S+) with topic id .* isr=\\[([\\d, ]*)\\]",
                 line -> changeInSync(line, line.group(1), line.group(2)));
-        rule(ReplayMarker.METADATA_RECORD, "UNCLEAN partition change for (\\S+) .* leader: -?\\d+ -> (\\d+)", line -> {
-            if (isNew(line)) story.addForPartition(line, "log.unclean", line.group(1), line.group(2));
-        });
+        rule(
+                ReplayMarker.METADATA_RECORD,
+                "UNCLEAN partition change for (\\S+) .* leader: -?\\d+ -> (\\d+)(.*)",
+                this::electFromOutsideIsr);
         rule(
                 "partition=([^,]+), dir=.*\\] Truncating to offset \\d+",
                 line -> story.addForPartition(line, "log.truncated", line.group(1)));
@@ -332,6 +334,26 @@ public final class LogExplainer {
         } else if (line.group(3).equals("1")) {
             story.add(line, "log.shutting-down", line.group(1));
         }
+    }
+
+    /**
+     * Some Kafka versions log every election from outside the ISR as unclean. An election from the eligible leader
+     * replicas is clean, however, because they have every committed record (KIP-966). The controller marks a leader as
+     * RECOVERING only after a really unclean election, which includes that of the last known leader.
+     */
+    private void electFromOutsideIsr(Line line) {
+        if (!isNew(line)) {
+            return;
+        }
+
+        String leader = line.group(2);
+        String otherChanges = line.group(3);
+        Matcher previousElr = PREVIOUS_ELR.matcher(otherChanges);
+        boolean wasEligible = previousElr.find()
+                && List.of(previousElr.group(1).split(", ?", -1)).contains(leader)
+                && !otherChanges.contains("-> RECOVERING");
+
+        story.addForPartition(line, wasEligible ? "log.eligible" : "log.unclean", line.group(1), leader);
     }
 
     /** Notes a leader. A partition that had none before on this node is new to it: that is no change. */

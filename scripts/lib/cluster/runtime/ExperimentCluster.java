@@ -194,6 +194,9 @@ public abstract class ExperimentCluster {
         throw new UnsupportedOperationException("" + change); // whoever asks knows the runtime
     }
 
+    /** Starts the nodes that a failed {@link #change} left stopped. */
+    public void recoverFromChange() throws Exception {}
+
     /** Returns a sentence on each node that is down although nobody ended it, by its name, as far as that is seen. */
     public Map<String, String> failures() throws Exception {
         return Map.of();

@@ -180,8 +180,14 @@ public class ProcessCluster extends ExperimentCluster {
         data().keep();
         ClusterLinks links = local().links();
         if (links.isEnabled()) links.change(rules -> rules.heal(rules.faultedLinks()), ofCluster);
+        recoverFromChange();
+    }
+
+    @Override
+    public void recoverFromChange() throws Exception {
         if (changing) {
             cluster.up();
+            changing = false;
             common.say("%s", words.text("change.interrupted"));
         }
     }

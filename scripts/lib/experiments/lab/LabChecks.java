@@ -8,7 +8,6 @@ import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
-import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.LoadVerdict;
 import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -133,8 +132,7 @@ public final class LabChecks {
     String meaning(LabDelivery delivery) {
         String reasons = delivery.describeCauses(journal.words);
         if (delivery.hasFailed()) {
-            boolean isOfLab = reasons.isEmpty() && verdict.program.isEmpty();
-            return (reasons + " " + journal.text(isOfLab ? "check.fail" : "check.details")).strip();
+            return (reasons + " " + journal.text("check.details")).strip();
         }
         if (!delivery.worst().verdict().equals("pass")) {
             return (journal.text("check.incomplete", String.join("; ", delivery.incompleteReasons())) + " " + reasons)
@@ -205,7 +203,7 @@ public final class LabChecks {
                 load.count(Anomaly.UNSEEN),
                 load.count(Anomaly.EXPIRED));
         String meaning = journal.text("check-load." + load.verdict(), String.join("; ", load.incomplete()));
-        journal.end((meaning + " " + Diagnosis.describe(load.reasons(), journal.words)).strip());
+        journal.end((meaning + " " + verdict.describeCauses(load.reasons(), journal.words)).strip());
     }
 
     /** Compares the replicas of these topics. */

@@ -1,20 +1,19 @@
 package scripts.lib.experiments.lab;
 
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
+import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.Messages;
 
 /**
  * Writes the notebook's conclusion. It lists the longest write stalls, names the phase that dominated each one, and
- * suggests how to shorten that phase.
+ * gives advice if it would have shortened that phase in this run.
  */
 final class LabConclusion {
     private static final int MAX_LISTED_FAULTS = 5;
@@ -24,17 +23,14 @@ final class LabConclusion {
 
     private static final double MS_PER_SECOND = 1e3;
 
-    /** A network partition needs different explanations, because the nodes keep running and the leader rarely moves. */
-    private static final Map<Gap.Phase, String> NETWORK_PARTITION_KEYS =
-            Map.of(Gap.Phase.QUORUM, "cut-quorum", Gap.Phase.LEAD, "cut-lead", Gap.Phase.ACK, "cut-ack");
-
-    /** If one of these faults breaks the quorum, nodes must restart first, which takes longer than the election. */
-    private static final Set<String> MODES_REQUIRING_RESTART = Set.of("kill", "stop", "power-off");
-
     private final Messages messages;
+    private final Optional<Timeouts> timeouts;
+    private final boolean isOverloaded;
 
-    LabConclusion(Messages messages) {
-        this.messages = messages;
+    LabConclusion(LabJournal journal) {
+        messages = journal.words;
+        timeouts = journal.timeouts;
+        isOverloaded = journal.machine.isOverloaded();
     }
 
     /** Returns the conclusion as Markdown, or an empty string if no fault stalled a partition. */
@@ -44,19 +40,21 @@ final class LabConclusion {
             return "";
         }
 
-        String faultList = listed.stream().map(this::listItem).collect(Collectors.joining("\n"));
-        Stream<String> advice = listed.stream()
+        String faultList = listed.stream()
+                .map(outage -> listItem(outage, StallCause.of(outage, outages, timeouts)))
+                .collect(Collectors.joining("\n"));
+        List<StallCause> causes = listed.stream()
                 .filter(outage -> outage.worst().ms() >= MIN_STALL_FOR_ADVICE_MS)
-                .map(LabConclusion::mainPhaseKey)
-                .distinct()
-                .map(phaseKey -> Markdown.sentence(messages.text("change." + phaseKey)));
+                .map(outage -> StallCause.of(outage, outages, timeouts))
+                .toList();
+        Stream<String> advice = adviceKeys(causes).map(key -> Markdown.sentence(messages.text(key)));
 
         return Stream.concat(Stream.of(faultList), advice).collect(Collectors.joining("\n\n"));
     }
 
-    private String listItem(Outage outage) {
+    private String listItem(Outage outage, StallCause cause) {
         Gap gap = outage.worst();
-        double mainPhaseMs = gap.phases().ms().get(longestPhase(gap));
+        double mainPhaseMs = gap.phases().ms().get(StallCause.longestPhase(gap));
         String description = messages.text(
                 "conclusion.fault",
                 outage.number(),
@@ -64,33 +62,23 @@ final class LabConclusion {
                 gap.name(),
                 gap.ms() / MS_PER_SECOND,
                 mainPhaseMs / MS_PER_SECOND,
-                messages.text("conclusion." + mainPhaseKey(outage)));
+                messages.text(cause.descriptionKey));
         return "- " + Markdown.sentence(description);
     }
 
-    /** Returns the message key suffix for the phase that dominated the outage's longest stall. */
-    private static String mainPhaseKey(Outage outage) {
-        Gap.Phase phase = longestPhase(outage.worst());
-        if (outage.isWorstALaterWait()) {
-            return "later";
-        }
-        if (phase == Gap.Phase.OPEN && outage.hasRemark(Outage.Note.NO_QUORUM)) {
-            return "open-quorum";
+    private Stream<String> adviceKeys(List<StallCause> causes) {
+        if (isOverloaded) {
+            return Stream.of("change.overloaded");
         }
 
-        String mode = outage.fault().mode();
-        boolean lostQuorum = outage.worst().phases().ms().getOrDefault(Gap.Phase.QUORUM, 0.0) > 0;
-        if (phase == Gap.Phase.ELECT && lostQuorum && MODES_REQUIRING_RESTART.contains(mode)) {
-            return "start";
-        }
+        boolean isAlreadyFast = timeouts.equals(Optional.of(Timeouts.FAST));
+        Stream<String> keys = causes.stream()
+                .map(cause -> isAlreadyFast && cause.isBrokerTimeout() ? "change.already-fast" : cause.adviceKey)
+                .distinct();
 
-        String defaultKey = phase.toString();
-        return mode.equals("cut") ? NETWORK_PARTITION_KEYS.getOrDefault(phase, defaultKey) : defaultKey;
-    }
-
-    private static Gap.Phase longestPhase(Gap gap) {
-        return Collections.max(gap.phases().ms().entrySet(), Map.Entry.comparingByValue())
-                .getKey();
+        boolean wouldFastHelp = timeouts.equals(Optional.of(Timeouts.DEFAULT))
+                && causes.stream().anyMatch(StallCause::isBrokerTimeout);
+        return wouldFastHelp ? Stream.concat(keys, Stream.of("change.try-fast")) : keys;
     }
 
     /** Returns the {@code max} outages with the longest partition stalls, in chronological order. */

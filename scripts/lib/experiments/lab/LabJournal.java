@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.checks.delivery.Diagnosis;
+import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -44,6 +45,10 @@ public class LabJournal implements Closeable {
     public final List<Step> steps = new ArrayList<>();
     public final CpuSaturationMonitor machine = new CpuSaturationMonitor();
     public LabIdentity identity = LabIdentity.forNewRun("");
+
+    /** The cluster's timeouts. They are known only if this run started the cluster. */
+    Optional<Timeouts> timeouts = Optional.empty();
+
     private final Cli.Common common;
     private final Writer events;
     private final Consumer<IOException> failed;

@@ -39,7 +39,7 @@ public final class LabNotebook {
         for (int i = 0; i < journal.steps.size(); i++) notebook.step(i + 1, journal.steps.get(i));
         notebook.outages(outages);
         notebook.charts(new LabCharts(journal.words).of(run));
-        notebook.conclusion(outages);
+        notebook.conclusion(new LabConclusion(journal).toMarkdown(outages.outages()));
         notebook.say(journal.text("notebook.page"));
         return notebook.parts;
     }
@@ -86,8 +86,7 @@ public final class LabNotebook {
         }
     }
 
-    private void conclusion(OutageFindings outages) {
-        String conclusion = new LabConclusion(words).toMarkdown(outages.outages());
+    private void conclusion(String conclusion) {
         if (conclusion.isEmpty()) return;
         heading("##", words.text("conclusion.title"));
         markdown(conclusion);

@@ -49,7 +49,7 @@ public final class LabReport {
 
     /** Notes that the machine was busy, which explains long times, and returns it as a part of a sentence. */
     private String busy() {
-        Duration late = journal.machine.totalDelay();
+        Duration late = journal.machine.overloadedTime();
         if (late.isZero()) return "";
         journal.emit("busy", "ms", late.toMillis());
         return journal.text("ended.busy", LabJournal.seconds(late));

@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
+import scripts.lib.checks.delivery.AnomalyCause;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.DeliveryVerdict;
@@ -39,6 +41,9 @@ public final class LabVerdict {
     /** Whether the run did not come to its end. */
     public boolean hasBrokenOff;
 
+    /** The step of the scenario that failed, if any. Such a run never passes, but its checks can still fail it. */
+    public Optional<ScenarioFailure> scenarioFailure = Optional.empty();
+
     /** Whether the group is a program of the user's own. */
     public boolean isGroupOwn;
 
@@ -69,10 +74,14 @@ public final class LabVerdict {
     /** What is proved wrong fails, whichever it is; what was not checked to the end proves nothing of all. */
     public int exitCode() {
         if (hasFailed()) return Cli.ANOMALY;
-        if (hasBrokenOff || !isAnswered() || Verdict.exitCode(verdicts()) != Cli.OK) return Cli.INCOMPLETE;
+        if (isAborted() || !isAnswered() || Verdict.exitCode(verdicts()) != Cli.OK) return Cli.INCOMPLETE;
         if (!failures.isEmpty()) return Cli.MISSED;
         if (replicas != null && replicas.exitCode() != Cli.OK) return replicas.exitCode();
         return rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED;
+    }
+
+    private boolean isAborted() {
+        return hasBrokenOff || scenarioFailure.isPresent();
     }
 
     /** Returns whether the run is as it should be, and only answers about it are wrong or missing. */
@@ -116,6 +125,21 @@ public final class LabVerdict {
 
     /** Returns the last line of the lab. */
     public String sentence(Messages words, LabFolder folder) {
+        if (scenarioFailure.isEmpty()) {
+            return describeChecks(words, folder);
+        }
+
+        ScenarioFailure failure = scenarioFailure.get();
+        if (hasFailed()) {
+            return describeChecks(words, folder) + " "
+                    + words.text("ended.scenario-failed", failure.step(), failure.reason());
+        }
+
+        String incomplete = words.text("ended.incomplete", failure.step(), failure.title(), failure.reason());
+        return hasAnswer() ? incomplete + " " + words.text("ended.checked", counts(words)) : incomplete;
+    }
+
+    private String describeChecks(Messages words, LabFolder folder) {
         String counts = counts(words);
         if (isOnlyMisread()) return words.text("mystery.unsolved", rightAnswers(), answers.size(), counts);
         if (exitCode() == 0 && !answers.isEmpty()) return words.text("mystery.solved", answers.size(), counts);
@@ -147,7 +171,20 @@ public final class LabVerdict {
             return delivery.describeFailureCauses(words) + reasons;
         }
         Stream<Diagnosis> ofProducer = delivery.worst().reasonsOfFailure().stream();
-        return Diagnosis.describe(Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream())), words);
+        return describeCauses(Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream())), words);
+    }
+
+    /** Describes causes with their advice, but doesn't recommend acks=all if this run lost records despite it. */
+    String describeCauses(List<Diagnosis> causes, Messages words) {
+        boolean isLostDespiteAcksAll = delivery != null
+                && delivery.worst().reasonsOfFailure().stream()
+                        .anyMatch(diagnosis -> diagnosis.cause() == AnomalyCause.NOT_THE_CLIENT);
+
+        return causes.stream()
+                .map(diagnosis -> isLostDespiteAcksAll && diagnosis.cause() == AnomalyCause.LEADER_ONLY_ACKS
+                        ? diagnosis.explanation(words)
+                        : diagnosis.describe(words))
+                .collect(Collectors.joining(" "));
     }
 
     /** Returns whether the load lost more than the producer; what a program of the user's own lost comes first. */
@@ -227,8 +264,11 @@ public final class LabVerdict {
         if (load != null) junit.add("load", load);
         if (replicas != null) replicas.addTo(junit);
         JUnitReport.TestCase question = new JUnitReport.TestCase("lab", "the run came to its end");
-        if (name().equals("incomplete")) junit.addError(question, ended);
-        else junit.addResult(question, failures.isEmpty() ? null : String.join(" ", failures));
+        if (isAborted() || name().equals("incomplete")) {
+            junit.addError(question, ended);
+        } else {
+            junit.addResult(question, failures.isEmpty() ? null : String.join(" ", failures));
+        }
         junit.markRemainingAsErrors(ended);
     }
 
@@ -276,7 +316,7 @@ public final class LabVerdict {
                 .with("tookMs", end.took.toMillis())
                 .with("waitedForKafkaMs", journal.waited().toMillis());
         journal.identity.addTo(json);
-        Duration busy = journal.machine.totalDelay();
+        Duration busy = journal.machine.overloadedTime();
         if (!busy.isZero()) json.with("busyMachineMs", busy.toMillis());
         if (sent != null) {
             json.with("sent", sent.sent()).with("indeterminate", sent.indeterminate());

@@ -4,15 +4,24 @@ import java.util.*;
 import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.core.cli.Messages;
 
 /** Says what a probe's answers mean, in their own figures. */
 final class ProbeMeaning {
+    /** The state of the cluster according to other evidence than the probe, whose timeouts can have any cause. */
+    enum ClusterState {
+        NO_FAULT,
+        FAULT,
+        NO_QUORUM
+    }
+
     private static final String LEADER = "produce acks=1";
     private static final Pattern IN_SYNC = Pattern.compile("in-sync replicas (\\d+) of (\\d+)(?:; of these (\\d+))?");
 
     private final int brokers;
+    private final ClusterState state;
     private final List<ProbeAnswer> answers;
     private final List<ProbeAnswer> asked;
     private final List<ProbeAnswer> failed;
@@ -20,7 +29,8 @@ final class ProbeMeaning {
     private final Messages words;
 
     /** @param brokers how many the cluster has, dead ones as well */
-    ProbeMeaning(List<ProbeAnswer> answers, int brokers, Messages words) {
+    ProbeMeaning(List<ProbeAnswer> answers, int brokers, ClusterState state, Messages words) {
+        this.state = state;
         this.brokers = brokers;
         this.answers = answers;
         this.words = words;
@@ -66,9 +76,19 @@ final class ProbeMeaning {
             String questions = unanswered.stream().map(this::question).collect(Collectors.joining(", "));
             text.add(words.text("probe.nobody", questions));
         }
-        Set<Integer> mute = nodesAsked(failed);
-        if (!mute.isEmpty()) text.add(words.text("probe.mute", nodes(mute)));
-        if (unanswered.contains("metadata quorum")) frozenMetadata().ifPresent(text::add);
+
+        List<ProbeAnswer> timedOut = where(failed, answer -> answer.outcome() == ProbeAnswer.Outcome.HANGS);
+        Set<Integer> mute = nodesAsked(timedOut);
+        if (!mute.isEmpty()) {
+            text.add(words.text("probe.mute", nodes(mute)));
+        }
+        if (state == ClusterState.NO_FAULT && !timedOut.isEmpty()) {
+            text.add(words.text("probe.no-fault"));
+        }
+        if (state == ClusterState.NO_QUORUM && unanswered.contains("metadata quorum")) {
+            frozenMetadata().ifPresent(text::add);
+        }
+
         if (!leaders.isEmpty()) text.add(words.text("probe.one", nodes(leaders)));
         invisibleRecord().ifPresent(text::addAll);
         return text;
@@ -100,16 +120,22 @@ final class ProbeMeaning {
         return answers.stream().filter(ProbeAnswer::isInvisible).findFirst().map(a -> {
             ProbeAnswer.Offsets offsets = a.offsets();
             String record = words.text("probe.invisible", offsets.acknowledged(), offsets.highWatermark(), a.node());
-            return List.of(record, whatAcksAllDoes());
+            return Stream.concat(Stream.of(record), describeAcksAllFailure().stream())
+                    .toList();
         });
     }
 
-    private String whatAcksAllDoes() {
-        return asked.stream()
-                .filter(a -> a.question().equals("produce acks=all") && a.outcome() == ProbeAnswer.Outcome.FAILS)
+    private Optional<String> describeAcksAllFailure() {
+        List<ProbeAnswer> writes = where(failed, answer -> answer.question().equals("produce acks=all"));
+        if (writes.isEmpty()) {
+            return Optional.empty();
+        }
+
+        return Optional.of(writes.stream()
+                .filter(answer -> answer.outcome() == ProbeAnswer.Outcome.FAILS)
                 .findFirst()
-                .map(a -> words.text("probe.all-refused", a.error()))
-                .orElseGet(() -> words.text("probe.all-hangs"));
+                .map(answer -> words.text("probe.all-refused", answer.error()))
+                .orElseGet(() -> words.text("probe.all-hangs")));
     }
 
     private String question(String name) {

@@ -142,7 +142,63 @@ public final class ScenarioRun {
 
     /** Restores what is broken, if anything is. */
     void restore() throws Exception {
-        if (!faults.broken().isEmpty() || !faults.links.faultedLinks().isEmpty()) repair();
+        if (hasActiveFault()) {
+            repair();
+        }
+    }
+
+    private boolean hasActiveFault() {
+        return !faults.broken().isEmpty() || !faults.links.faultedLinks().isEmpty();
+    }
+
+    /**
+     * Reverts every fault after a step has failed, so that the records can be checked. A part of the recovery that
+     * fails doesn't prevent the others. Returns true if every partition has a leader afterwards.
+     */
+    public boolean recover() throws Exception {
+        action = ScenarioAction.of(0, "start").withTarget("all");
+        ScenarioAction inSync = ScenarioAction.of(0, "await").withTarget("in-sync");
+        journal.begin(journal.text("scenario.recover"), texts.command(action, List.of(inSync)));
+
+        if (!faults.links.faultedLinks().isEmpty()) {
+            attempt(() -> perform(ScenarioAction.of(0, "heal")));
+        }
+        attempt(() -> perform(action));
+        attempt(cluster::recoverFromChange);
+
+        boolean isReadable = attempt(() -> perform(inSync)) || hasAllLeaders();
+        if (isReadable) {
+            journal.end(journal.text("scenario.recover-means"));
+        }
+        return isReadable;
+    }
+
+    private interface RecoveryTask {
+        void run() throws Exception;
+    }
+
+    /** Returns false if the task failed, and adds the reason to the step. An interrupt is passed on. */
+    private boolean attempt(RecoveryTask task) throws Exception {
+        try {
+            task.run();
+            return true;
+        } catch (Exception e) {
+            Cli.Exit exit = cluster.common.exit(e);
+            if (Thread.currentThread().isInterrupted() || exit.code == Cli.INTERRUPTED) {
+                throw e;
+            }
+            journal.line(exit.getMessage());
+            return false;
+        }
+    }
+
+    private boolean hasAllLeaders() {
+        WatchIsr.Snapshot latest = watch.latest();
+        if (latest == null || !latest.alive()) {
+            return false;
+        }
+        return latest.total().partitions() > 0
+                && latest.total().online() == latest.total().partitions();
     }
 
     private void repair() throws Exception {
@@ -395,9 +451,7 @@ public final class ScenarioRun {
     }
 
     private Duration probeTimeout() {
-        boolean isWhole =
-                faults.broken().isEmpty() && faults.links.faultedLinks().isEmpty();
-        return isWhole ? PATIENCE : PROBE_TIMEOUT;
+        return hasActiveFault() ? PROBE_TIMEOUT : PATIENCE;
     }
 
     private String probeOptions() {
@@ -411,7 +465,20 @@ public final class ScenarioRun {
         Cli.Common common = cluster.connection("probe", LabJournal.quiet(), journal::record);
         List<ProbeAnswer> answers = new Probe(common, probedTopic, probeTimeout(), !cluster.isExternal()).run();
         ProbeTable.lines(answers).forEach(journal::line);
-        meaning.add(new ProbeMeaning(answers, cluster.roles().brokers().size(), journal.words).text());
+        meaning.add(new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words).text());
+    }
+
+    private ProbeMeaning.ClusterState clusterState() {
+        if (!hasActiveFault()) {
+            return ProbeMeaning.ClusterState.NO_FAULT;
+        }
+
+        // Counting the voters misses a quorum that is lost to cut links, but the watcher sees that.
+        WatchIsr.Snapshot latest = watch.latest();
+        boolean isLostToLinks = !faults.links.faultedLinks().isEmpty() && latest != null && !latest.alive();
+        return faults.hasMajority() && !isLostToLinks
+                ? ProbeMeaning.ClusterState.FAULT
+                : ProbeMeaning.ClusterState.NO_QUORUM;
     }
 
     // ---- Words ----

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.events.EventFields;
@@ -21,6 +22,9 @@ public final class SetupReporter {
                 .count();
         boolean isLabCluster = !cluster.isExternal();
         boolean isStartedByThisRun = isLabCluster && !cluster.isFound();
+        if (isStartedByThisRun) {
+            journal.timeouts = Optional.of(cluster.settings.timeouts().orElse(Timeouts.DEFAULT));
+        }
 
         EventFields setup = new EventFields()
                 .with("scenario", scenario.name)

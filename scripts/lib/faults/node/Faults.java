@@ -3,6 +3,7 @@ package scripts.lib.faults.node;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
@@ -176,10 +177,25 @@ public class Faults {
 
     private List<KillNode.Done> breakNodes(Kind kind, String target) throws Exception {
         KillNode script = cluster.killNode(List.of(target, "--mode", kind.toString(), "--force"));
-        script.forecast = forecast;
+
+        // The signal follows immediately after the forecast, which can take seconds without a quorum.
+        AtomicReference<Instant> signalledAt = new AtomicReference<>(Instant.now());
+        if (forecast != null) {
+            script.forecast = forecast.andThen(effects -> signalledAt.set(Instant.now()));
+        }
+
+        KillNode.NodeRuntime runtime = script.runtime();
         breaking = script.broken;
         try {
-            return script.breakNodes(script.runtime());
+            return script.breakNodes(runtime);
+        } catch (Exception e) {
+            // A shutdown that times out is still a fault, but kill-node reports a fault only once it is complete.
+            if (kind == Kind.STOP && !script.broken.isEmpty() && cluster.common.exit(e).code == Cli.MISSED) {
+                KillNode.Target node = script.broken.get(script.broken.size() - 1);
+                cluster.emit(
+                        new FaultEvent(node.id(), node.name(), kind.toString(), runtime.name(), signalledAt.get()));
+            }
+            throw e;
         } finally {
             script.broken.forEach(node -> addBroken(node.id()));
             breaking = List.of();

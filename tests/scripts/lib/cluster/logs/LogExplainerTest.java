@@ -37,6 +37,32 @@ class LogExplainerTest {
     }
 
     @Test
+    void electionOfEligibleLeaderReplicaIsNotReportedAsPossibleLoss() {
+        assertEquals(
+                List.of("10:00:00.100 Node 2 became the leader of orders-0 as an eligible leader replica, which has"
+                        + " every committed record."),
+                explainElectionOfNode2("leaderEpoch: 4 -> 5, elr: [3, 2] -> [3], lastKnownElr: [3] -> []"));
+    }
+
+    @Test
+    void electionOfAnyOtherReplicaOutsideTheIsrIsReportedAsPossibleLoss() {
+        List<String> uncleanChanges = List.of(
+                "leaderEpoch: 4 -> 5, lastKnownElr: [2] -> []",
+                "leaderEpoch: 4 -> 5, elr: [12] -> []",
+                "leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, elr: [2] -> []");
+
+        for (String changes : uncleanChanges) {
+            List<String> sentences = explainElectionOfNode2(changes);
+            assertTrue(sentences.get(0).endsWith("records may be lost."), changes + ": " + sentences);
+        }
+    }
+
+    private static List<String> explainElectionOfNode2(String otherChanges) {
+        String change = "UNCLEAN partition change for orders-0 with topic ID abc: isr: [] -> [2], leader: -1 -> 2, ";
+        return explain("en", at("10:00:00.100", CONTROLLER + change + otherChanges));
+    }
+
+    @Test
     void thePathOfATakeover() {
         List<String> said = explain(
                 "en",

@@ -1,33 +1,73 @@
 package scripts.lib.experiments.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Tests which timer delays are reported as CPU saturation. */
+/** Tests which measurements are reported as an overloaded machine. */
 class CpuSaturationMonitorTest {
+    private static final Duration PAUSE = Duration.ofMillis(400);
+    private static final Duration WORK = Duration.ofMillis(10);
+
     private final CpuSaturationMonitor monitor = new CpuSaturationMonitor();
 
-    private void recordTicks(int count, long elapsedMs) {
+    private void recordSamples(int count, int slowdown) {
         for (int i = 0; i < count; i++) {
-            monitor.recordTick(elapsedMs * 1_000_000);
+            monitor.record(new CpuSaturationMonitor.Sample(PAUSE, WORK, PAUSE.plus(WORK.multipliedBy(slowdown))));
         }
     }
 
+    /** No single delay reaches 100 ms, but all work takes ten times as long. */
     @Test
-    void ignoresShortDelaysAndSmallTotals() {
-        recordTicks(1_000, 150);
-        assertEquals(Duration.ZERO, monitor.totalDelay());
+    void reportsTheWholeDurationOfASustainedOverload() {
+        recordSamples(900, 10);
 
-        recordTicks(3, 900);
-        assertEquals(Duration.ZERO, monitor.totalDelay(), "the total delay is below three seconds");
+        assertEquals(Duration.ofSeconds(450), monitor.overloadedTime());
+    }
+
+    /** The slowdowns are typical for a lab on two otherwise idle cores. */
+    @Test
+    void ignoresTheLoadThatTheLabCausesItself() {
+        monitor.stopEvaluating();
+        recordSamples(100, 8);
+
+        monitor.restartEvaluating();
+        recordSamples(30, 1);
+        recordSamples(20, 3);
+        recordSamples(8, 5);
+
+        monitor.stopEvaluating();
+        recordSamples(30, 6);
+
+        assertEquals(Duration.ZERO, monitor.overloadedTime());
     }
 
     @Test
-    void sumsTheDelaysOfLateTicks() {
-        recordTicks(8, 600);
+    void overloadDuringTheBootDoesNotAffectTheScenario() {
+        recordSamples(50, 10);
+        assertTrue(monitor.isOverloaded());
 
-        assertEquals(Duration.ofSeconds(4), monitor.totalDelay());
+        monitor.restartEvaluating();
+        recordSamples(10, 1);
+
+        assertFalse(monitor.isOverloaded());
+    }
+
+    @Test
+    void ignoresBriefSaturationInAShortScenario() {
+        recordSamples(4, 10);
+
+        assertFalse(monitor.isOverloaded());
+    }
+
+    @Test
+    void reportsOneLongStallInALongRun() {
+        recordSamples(1_000, 1);
+        recordSamples(1, 460);
+
+        assertEquals(Duration.ofSeconds(5), monitor.overloadedTime());
     }
 }

@@ -1,18 +1,26 @@
 package scripts.lib.experiments.lab;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.Writer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.core.cli.Cli;
 import support.PlantedRun;
 
 /** Tests the explanations and the advice in the notebook's conclusion. */
 class LabConclusionTest {
+    private static final String SESSION_TIMEOUT = "broker.session.timeout.ms";
+
     @TempDir
     Path directory;
 
@@ -74,11 +82,101 @@ class LabConclusionTest {
         assertTrue(conclusion.contains("without a quorum, and the wait had not ended"), conclusion);
     }
 
+    /** Node 2 is fenced after 3 s, but the partition has too few replicas until the nodes are restarted. */
+    @Test
+    void doesNotBlameSessionTimeoutIfTwoNodesWereDown() throws Exception {
+        PlantedRun run = new PlantedRun().controller(0, 2, 2).led(1, 0, 3, 0, 1, 2, 3);
+        run.fault(4, 2, "kill").controller(4.1, -1, -1).controller(4.6, 3, 3);
+        run.fault(4.8, 1, "stop").led(4.9, 0, 3, 0, 2, 3).led(7.7, 0, 3, 0, 3).controller(9.9, -1, -1);
+        run.restored(16, 2).restored(16, 1).controller(19, 3, 5).led(21.3, 0, 3, 0, 1, 3);
+        run.ack(0, 3, 3.01).ack(0, 4.05, 21.4);
+        List<Outage> outages = analyze(run);
+
+        for (Timeouts timeouts : Timeouts.values()) {
+            String conclusion = conclusion(outages, timeouts);
+
+            assertTrue(conclusion.contains("while several faults were active"), conclusion);
+            assertFalse(conclusion.contains("timeout.ms") || conclusion.contains("--timeouts"), conclusion);
+        }
+    }
+
+    @Test
+    void suggestsFastTimeoutsOnlyIfTheRunUsedTheDefaults() throws Exception {
+        List<Outage> outages = analyze(failover("kill", 3));
+
+        String withDefaults = conclusion(outages, Timeouts.DEFAULT);
+        String withFast = conclusion(outages, Timeouts.FAST);
+        String withUnknown = conclusion(outages, "en");
+
+        assertTrue(withDefaults.contains(SESSION_TIMEOUT) && withDefaults.contains("--timeouts fast"), withDefaults);
+        assertTrue(withFast.contains("already used short timeouts"), withFast);
+        assertFalse(withFast.contains(SESSION_TIMEOUT) || withFast.contains("--timeouts"), withFast);
+        assertTrue(withUnknown.contains(SESSION_TIMEOUT) && !withUnknown.contains("--timeouts"), withUnknown);
+    }
+
+    @Test
+    void doesNotBlameSessionTimeoutWithoutEvidence() throws Exception {
+        PlantedRun controlledShutdown = failover("stop", 3);
+        PlantedRun muchLongerThanTheTimeout = failover("kill", 40);
+        PlantedRun resumedBeforeFailover = healthyPartition().fault(4, 1, "pause");
+        resumedBeforeFailover.restored(6, 1).ack(0, 4.05, 6.1);
+
+        for (PlantedRun run : List.of(controlledShutdown, muchLongerThanTheTimeout, resumedBeforeFailover)) {
+            String conclusion = conclusion(analyze(run), Timeouts.DEFAULT);
+
+            assertTrue(conclusion.contains("for a live leader and enough in-sync replicas"), conclusion);
+            assertFalse(conclusion.contains(SESSION_TIMEOUT), conclusion);
+        }
+    }
+
+    @Test
+    void suggestsRequestTimeoutOnlyIfTheOldLeaderWasSilent() throws Exception {
+        for (String mode : List.of("pause", "kill")) {
+            PlantedRun run = healthyPartition().fault(4, 1, mode).led(7, 0, 2, 4, 2, 3);
+
+            String conclusion = conclusion(analyze(run.ack(0, 4.05, 34.1)), Timeouts.FAST);
+
+            assertEquals(mode.equals("pause"), conclusion.contains("request.timeout.ms"), conclusion);
+        }
+    }
+
+    @Test
+    void givesNoAdviceOnTimeoutsIfTheMachineWasOverloaded() throws Exception {
+        LabJournal journal = journal("en");
+        journal.machine.record(
+                new CpuSaturationMonitor.Sample(Duration.ZERO, Duration.ofMillis(10), Duration.ofSeconds(5)));
+
+        String conclusion = new LabConclusion(journal).toMarkdown(analyze(failover("kill", 9)));
+
+        assertTrue(conclusion.contains("these timings are unreliable"), conclusion);
+        assertFalse(conclusion.contains(SESSION_TIMEOUT), conclusion);
+    }
+
+    /** Returns a run in which node 1 leads the partition and node 2 is the active controller. */
+    private static PlantedRun healthyPartition() {
+        return new PlantedRun().controller(0, 2, 7).led(1, 0, 1, 3, 1, 2, 3).ack(0, 3, 3.01);
+    }
+
+    private static PlantedRun failover(String mode, double seconds) {
+        PlantedRun run = healthyPartition().fault(4, 1, mode);
+        return run.led(4 + seconds, 0, 2, 4, 2, 3).ack(0, 4.05, 4.1 + seconds);
+    }
+
     private List<Outage> analyze(PlantedRun run) throws Exception {
         return OutageAnalysis.of(run.write(directory).toFile()).outages();
     }
 
     private static String conclusion(List<Outage> outages, String language) {
-        return new LabConclusion(LabJournal.messages(language)).toMarkdown(outages);
+        return new LabConclusion(journal(language)).toMarkdown(outages);
+    }
+
+    private static String conclusion(List<Outage> outages, Timeouts timeouts) {
+        LabJournal journal = journal("en");
+        journal.timeouts = Optional.of(timeouts);
+        return new LabConclusion(journal).toMarkdown(outages);
+    }
+
+    private static LabJournal journal(String language) {
+        return new LabJournal(new Cli.Common(), LabJournal.messages(language), Writer.nullWriter(), e -> {});
     }
 }

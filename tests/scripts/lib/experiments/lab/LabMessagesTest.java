@@ -409,7 +409,29 @@ class LabMessagesTest {
     }
 
     private static String meaning(List<ProbeAnswer> answers, Messages words) {
-        return new ProbeMeaning(answers, 3, words).text();
+        return new ProbeMeaning(answers, 3, ProbeMeaning.ClusterState.NO_QUORUM, words).text();
+    }
+
+    @Test
+    void timeoutsAloneAreNotReportedAsDeadNodesOrFrozenMetadata() {
+        List<ProbeAnswer> answers = List.of(
+                answer("describe topics", -1, ProbeAnswer.Outcome.OK, 900, "5 topics, in-sync replicas 120 of 120"),
+                answer("metadata quorum", -1, ProbeAnswer.Outcome.HANGS, 15_000, "no answer"));
+        String observed =
+                "Of 2 checks, 1 failed or timed out. These checks did not succeed on any node: metadata quorum.";
+
+        assertEquals(observed, new ProbeMeaning(answers, 3, ProbeMeaning.ClusterState.FAULT, EN).text());
+        assertEquals(
+                observed + " " + EN.text("probe.no-fault"),
+                new ProbeMeaning(answers, 3, ProbeMeaning.ClusterState.NO_FAULT, EN).text());
+    }
+
+    @Test
+    void noMessageClaimsThatKafkaGuaranteesNoLoss() throws Exception {
+        english().forEach((key, text) -> assertFalse(text.contains("Kafka guarantees"), key));
+        russian().forEach((key, text) -> assertFalse(text.contains("Kafka \u0433\u0430\u0440\u0430\u043d\u0442"), key));
+
+        assertTrue(EN.text("check.pass", 2).contains("a power cut or an unclean election can still lose it"));
     }
 
     @Test
@@ -456,14 +478,14 @@ class LabMessagesTest {
                         "produce acks=1", 3, new ProbeAnswer.Result(ok, null, ""), 27, new ProbeAnswer.Offsets(7, 6)),
                 answer("produce acks=all", 3, fails, 40, ""));
         assertEquals(
-                "Of 5 checks, 3 failed or timed out. No node answers: metadata quorum, produce acks=all. Requests to"
-                    + " partitions that the metadata says are led by node 2 time out too. Describing still works (13"
-                    + " ms), but from frozen metadata, as of when there was a controller: it reports in-sync replicas"
-                    + " 80 of 120; of these 40 on silent nodes. Partitions led by node 3 still accept a record with"
-                    + " acks=1. The record was acknowledged at offset 7, and consumers read what is below the high"
-                    + " watermark, 6: acknowledged and invisible. No consumer reads it before the other replicas have"
-                    + " it, and if node 3 does not survive, it is lost. acks=all is refused (NotEnoughReplicas): it"
-                    + " promises nothing that it cannot keep.",
+                "Of 5 checks, 3 failed or timed out. These checks did not succeed on any node: metadata quorum,"
+                    + " produce acks=all. Requests to partitions that the metadata says are led by node 2 time out"
+                    + " too. Describing still works (13 ms), but from frozen metadata, as of when there was a"
+                    + " controller: it reports in-sync replicas 80 of 120; of these 40 on silent nodes. Partitions led"
+                    + " by node 3 still accept a record with acks=1. The record was acknowledged at offset 7, and"
+                    + " consumers read what is below the high watermark, 6: acknowledged and invisible. No consumer"
+                    + " reads it before the other replicas have it, and if node 3 does not survive, it is lost."
+                    + " acks=all is rejected (NotEnoughReplicas), so the record is not acknowledged.",
                 meaning(lost, EN));
         assertTrue(
                 meaning(lost, RU)

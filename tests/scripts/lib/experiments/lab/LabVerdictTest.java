@@ -256,6 +256,42 @@ class LabVerdictTest {
                 explanation);
     }
 
+    @Test
+    void failedScenarioStepPreventsPassAndReportsTheChecks() throws Exception {
+        verdict.delivery = deliveryWithLoss("critical_data", 0);
+        verdict.group = LabGroupResult.of(PlantedLabResult.passingGroupVerdict(10));
+        verdict.load = PlantedVerdicts.load("test_topic", 0, 100);
+        assertEquals(Cli.OK, verdict.exitCode());
+
+        verdict.scenarioFailure = Optional.of(new ScenarioFailure(8, "Stop node 2", "It timed out."));
+
+        assertEquals("incomplete", verdictJson("mine").get("verdict"));
+        assertTrue(
+                finalLine()
+                        .startsWith("INCOMPLETE: step 8 (Stop node 2) did not end: It timed out. The lab then"
+                                + " recovered the cluster and ran the checks (producer: 10 acknowledged, 0 lost"),
+                finalLine());
+    }
+
+    @Test
+    void lossAfterFailedScenarioStepFailsTheRun() {
+        verdict.scenarioFailure = Optional.of(new ScenarioFailure(8, "Stop node 2", "It timed out."));
+        verdict.delivery = deliveryWithLoss("critical_data", 3);
+
+        assertEquals(Cli.ANOMALY, verdict.exitCode());
+        assertTrue(finalLine().startsWith("FAIL: 3 acknowledged records are lost"), finalLine());
+        assertTrue(finalLine().endsWith("The scenario stopped early, in step 8: It timed out."), finalLine());
+    }
+
+    @Test
+    void doesNotRecommendAcksAllIfRecordsWereLostDespiteIt() {
+        verdict.delivery =
+                new LabDelivery(List.of(PlantedVerdicts.witnessed("critical_data", Map.of("all", 5L, "1", 7L))));
+
+        assertTrue(finalLine().contains("Acknowledged with acks=1"), finalLine());
+        assertFalse(finalLine().contains("Set acks=all"), finalLine());
+    }
+
     /** CI servers compare the test cases of consecutive builds. */
     @Test
     void junitReportHasSameTestCasesForEveryOutcome() throws Exception {

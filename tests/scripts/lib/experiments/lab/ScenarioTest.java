@@ -391,9 +391,9 @@ class ScenarioTest {
     // ---- Running ----
 
     /** The first one starts the cluster, and the others find it running. */
-    private Map<String, Object> pass(String scenario, String... more) throws Exception {
+    private TestCluster.Run runLab(String scenario, String... more) throws Exception {
         if (TestCluster.processesOf(data).isEmpty()) TestCluster.down();
-        TestCluster.Run run = TestCluster.run(
+        return TestCluster.run(
                 Lab::run,
                 TestCluster.with(
                         more,
@@ -410,6 +410,10 @@ class ScenarioTest {
                         out.toString(),
                         "--data-dir",
                         data.toString()));
+    }
+
+    private Map<String, Object> pass(String scenario, String... more) throws Exception {
+        TestCluster.Run run = runLab(scenario, more);
         assertEquals(0, run.code(), run.toString());
         assertTrue(run.out().lines().reduce((a, b) -> b).orElse("").startsWith("PASS: "), run.out());
         assertEquals(NodeSpec.IDS.size(), TestCluster.processesOf(data).size());
@@ -527,6 +531,26 @@ class ScenarioTest {
         assertTrue(events("probe").size() > 10);
         Map<String, Object> last = events("isr").stream().reduce((a, b) -> b).orElseThrow();
         assertEquals(List.of(48, 48), List.of(last.get("inSync"), last.get("replicas")));
+    }
+
+    /** The second kill fails at once, which is faster than waiting for a step to time out. */
+    @Tag("lab")
+    @Test
+    void recordsAreCheckedAfterAStepFails() throws Exception {
+        Path file = Files.writeString(TestCluster.HOME.resolve("failing.txt"), "kill 2\nkill 2\nkill 3\n");
+
+        TestCluster.Run run = runLab(file.toString()).exits(Cli.FAILED);
+
+        String lastLine = run.out().lines().reduce((earlier, later) -> later).orElseThrow();
+        assertTrue(lastLine.startsWith("INCOMPLETE: step 7 (Kill node 2) did not end: kafka02 is down"), run.out());
+        assertEquals(1, events("fault").size(), "the rest of the scenario must be skipped");
+
+        Map<String, Object> verdict =
+                JSON.std.mapFrom(out.resolve("verdict.json").toFile());
+        assertEquals(
+                Arrays.asList("incomplete", 0, 48),
+                Arrays.asList(verdict.get("verdict"), verdict.get("totalLost"), verdict.get("sameReplicas")),
+                run.out());
     }
 
     @Test

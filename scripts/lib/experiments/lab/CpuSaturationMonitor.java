@@ -11,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p>A thread regularly does a little work, and compares the CPU time of that work with the time until it is done. The
  * difference is time spent in a run queue, throttled by a container's CPU quota, or taken by a hypervisor. A thread
  * that only sleeps wouldn't notice the overload, because schedulers prefer threads that have just woken up. Linux's
- * pressure stall information isn't used, because it says that some task waited but not how much slower it ran.
+ * pressure stall information isn't used, because it shows how often tasks waited, not how much slower they ran.
  *
  * <p>The lab saturates a small machine itself in some steps, such as the load test. Those steps don't decide whether
  * the machine is overloaded.

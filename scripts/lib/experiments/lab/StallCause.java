@@ -38,7 +38,7 @@ enum StallCause {
     /** The other nodes detect these faults by a timeout. A node that is stopped announces its shutdown instead. */
     private static final Set<String> UNANNOUNCED_MODES = Set.of("kill", "power-off", "pause", "disconnect", "cut-off");
 
-    /** After these faults, a client's connection to the old leader stays open, and its request gets no response. */
+    /** After these faults, a client's connection to the old leader stays open, but the leader doesn't respond. */
     private static final Set<String> SILENT_MODES = Set.of("pause", "disconnect", "cut-off");
 
     private static final Map<Timeouts, Duration> SESSION_TIMEOUTS =

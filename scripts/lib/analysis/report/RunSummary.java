@@ -63,7 +63,7 @@ record RunSummary(
 
         if (run.busyMs > 0) {
             String duration = translator.duration(run.busyMs / 1000);
-            String text = translator.translate("no free core for {0}: what was measured then took longer", duration);
+            String text = translator.translate("machine overloaded for {0}: the timings are unreliable", duration);
             lines.add(new StatusLine(Severity.INCOMPLETE, text));
         }
         return lines;

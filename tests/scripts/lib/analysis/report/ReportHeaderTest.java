@@ -188,7 +188,7 @@ class ReportHeaderTest {
     void reportsCpuSaturation() throws Exception {
         PlantedRun run = new PlantedRun().delivery("pass", 5, 0).event(9, "lab", "busy", "ms", 7_300);
 
-        assertContainsInOrder(headerText(run.validate()), "no free core for 7.3 s: what was measured then took longer");
+        assertContainsInOrder(headerText(run.validate()), "machine overloaded for 7.3 s: the timings are unreliable");
     }
 
     @Test

@@ -133,6 +133,7 @@ public class ResilientProducer implements Callable<Integer> {
     private final Set<Attempt> pending = ConcurrentHashMap.newKeySet();
     private final Map<Integer, Long> lastAcks = new HashMap<>(); // by partition, when their messages were sent
     public final Gaps gaps = new Gaps();
+    private final WaitNotices notices = new WaitNotices(gaps);
     private long messages, errors;
     private Throwable problem;
     private Exception lastError;
@@ -212,11 +213,15 @@ public class ResilientProducer implements Callable<Integer> {
         if (s.gaps.isEmpty()) return;
         common.say("Longest gap between acknowledgements: %s, from %s.", seconds(s.longestGap()), s.longestGap().from);
         var waits = s.partitionGaps().stream().map(gap -> gap.partition + ": " + seconds(gap));
-        common.say("Longest wait by partition: %s.", waits.collect(joining(", ")));
+        common.say("Longest wait by partition, since the first acknowledgement: %s.", waits.collect(joining(", ")));
     }
 
     private static String seconds(Gap gap) {
-        return String.format(Locale.ROOT, "%.2f s", gap.length.toMillis() / 1e3);
+        return seconds(gap.length);
+    }
+
+    private static String seconds(Duration length) {
+        return String.format(Locale.ROOT, "%.2f s", length.toMillis() / 1e3);
     }
 
     /** A time without acknowledgements; partition -1 is the topic as a whole. */
@@ -524,6 +529,7 @@ public class ResilientProducer implements Callable<Integer> {
                     }
                     if (outcome == Outcome.acknowledged) {
                         lastAcks.put(partition, sent * 1000 - clock);
+                        notices.endWait(partition, now);
                         ended = gaps.acknowledged(partition, now);
                     } else {
                         gaps.unresolved(partition);
@@ -633,13 +639,14 @@ public class ResilientProducer implements Callable<Integer> {
 
     /** Writes the ledger every 50 ms and reports progress, in a thread of its own, away from the network threads. */
     private void writeAndReport() {
-        Map<Integer, Long> stuck = new HashMap<>();
         long printed = 0, printedAt = now();
         try {
             for (boolean last = false; !last; ) {
                 last = ended.await(50, TimeUnit.MILLISECONDS);
                 if (ledger != null) ledger.write();
-                if (!last && mode == Mode.resilient && !acks.equals("0")) reportWaits(stuck);
+                if (mode == Mode.resilient && !acks.equals("0")) {
+                    reportWaits();
+                }
                 if (common.out.checkError() || written.isCompletedExceptionally()) stop();
                 double seconds = (now() - printedAt) / 1e6;
                 long sent = acknowledged();
@@ -656,17 +663,12 @@ public class ResilientProducer implements Callable<Integer> {
     }
 
     /** Reports a partition once when it acknowledges nothing while a message waits, and once when that is over. */
-    private synchronized void reportWaits(Map<Integer, Long> stuck) {
-        long now = now();
-        for (int p = 0; p < partitions; p++) {
-            long since = gaps.waiting.getOrDefault(p, now);
-            boolean isStuck = now - since > sendTimeout.toNanos() / 1000;
-            String text = "Partition %d: no acknowledgement for %.1f s; the client keeps trying.";
-            if (isStuck && stuck.isEmpty()) ClientHints.explainSilence(common);
-            if (isStuck && stuck.putIfAbsent(p, since) == null) common.say(text, p, (now - since) / 1e6);
-            Long before = isStuck ? null : stuck.remove(p);
-            if (before != null) common.say("Partition %d acknowledges again, after %.1f s.", p, (now - before) / 1e6);
+    private synchronized void reportWaits() {
+        boolean isRunning = ended.getCount() > 0;
+        if (isRunning && notices.findOverdue(now(), sendTimeout)) {
+            ClientHints.explainSilence(common);
         }
+        notices.take().forEach(line -> common.say("%s", line));
     }
 
     /** Returns the microseconds since 1970; setting the computer's clock does not change them. */
@@ -798,7 +800,80 @@ public class ResilientProducer implements Callable<Integer> {
         }
     }
 
+    /**
+     * Announces each long wait of a partition once when it becomes overdue, and once when it ends. The durations come
+     * from the same clock readings as those in {@link Gaps}, so they match the summary.
+     */
+    static final class WaitNotices {
+        private final Gaps gaps;
+        private final Set<Integer> overdue = new HashSet<>();
+        private final List<String> unprinted = new ArrayList<>();
+
+        WaitNotices(Gaps gaps) {
+            this.gaps = gaps;
+        }
+
+        /** Announces the waits that exceed the limit. Returns true if it found some and no other wait was overdue. */
+        boolean findOverdue(long nowUs, Duration limit) {
+            boolean wasQuiet = overdue.isEmpty();
+            gaps.waiting.forEach((partition, sinceUs) -> {
+                Duration waited = Duration.of(nowUs - sinceUs, ChronoUnit.MICROS);
+                if (waited.compareTo(limit) > 0 && overdue.add(partition)) {
+                    add(
+                            "Partition %d: no acknowledgement for %s; the client keeps trying.",
+                            partition, seconds(waited));
+                }
+            });
+            return wasQuiet && !overdue.isEmpty();
+        }
+
+        /** Call this before {@link Gaps#acknowledged}, which forgets when the wait began. */
+        void endWait(int partition, long nowUs) {
+            if (!overdue.remove(partition)) {
+                return;
+            }
+
+            long sinceUs = gaps.waiting.get(partition);
+            String waited = seconds(Duration.of(nowUs - sinceUs, ChronoUnit.MICROS));
+            long firstAckUs = gaps.last == 0 ? nowUs : gaps.first;
+            if (sinceUs >= firstAckUs) {
+                add("Partition %d acknowledges again, after %s.", partition, waited);
+                return;
+            }
+
+            String text = "Partition %d acknowledges for the first time, after %s. The summary leaves out the %s before"
+                    + " the producer's first acknowledgement.";
+            add(text, partition, waited, seconds(Duration.of(firstAckUs - sinceUs, ChronoUnit.MICROS)));
+        }
+
+        private void add(String format, Object... args) {
+            unprinted.add(String.format(Locale.ROOT, format, args));
+        }
+
+        /** Returns the announcements since the previous call. */
+        List<String> take() {
+            List<String> lines = List.copyOf(unprinted);
+            unprinted.clear();
+            return lines;
+        }
+    }
+
     // ---- For scripts that are composed of this one ----
+
+    /** The number of messages that have no outcome yet, and the age of the oldest one. */
+    public record Backlog(int messages, Duration oldest) {
+        public static final Backlog NONE = new Backlog(0, Duration.ZERO);
+    }
+
+    /** Returns the current backlog. It takes no lock, so an event listener may call it. */
+    public Backlog backlog() {
+        LongSummaryStatistics sentUs =
+                pending.stream().mapToLong(attempt -> attempt.sent).summaryStatistics();
+        if (sentUs.getCount() == 0) {
+            return Backlog.NONE;
+        }
+        return new Backlog((int) sentUs.getCount(), Duration.of(now() - sentUs.getMin(), ChronoUnit.MICROS));
+    }
 
     /** Ends {@link #produce()} from another thread. */
     public void stop() {

@@ -209,7 +209,8 @@ class DeliveryTest extends DeliveryFixture {
             assertTrue(lines.size() == 2 || lines.size() == 4, lines.toString());
             for (int i = 0; i < lines.size(); i++)
                 assertTrue(
-                        lines.get(i).contains(i % 2 == 0 ? "no acknowledgement for" : "acknowledges again, after"),
+                        lines.get(i).contains(i % 2 == 0 ? "no acknowledgement for" : "acknowledges again, after")
+                                || (i == 1 && lines.size() == 4 && lines.get(i).contains("for the first time")),
                         lines.toString());
         });
     }

@@ -81,6 +81,7 @@
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/analysis/report/RunModel.java
+//SOURCES ../lib/analysis/report/RunProgress.java
 //SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
 //SOURCES ../lib/analysis/report/Severity.java
@@ -90,6 +91,7 @@
 //SOURCES ../lib/analysis/report/TimelineMarkers.java
 //SOURCES ../lib/analysis/report/VerdictFile.java
 //SOURCES ../lib/analysis/report/Verdicts.java
+//SOURCES ../lib/analysis/report/WriteEvidence.java
 //SOURCES ../lib/checks/delivery/Acknowledgements.java
 //SOURCES ../lib/checks/delivery/Anomaly.java
 //SOURCES ../lib/checks/delivery/AnomalyCause.java
@@ -476,6 +478,7 @@
 //SOURCES ../lib/teaching/grade/VerdictConsistencyCheck.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
+//SOURCES ../lib/teaching/mystery/MysteryConsole.java
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
 //SOURCES ../lib/teaching/mystery/MysteryOptions.java
@@ -518,6 +521,7 @@
 //FILES report/live.js=../lib/analysis/report/web/live.js
 //FILES report/markers.js=../lib/analysis/report/web/markers.js
 //FILES report/model.js=../lib/analysis/report/web/model.js
+//FILES report/now-writes.js=../lib/analysis/report/web/now-writes.js
 //FILES report/now.js=../lib/analysis/report/web/now.js
 //FILES report/page.css=../lib/analysis/report/web/page.css
 //FILES report/page.html=../lib/analysis/report/web/page.html

@@ -56,6 +56,7 @@
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/analysis/report/RunModel.java
+//SOURCES ../lib/analysis/report/RunProgress.java
 //SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
 //SOURCES ../lib/analysis/report/Severity.java
@@ -65,6 +66,7 @@
 //SOURCES ../lib/analysis/report/TimelineMarkers.java
 //SOURCES ../lib/analysis/report/VerdictFile.java
 //SOURCES ../lib/analysis/report/Verdicts.java
+//SOURCES ../lib/analysis/report/WriteEvidence.java
 //SOURCES ../lib/checks/delivery/Anomaly.java
 //SOURCES ../lib/checks/delivery/AnomalyCause.java
 //SOURCES ../lib/checks/delivery/ClientSettings.java
@@ -114,6 +116,7 @@
 //FILES report/live.js=../lib/analysis/report/web/live.js
 //FILES report/markers.js=../lib/analysis/report/web/markers.js
 //FILES report/model.js=../lib/analysis/report/web/model.js
+//FILES report/now-writes.js=../lib/analysis/report/web/now-writes.js
 //FILES report/now.js=../lib/analysis/report/web/now.js
 //FILES report/page.css=../lib/analysis/report/web/page.css
 //FILES report/page.html=../lib/analysis/report/web/page.html

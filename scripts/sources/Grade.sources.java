@@ -62,6 +62,7 @@
 //SOURCES ../lib/teaching/grade/VerdictConsistencyCheck.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
+//SOURCES ../lib/teaching/mystery/MysteryConsole.java
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
 //SOURCES ../lib/teaching/mystery/MysteryPrompt.java

@@ -58,6 +58,7 @@
 //SOURCES ../lib/analysis/report/ReportRun.java
 //SOURCES ../lib/analysis/report/ReportTranslator.java
 //SOURCES ../lib/analysis/report/RunModel.java
+//SOURCES ../lib/analysis/report/RunProgress.java
 //SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
 //SOURCES ../lib/analysis/report/Severity.java
@@ -67,6 +68,7 @@
 //SOURCES ../lib/analysis/report/TimelineMarkers.java
 //SOURCES ../lib/analysis/report/VerdictFile.java
 //SOURCES ../lib/analysis/report/Verdicts.java
+//SOURCES ../lib/analysis/report/WriteEvidence.java
 //SOURCES ../lib/checks/delivery/Acknowledgements.java
 //SOURCES ../lib/checks/delivery/Anomaly.java
 //SOURCES ../lib/checks/delivery/AnomalyCause.java
@@ -372,6 +374,7 @@
 //SOURCES ../lib/faults/wire/WireRequest.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
+//SOURCES ../lib/teaching/mystery/MysteryConsole.java
 //SOURCES ../lib/teaching/mystery/MysteryFacts.java
 //SOURCES ../lib/teaching/mystery/MysteryFault.java
 //SOURCES ../lib/teaching/mystery/MysteryOptions.java
@@ -407,6 +410,7 @@
 //FILES report/live.js=../lib/analysis/report/web/live.js
 //FILES report/markers.js=../lib/analysis/report/web/markers.js
 //FILES report/model.js=../lib/analysis/report/web/model.js
+//FILES report/now-writes.js=../lib/analysis/report/web/now-writes.js
 //FILES report/now.js=../lib/analysis/report/web/now.js
 //FILES report/page.css=../lib/analysis/report/web/page.css
 //FILES report/page.html=../lib/analysis/report/web/page.html

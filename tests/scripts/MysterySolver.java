@@ -46,7 +46,8 @@ final class MysterySolver {
     /** One of the lines that the lab prints every second. */
     private record RateLine(LocalTime time, long maxLatencyMs) {}
 
-    private static final String RATE_LINE_REGEX = "(?m)^ +(\\d\\d:\\d\\d:\\d\\d) (?:-|.* after ([\\d,]+) ms)$";
+    private static final String RATE_LINE_REGEX =
+            "(?m)^ +(\\d\\d:\\d\\d:\\d\\d) (?:-|0 acknowledged|.* after ([\\d,]+) ms)(?:; .*)?$";
     private static final String LEADER_REGEX = "critical_data-(\\d) leader (\\d)";
 
     /** The latency of a second without acknowledgements. */

@@ -1,9 +1,7 @@
 package scripts.lib.analysis.report;
 
-import static scripts.lib.analysis.report.Verdicts.Check.CONSUMERS;
 import static scripts.lib.analysis.report.Verdicts.Check.DELIVERY;
 import static scripts.lib.analysis.report.Verdicts.Check.LOAD;
-import static scripts.lib.analysis.report.Verdicts.Check.PROCESSING;
 import static scripts.lib.analysis.report.Verdicts.Check.REPLICAS;
 import static scripts.lib.analysis.report.Verdicts.Check.TOPIC;
 import static scripts.lib.analysis.report.Verdicts.Check.WORD;
@@ -182,17 +180,24 @@ final class CheckResults {
     }
 
     /** Returns sentences about the checks that were skipped or inconclusive. */
-    List<String> caveats() {
+    List<String> caveats(RunProgress progress) {
+        boolean isRunning = progress == RunProgress.RUNNING;
         List<String> caveats = new ArrayList<>();
-        if (deliveryVerdicts.isEmpty() && run.acks.count() > 0) {
-            caveats.add(translator.translate("The delivery was not checked."));
+        if (run.lacksDeliveryCheck()) {
+            caveats.add(
+                    isRunning
+                            ? translator.translate("The delivery check is pending.")
+                            : translator.translate("The delivery was not checked."));
         }
         if (isDeliveryChecked()) {
             caveats.addAll(deliveryCaveats());
         }
 
-        if (run.verdicts.of(PROCESSING, CONSUMERS).isEmpty() && run.consumers.hasGroups()) {
-            caveats.add(translator.translate("The processing was not checked."));
+        if (run.lacksProcessingCheck()) {
+            caveats.add(
+                    isRunning
+                            ? translator.translate("The processing check is pending.")
+                            : translator.translate("The processing was not checked."));
         }
         caveats.addAll(consumerResults.caveats());
 

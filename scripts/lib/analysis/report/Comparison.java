@@ -67,9 +67,10 @@ final class Comparison {
                 .orElse(unknownValue);
     }
 
-    /** Compares the key figures of the completed runs, and names the aborted runs that were excluded. */
+    /** Compares the key figures of the completed runs, and names the aborted and unfinished runs. */
     List<String> describeResults() {
-        List<RunSummary> completed = runs.stream().filter(run -> !run.aborted()).toList();
+        List<RunSummary> completed =
+                runs.stream().filter(run -> !run.aborted() && !run.isRunning()).toList();
         List<String> sentences = new ArrayList<>();
         if (completed.size() > 1) {
             Set<String> labels = completed.stream()
@@ -82,6 +83,11 @@ final class Comparison {
         }
 
         sentences.addAll(describeAbortedRuns());
+        for (RunSummary run : runs) {
+            if (run.isRunning()) {
+                sentences.add(translator.translate("{0} has no verdict yet, so its figures can change.", run.name()));
+            }
+        }
         return sentences;
     }
 

@@ -16,10 +16,12 @@ final class ConsumerIncidents {
     private static final long NO_NEXT_FAULT = Long.MAX_VALUE;
 
     private final RunModel run;
+    private final RunProgress progress;
     private final ReportTranslator translator;
 
-    ConsumerIncidents(RunModel run, ReportTranslator translator) {
+    ConsumerIncidents(RunModel run, RunProgress progress, ReportTranslator translator) {
         this.run = run;
+        this.progress = progress;
         this.translator = translator;
     }
 
@@ -71,10 +73,17 @@ final class ConsumerIncidents {
         String state = isKill
                 ? translator.translate("when {0} {0|consumer was|consumers were} killed", faultedMembers)
                 : translator.translate("when {0} {0|consumer was|consumers were} paused", faultedMembers);
+
+        // A consumer can report its last batch shortly after the fault, which doesn't prove a recovery.
+        if (progress == RunProgress.RUNNING && first.time() + SIMULTANEOUS_US > run.consumers.processedUntil()) {
+            String remark = translator.translate("the effect on consumers is not known yet");
+            return new Incident(number, name, state, faultSeconds, wait, remark, true);
+        }
+
         String noWaitRemark = first.time() > run.consumers.processedUntil()
                 ? translator.translate("not every partition had records processed after it")
                 : translator.translate("no record waited for a second");
-        return new Incident(number, name, state, faultSeconds, wait, noWaitRemark);
+        return new Incident(number, name, state, faultSeconds, wait, noWaitRemark, false);
     }
 
     /** Finds the stall that lasts longest after the fault, ignoring stalls that start closer to the next fault. */

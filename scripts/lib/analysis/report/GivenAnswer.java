@@ -7,6 +7,7 @@ import scripts.lib.core.events.Event;
  * A student's answer to a mystery question, as stored in {@code verdict.json}.
  *
  * @param answer empty if the student didn't answer the question
+ * @param solution empty if the answer couldn't be graded, because the checks didn't finish
  */
 record GivenAnswer(String question, String answer, boolean isCorrect, String solution, String reason) {
     static GivenAnswer fromJson(Event json) {
@@ -30,21 +31,31 @@ record GivenAnswer(String question, String answer, boolean isCorrect, String sol
     }
 
     private Html renderItem(ReportTranslator translator) {
-        String correction = isCorrect ? "" : translator.translate("It is: {0}.", solution);
+        String correction = isCorrect || solution.isEmpty() ? "" : translator.translate("It is: {0}.", solution);
         String explanation = ReportTranslator.paragraph(List.of(correction, reason));
 
         return Html.of("li")
-                .with("class", isCorrect ? "right" : "wrong")
+                .with("class", cssClass())
                 .add(Html.of("b", question))
                 .text(answer.isEmpty() ? " " : " " + answer + ": ")
                 .add(Html.of("em", describeOutcome(translator)))
                 .add(Html.of("p", explanation).with("class", "of"));
     }
 
+    private String cssClass() {
+        if (isCorrect) {
+            return "right";
+        }
+        return solution.isEmpty() ? "ungraded" : "wrong";
+    }
+
     private String describeOutcome(ReportTranslator translator) {
         if (answer.isEmpty()) {
             return translator.translate("not answered");
         }
-        return isCorrect ? translator.translate("right") : translator.translate("wrong");
+        if (isCorrect) {
+            return translator.translate("right");
+        }
+        return solution.isEmpty() ? translator.translate("not graded") : translator.translate("wrong");
     }
 }

@@ -30,9 +30,16 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         return checked;
     }
 
-    /** Returns true if the run was checked, or if it ended without checks. */
-    boolean isFinal() {
-        return severity != Severity.NONE;
+    /** Returns the headline of a run in progress, which lists the results so far but draws no conclusion. */
+    static Headline pending(RunModel run, ReportTranslator translator) {
+        List<StatusLine> lines = new ArrayList<>();
+        if (run.isChecked()) {
+            CheckResults results = new CheckResults(run, translator);
+            lines.addAll(toStatusLines(Severity.FAIL, results.failures()));
+            lines.addAll(results.statusLines());
+            lines.addAll(toStatusLines(Severity.INCOMPLETE, results.caveats(RunProgress.RUNNING)));
+        }
+        return new Headline(Severity.NONE, translator.translate("The verdict is pending."), List.of(), lines);
     }
 
     /** Appends status lines. If the explanation is empty, the impact of the faults replaces it. */
@@ -51,7 +58,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
     private static Headline fromChecks(
             CheckResults results, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         List<String> failures = results.failures();
-        List<String> caveats = results.caveats();
+        List<String> caveats = results.caveats(RunProgress.ENDED);
 
         if (!failures.isEmpty()) {
             List<StatusLine> lines = new ArrayList<>(toStatusLines(Severity.FAIL, allButFirst(failures)));

@@ -13,9 +13,16 @@ import java.util.List;
  * @param atSeconds the time of the fault, measured from the start of the run
  * @param longestWait the wait of the partition that waited longest; it has no phases if no client waited
  * @param noWaitRemark the text that replaces the bar if no client waited
+ * @param isProvisional true if the run is in progress, and clients may turn out to wait longer than is known so far
  */
 public record Incident(
-        int number, String title, String state, double atSeconds, Wait longestWait, String noWaitRemark) {
+        int number,
+        String title,
+        String state,
+        double atSeconds,
+        Wait longestWait,
+        String noWaitRemark,
+        boolean isProvisional) {
     /** The number of an incident for a stall that no fault explains. */
     static final int NO_FAULT = 0;
 

@@ -58,9 +58,7 @@ final class IncidentBars {
                     .add(Html.of("p", incident.noWaitRemark()).with("class", "of"));
         }
 
-        String duration = translator.duration(incident.seconds());
-        String total = incident.isOver() ? duration : translator.translate("{0} and more", duration);
-        caption.add(Html.of("span", total).with("class", "of"));
+        caption.add(Html.of("span", describeTotal(incident)).with("class", "of"));
 
         Html bar = Html.of("ul")
                 .with("class", "bar")
@@ -69,6 +67,14 @@ final class IncidentBars {
             bar.add(renderPhase(phase, incident.seconds()));
         }
         return Html.of("li").add(caption).add(bar);
+    }
+
+    private String describeTotal(Incident incident) {
+        String duration = translator.duration(incident.seconds());
+        if (!incident.isOver()) {
+            return translator.translate("{0} and more", duration);
+        }
+        return incident.isProvisional() ? translator.translate("{0} so far", duration) : duration;
     }
 
     private Html renderPhase(Incident.Phase phase, double totalSeconds) {
@@ -108,6 +114,9 @@ final class IncidentBars {
                 "These are the {0} of {1} faults that kept clients waiting for longest.",
                 shown.stream().filter(Incident::isFault).count(),
                 all.stream().filter(Incident::isFault).count());
+        if (all.stream().anyMatch(incident -> incident.isProvisional() && !shown.contains(incident))) {
+            return selection + " " + translator.translate("The effect of some other faults is not known yet.");
+        }
 
         double longestOmittedSeconds = all.stream()
                 .filter(incident -> !shown.contains(incident))

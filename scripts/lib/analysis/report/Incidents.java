@@ -1,5 +1,6 @@
 package scripts.lib.analysis.report;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,26 +22,28 @@ final class Incidents {
     private static final double MIN_UNEXPLAINED_STALL_SECONDS = 5;
 
     private final RunModel run;
+    private final RunProgress progress;
     private final ReportTranslator translator;
     private final Optional<Double> lastAckSeconds;
     private final List<Incident> incidents = new ArrayList<>();
 
-    private Incidents(RunModel run, ReportTranslator translator) {
+    private Incidents(RunModel run, RunProgress progress, ReportTranslator translator) {
         this.run = run;
+        this.progress = progress;
         this.translator = translator;
         lastAckSeconds = run.acks.last().map(run::seconds);
     }
 
     /** Returns all incidents of the run in chronological order. */
-    static List<Incident> of(RunModel run, ReportTranslator translator) {
-        return new Incidents(run, translator).build();
+    static List<Incident> of(RunModel run, RunProgress progress, ReportTranslator translator) {
+        return new Incidents(run, progress, translator).build();
     }
 
     private List<Incident> build() {
         List<Outage> outages = run.costs.outages();
         outages.forEach(this::addOutage);
         run.costs.unexplained().ifPresent(this::addUnexplainedStall);
-        incidents.addAll(new ConsumerIncidents(run, translator).build(outages.size() + 1));
+        incidents.addAll(new ConsumerIncidents(run, progress, translator).build(outages.size() + 1));
 
         incidents.sort(Comparator.comparingDouble(Incident::atSeconds));
         return incidents;
@@ -55,8 +58,31 @@ final class Incidents {
 
         String name = FaultCosts.nameOf(outage.fault(), translator);
         String state = new FaultSummary(run, translator).describeStateAfter(outage.fault());
-        incidents.add(
-                new Incident(outage.number(), name, state, faultSeconds, wait, noWaitRemark(outage, faultSeconds)));
+        boolean isProvisional = isProvisional(outage);
+        String remark = isProvisional
+                ? translator.translate("the effect on writes is not known yet")
+                : noWaitRemark(outage, faultSeconds);
+        incidents.add(new Incident(outage.number(), name, state, faultSeconds, wait, remark, isProvisional));
+    }
+
+    /**
+     * A producer reports a stall only when it ends, so a known stall is the longest only after every partition has
+     * accepted a new record. A fault without a known stall can still cause one until it has been reverted.
+     */
+    private boolean isProvisional(Outage outage) {
+        if (progress == RunProgress.ENDED || !run.producers.isAnyRunning()) {
+            return false;
+        }
+
+        Instant since = outage.worst() == null
+                ? outage.moments().restored()
+                : outage.fault().completed();
+        if (since == null) {
+            return true;
+        }
+
+        long recovered = run.partitions.countWrittenSince(Event.micros(since));
+        return recovered == 0 || recovered < run.partitions.countWritten();
     }
 
     /** Returns the wait of a running producer that has been stalled since the fault, or a wait without phases. */
@@ -136,6 +162,10 @@ final class Incidents {
         if (lastAckSeconds.get() < faultSeconds) {
             return translator.translate("no write was acknowledged after it");
         }
+        if (progress == RunProgress.RUNNING) {
+            // The live analysis sees only the stalls that producers report.
+            return translator.translate("no write waited for {0} s or longer", run.leastGap());
+        }
         return outage.hasRemark("note.only-back")
                 ? translator.translate("no write had to wait before it was back")
                 : translator.translate("no write had to wait");
@@ -156,6 +186,7 @@ final class Incidents {
         Wait wait = new Wait(startSeconds, List.of(phase));
 
         String state = translator.translate("for no known reason");
-        incidents.add(new Incident(Incident.NO_FAULT, stall.name() + ", " + state, state, startSeconds, wait, ""));
+        String title = stall.name() + ", " + state;
+        incidents.add(new Incident(Incident.NO_FAULT, title, state, startSeconds, wait, "", false));
     }
 }

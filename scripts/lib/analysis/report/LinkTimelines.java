@@ -62,7 +62,7 @@ final class LinkTimelines {
 
         StateChanges<State> changes =
                 changesByLink.computeIfAbsent(link, key -> new StateChanges<>(state -> state.status.ordinal()));
-        changes.add(event.time(), new State(status, event.whole("delayMs", 0)));
+        changes.add(event.at(), new State(status, event.whole("delayMs", 0)));
     }
 
     /** Returns one row for each pair of nodes, or one row for each direction if the directions differ. */

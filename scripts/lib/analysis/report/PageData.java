@@ -22,7 +22,8 @@ public final class PageData {
             Damage damage,
             Map<String, Histogram> latency,
             Object cluster,
-            Optional<VerdictFile> end) {}
+            Optional<VerdictFile> end,
+            RunProgress progress) {}
 
     /** What the page's script gets of a run, and what stands on top of the page. */
     record OnPage(Map<String, Object> data, RunSummary summary) {}
@@ -64,7 +65,8 @@ public final class PageData {
         }
         page.put("cluster", source.cluster());
         page.put("summed", summedUp.stream().map(words::translate).toList());
-        RunSummary summary = RunSummary.of(source.name(), run, source.end(), words);
+        RunSummary summary = RunSummary.of(source, run, words);
+        page.put("pending", summary.isRunning() ? pending(summary) : null);
         page.put("brokeOff", summary.aborted());
         page.put("deeds", TimelineMarkers.of(run, summary.incidents(), words));
         page.put(
@@ -79,6 +81,20 @@ public final class PageData {
                         .map(incident -> wait(incident))
                         .toList());
         return new OnPage(page, summary);
+    }
+
+    /** Returns the state of a run in progress, for now.js. */
+    private Map<String, Object> pending(RunSummary summary) {
+        List<Integer> provisionalFaults = summary.incidents().stream()
+                .filter(Incident::isProvisional)
+                .map(Incident::number)
+                .toList();
+
+        Map<String, Object> pending = new LinkedHashMap<>();
+        pending.put("faults", provisionalFaults);
+        pending.put("failures", new CheckResults(run, words).failures());
+        WriteEvidence.of(run).ifPresent(writes -> pending.put("writes", writes.toReportJson(run::seconds)));
+        return pending;
     }
 
     /** Returns a wait with the moments at which its phases begin and end. */

@@ -32,6 +32,8 @@ final class PartitionTimelines {
         private final StateChanges<Long> leaders = new StateChanges<>(leader -> leader);
         private final LongestGaps gaps = new LongestGaps(GAPS);
         private long acks;
+        /** The time when the newest acknowledged record was sent. */
+        private long lastSentUs;
         /** From when on the stream has each change of the leader. */
         private long watchedSince = Long.MAX_VALUE;
 
@@ -39,8 +41,9 @@ final class PartitionTimelines {
             this.partition = partition;
         }
 
-        void acknowledged() {
+        void acknowledged(long sentUs) {
             acks++;
+            lastSentUs = Math.max(lastSentUs, sentUs);
         }
 
         /** Adds a leader that something saw in passing. */
@@ -63,6 +66,18 @@ final class PartitionTimelines {
     Optional<Timeline> of(TopicPartition partition) {
         if (timelines.size() < MOST) return Optional.of(timelines.computeIfAbsent(partition, Timeline::new));
         return Optional.ofNullable(timelines.get(partition));
+    }
+
+    /** Returns the number of partitions that have acknowledged any record. */
+    long countWritten() {
+        return timelines.values().stream().filter(timeline -> timeline.acks > 0).count();
+    }
+
+    /** Returns the number of partitions that have acknowledged a record that was sent after the given time. */
+    long countWrittenSince(long timeUs) {
+        return timelines.values().stream()
+                .filter(timeline -> timeline.acks > 0 && timeline.lastSentUs > timeUs)
+                .count();
     }
 
     Stream<LongestGaps.Gap> gaps() {

@@ -81,6 +81,11 @@ final class Producers {
         return until - Math.max(began, last);
     }
 
+    /** Returns true if any producer has started, or has had a record acknowledged, and hasn't ended since. */
+    boolean isAnyRunning() {
+        return producers.values().stream().anyMatch(Producer::isWaiting);
+    }
+
     /** Returns the seconds between two acknowledgements, on average, of the slowest; 0 if that is not known. */
     double interval() {
         return producers.values().stream().mapToDouble(Producer::interval).max().orElse(0);

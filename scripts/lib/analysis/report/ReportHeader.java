@@ -13,13 +13,9 @@ final class ReportHeader {
     private final List<RunSummary> runs;
     private final ReportTranslator translator;
 
-    /** On a dashboard, now.js fills in the headline with the run's current state until the run has a result. */
-    private final boolean isLive;
-
-    ReportHeader(List<RunSummary> runs, boolean isLive, ReportTranslator translator) {
+    ReportHeader(List<RunSummary> runs, ReportTranslator translator) {
         this.runs = runs;
         this.translator = translator;
-        this.isLive = isLive;
     }
 
     String html() {
@@ -54,7 +50,10 @@ final class ReportHeader {
             section.add(Html.of("h2", run.name()));
         }
 
-        section.add(renderHeadline(run.headline(), runIndex));
+        if (run.isRunning()) {
+            section.add(Html.of("p", run.currentStep()).with("class", "step"));
+        }
+        section.add(renderHeadline(run, runIndex));
         section.add(Html.of("div").with("class", "story"));
         section.add(renderStatusLines(run.headline().statusLines()));
         section.add(Html.of("p", describeSettingsAndTime(run)).with("class", "of"));
@@ -71,9 +70,11 @@ final class ReportHeader {
         return section;
     }
 
-    private Html renderHeadline(Headline headline, int runIndex) {
+    /** While a run is in progress, now.js fills in the headline with the run's current state. */
+    private Html renderHeadline(RunSummary run, int runIndex) {
+        Headline headline = run.headline();
         String headingTag = runs.size() == 1 ? "h1" : "h3";
-        if (isLive && !headline.isFinal()) {
+        if (run.isRunning()) {
             return Html.of("div")
                     .with("class", "verdict none")
                     .with("data-now", runIndex)

@@ -19,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,6 +51,7 @@ public final class ReportPage {
             "panels-partitions",
             "panels-consumers",
             "timeline",
+            "now-writes",
             "now",
             "figures",
             "tables",
@@ -107,12 +109,12 @@ public final class ReportPage {
 
     /** Returns the page to open from disk, which fetches nothing. */
     public static String html(List<ReportRun> runs) throws IOException {
-        return html(runs, Map.of("$CONNECT", "'none'", "$LIVE", "false"));
+        return html(runs, ReportRun::forPage, Map.of("$CONNECT", "'none'", "$LIVE", "false"));
     }
 
     /** Returns the page to be served, which asks its server for changes. */
     static String liveHtml(List<ReportRun> runs) throws IOException {
-        return html(runs, Map.of("$CONNECT", "'self'", "$LIVE", "true"));
+        return html(runs, ReportRun::forLivePage, Map.of("$CONNECT", "'self'", "$LIVE", "true"));
     }
 
     /** Returns the words of the language that all runs have; English ones if they differ. */
@@ -132,10 +134,14 @@ public final class ReportPage {
                 .strip();
     }
 
-    private static String html(List<ReportRun> runs, Map<String, String> kind) throws IOException {
+    private static String html(
+            List<ReportRun> runs,
+            BiFunction<ReportRun, ReportTranslator, PageData.OnPage> view,
+            Map<String, String> kind)
+            throws IOException {
         ReportTranslator words = wordsOf(runs);
         List<PageData.OnPage> pages =
-                runs.stream().map(run -> run.forPage(words)).toList();
+                runs.stream().map(run -> view.apply(run, words)).toList();
         String uplot = "/*!\n" + uplot("LICENSE").replace("*/", "") + "*/\n" + uplot("dist/uPlot.iife.min.js");
         String script = script();
         String title = "kraft-lab: " + runs.stream().map(run -> run.name).collect(Collectors.joining(", "));
@@ -155,7 +161,7 @@ public final class ReportPage {
                 "$SCRIPT",
                 script,
                 "$TOP",
-                top(pages, kind.get("$LIVE").equals("true"), words),
+                top(pages, words),
                 "$DATA",
                 json(Map.of("runs", dataOf(pages))));
         return PLACEHOLDER
@@ -176,8 +182,8 @@ public final class ReportPage {
         return all.toString();
     }
 
-    private static String top(List<PageData.OnPage> pages, boolean isLive, ReportTranslator words) {
-        return new ReportHeader(pages.stream().map(PageData.OnPage::summary).toList(), isLive, words).html();
+    private static String top(List<PageData.OnPage> pages, ReportTranslator words) {
+        return new ReportHeader(pages.stream().map(PageData.OnPage::summary).toList(), words).html();
     }
 
     private static List<Map<String, Object>> dataOf(List<PageData.OnPage> pages) {
@@ -188,8 +194,8 @@ public final class ReportPage {
     static String liveJson(List<ReportRun> runs) throws IOException {
         ReportTranslator words = wordsOf(runs);
         List<PageData.OnPage> pages =
-                runs.stream().map(run -> run.forPage(words)).toList();
-        return json(Map.of("runs", dataOf(pages), "top", top(pages, true, words), "language", words.language));
+                runs.stream().map(run -> run.forLivePage(words)).toList();
+        return json(Map.of("runs", dataOf(pages), "top", top(pages, words), "language", words.language));
     }
 
     /** Returns JSON in which no character can end a script element. */

@@ -62,6 +62,9 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     private long latencyBytes;
     private long latencyReadAt;
 
+    /** The verdict file as it was before the latest events were read, so that it is never ahead of them. */
+    private Optional<VerdictFile> followedVerdict = Optional.empty();
+
     public ReportRun(String name) {
         this(name, new RunModel(false));
     }
@@ -112,7 +115,13 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Returns a number that changes with whatever is new. */
     synchronized long version() {
-        return model.events + damagedLines + foreignLines + latencyBytes + clusterUpdates;
+        long verdictFiles = followedVerdict.isPresent() ? 1 : 0;
+        return model.events + damagedLines + foreignLines + latencyBytes + clusterUpdates + verdictFiles;
+    }
+
+    /** Sets the number of steps that the lab plans to run, which the dashboard shows next to the current step. */
+    public synchronized void planSteps(int count) {
+        model.plannedSteps = count;
     }
 
     /** Returns the language of its steps, which is English where nothing says so. */
@@ -128,7 +137,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     /** Returns the same with the faults of consumers, as the page has them, in the order of time. */
     public synchronized List<Incident> incidents() throws IOException {
         model.sort();
-        return Incidents.of(model, ReportTranslator.of(model.language));
+        return Incidents.of(model, RunProgress.ENDED, ReportTranslator.of(model.language));
     }
 
     /** Returns how many records were acknowledged when. */
@@ -137,8 +146,20 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     }
 
     synchronized PageData.OnPage forPage(ReportTranslator words) {
-        Optional<VerdictFile> end = folder == null ? Optional.empty() : VerdictFile.read(folder);
-        return new PageData(model, new PageData.Source(name, notes, damage(), latency, cluster, end), words).make();
+        return forPage(readVerdictFile(), RunProgress.ENDED, words);
+    }
+
+    synchronized PageData.OnPage forLivePage(ReportTranslator words) {
+        return forPage(followedVerdict, RunProgress.ofFollowedRun(model, followedVerdict), words);
+    }
+
+    private PageData.OnPage forPage(Optional<VerdictFile> verdictFile, RunProgress progress, ReportTranslator words) {
+        PageData.Source source = new PageData.Source(name, notes, damage(), latency, cluster, verdictFile, progress);
+        return new PageData(model, source, words).make();
+    }
+
+    private Optional<VerdictFile> readVerdictFile() {
+        return folder == null ? Optional.empty() : VerdictFile.read(folder);
     }
 
     /** Adds something that the reader of the page has to know about the files. */
@@ -203,6 +224,17 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Reads what the files have more than the last time. */
     public void readNew() throws IOException {
+        Optional<VerdictFile> verdictFile = readVerdictFile();
+        try {
+            followFiles();
+        } finally {
+            synchronized (this) {
+                followedVerdict = verdictFile;
+            }
+        }
+    }
+
+    private void followFiles() throws IOException {
         if (folder != null) list();
         long bytes = 0;
         latencyFiles.clear();

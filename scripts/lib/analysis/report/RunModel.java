@@ -55,6 +55,9 @@ final class RunModel {
     final List<Mark> restorations = new ArrayList<>();
     long marksLeftOut;
     final List<Step> steps = new ArrayList<>();
+    /** The number of steps that the lab plans to run, or 0 if it is unknown. */
+    int plannedSteps;
+
     final FaultCosts costs;
     final List<Map<String, Object>> loadSummaries = new ArrayList<>();
     final TimeBins errorTimes = new TimeBins(1_000_000);
@@ -88,7 +91,7 @@ final class RunModel {
             entry("offline", this::offline),
             entry("topic", this::topic),
             entry("node", this::nodeState),
-            entry("link", links::onEvent),
+            entry("link", this::link),
             entry("fault", event -> fault(FaultEvent.from(event))),
             entry("restored", event -> restored(RestoredEvent.from(event))),
             entry("power-cut", this::powerCut),
@@ -202,7 +205,9 @@ final class RunModel {
         TopicPartition partition = event.partition();
         acks.add(event);
         producers.acknowledged(event);
-        partitions.of(partition).ifPresent(PartitionTimelines.Timeline::acknowledged);
+
+        long sentUs = event.time() - event.whole("latencyUs");
+        partitions.of(partition).ifPresent(timeline -> timeline.acknowledged(sentUs));
     }
 
     private void stall(Event event) {
@@ -263,6 +268,12 @@ final class RunModel {
                         .ifPresent(timeline -> timeline.ledBy((Integer) fields.get("leader"), event.time()));
             }
         }
+    }
+
+    private void link(Event event) {
+        long appliedUs = plausible(event.at());
+        links.onEvent(event);
+        from = Math.min(from, appliedUs);
     }
 
     private void nodeState(Event event) {
@@ -342,6 +353,14 @@ final class RunModel {
 
     boolean isChecked() {
         return !verdicts.isEmpty();
+    }
+
+    boolean lacksDeliveryCheck() {
+        return acks.count() > 0 && verdicts.of(DELIVERY).isEmpty();
+    }
+
+    boolean lacksProcessingCheck() {
+        return consumers.hasGroups() && verdicts.of(PROCESSING, CONSUMERS).isEmpty();
     }
 
     private void loadSummary(Event event) {

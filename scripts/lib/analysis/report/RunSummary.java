@@ -11,12 +11,15 @@ import scripts.lib.core.events.Event;
  *
  * @param time the formatted start time and duration; empty if the run has no events
  * @param origin the student, run ID and machine; empty if the events don't identify the run
+ * @param currentStep the lab's current step; empty if the run has ended or no step is running
  * @param incidents the faults of nodes, links and consumers, in chronological order
  */
 record RunSummary(
         String name,
         String time,
         String origin,
+        RunProgress progress,
+        String currentStep,
         boolean aborted,
         List<RunSetting> settings,
         Headline headline,
@@ -25,28 +28,38 @@ record RunSummary(
         List<GivenAnswer> answers) {
     private static final int LENGTH_UP_TO_MINUTES = "yyyy-MM-ddTHH:mm".length();
 
-    static RunSummary of(String name, RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
-        List<Incident> incidents = Incidents.of(run, translator);
+    static RunSummary of(PageData.Source source, RunModel run, ReportTranslator translator) {
+        Optional<VerdictFile> verdictFile = source.end();
+        boolean isRunning = source.progress() == RunProgress.RUNNING;
+        Headline headline = isRunning ? Headline.pending(run, translator) : Headline.of(run, verdictFile, translator);
+        List<Incident> incidents = Incidents.of(run, source.progress(), translator);
         List<KeyFigure> figures = KeyFigure.of(run, translator);
         List<String> impact = new ImpactSummary(incidents, translator).sentences();
         List<StatusLine> extraLines = extraStatusLines(run, figures, translator);
         boolean hasUnfinishedStep = run.steps.stream().anyMatch(step -> step.to() == null);
 
         return new RunSummary(
-                name,
+                source.name(),
                 describeTime(run, verdictFile, translator),
                 describeOrigin(new Event(run.setup), translator),
-                verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep),
+                source.progress(),
+                isRunning ? describeCurrentStep(run, translator) : "",
+                verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep && !isRunning),
                 RunSetting.of(run, verdictFile, translator),
-                Headline.of(run, verdictFile, translator).withDetails(impact, extraLines),
+                headline.withDetails(impact, extraLines),
                 figures,
                 incidents,
                 verdictFile.map(VerdictFile::answers).orElse(List.of()));
     }
 
+    boolean isRunning() {
+        return progress == RunProgress.RUNNING;
+    }
+
     /** Returns false if no fault caused a wait and all faults share one remark, which the headline already covers. */
     boolean hasIncidentDetails() {
-        return incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())
+        return (isRunning() && !incidents.isEmpty())
+                || incidents.stream().anyMatch(incident -> !incident.phases().isEmpty())
                 || incidents.stream().map(Incident::noWaitRemark).distinct().count() > 1;
     }
 
@@ -67,6 +80,18 @@ record RunSummary(
             lines.add(new StatusLine(Severity.INCOMPLETE, text));
         }
         return lines;
+    }
+
+    private static String describeCurrentStep(RunModel run, ReportTranslator translator) {
+        int number = run.steps.size();
+        if (number == 0 || run.steps.get(number - 1).to() != null) {
+            return "";
+        }
+
+        String title = run.steps.get(number - 1).name();
+        return number <= run.plannedSteps
+                ? translator.translate("Step {0} of {1}: {2}", number, run.plannedSteps, title)
+                : translator.translate("Step {0}: {1}", number, title);
     }
 
     private static String describeOrigin(Event setup, ReportTranslator translator) {

@@ -12,24 +12,55 @@ import scripts.WatchIsr;
 import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.LivePage;
 import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
 
 /** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
     private static final long POLL_INTERVAL_MS = 500;
 
+    /** The lab boots the cluster, creates the topics, runs the load test, and starts the producer and the consumers. */
+    private static final int SETUP_STEPS = 5;
+
+    /** The lab stops the producer and the consumers, explains the log of a surviving node, and runs four checks. */
+    private static final int FINAL_STEPS = 7;
+
+    private final ReportRun run;
     private final LivePage page;
     private final LiveCluster liveCluster;
 
     /** Throws {@code Cli.Exit} if the port is invalid or already in use. */
     LabDashboard(Path runDirectory, int port) throws IOException {
-        ReportRun run = ReportRun.ofFolder(runDirectory);
+        run = ReportRun.ofFolder(runDirectory);
         liveCluster = new LiveCluster(run);
         page = new LivePage(List.of(run), port, "--dashboard=PORT");
     }
 
     public String address() {
         return page.address();
+    }
+
+    /**
+     * Shows the planned number of steps. The lab skips the log if no node survives, and adds a step if the scenario
+     * leaves a fault in place.
+     */
+    public void plan(LabScenario scenario, StoredOptions storedOptions) {
+        int storedCheckSteps = storedOptions.stored == null ? 0 : 1;
+        run.planSteps(SETUP_STEPS + countSteps(scenario.actions) + FINAL_STEPS + storedCheckSteps);
+    }
+
+    private static int countSteps(List<ScenarioAction> actions) {
+        int steps = 0;
+        boolean isStepDue = true;
+        for (ScenarioAction action : actions) {
+            if (!action.isHeading() && (isStepDue || action.startsStep())) {
+                steps++;
+            }
+            isStepDue = action.isHeading();
+        }
+        return steps;
     }
 
     public void show(WatchIsr.Snapshot snapshot) {

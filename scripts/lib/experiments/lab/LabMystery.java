@@ -2,7 +2,11 @@ package scripts.lib.experiments.lab;
 
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.util.Collection;
 import java.util.List;
+import java.util.function.Supplier;
+import picocli.CommandLine;
+import scripts.ResilientProducer.Backlog;
 import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -10,6 +14,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.teaching.mystery.MysteryAnswers;
+import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
+import scripts.lib.teaching.mystery.MysteryConsole;
 import scripts.lib.teaching.mystery.MysteryFacts;
 import scripts.lib.teaching.mystery.MysteryFault;
 import scripts.lib.teaching.mystery.MysteryRates;
@@ -24,12 +30,19 @@ public final class LabMystery {
     private final Cli.Common common;
     private final MysteryFacts facts;
     private final MysteryAnswers answers;
+    private Supplier<Backlog> backlog = () -> Backlog.NONE;
 
     public LabMystery(MysteryFault fault, LabJournal journal, Cli.Common common) {
         this.journal = journal;
         this.common = common;
         facts = new MysteryFacts(fault);
         answers = new MysteryAnswers(journal.words);
+        journal.listen(facts::accept);
+    }
+
+    /** Makes the line for each second also count the writes that are still waiting. */
+    public void showBacklog(Supplier<Backlog> producerBacklog) {
+        backlog = producerBacklog;
     }
 
     /** Builds the scenario for a drawn fault. Throws {@link Cli.Exit} unless the cluster has three combined nodes. */
@@ -46,26 +59,45 @@ public final class LabMystery {
 
     /** Injects the fault, shows its effect on the clients, reads the student's answers, and restores the cluster. */
     public void play(ScenarioRun run, ExperimentCluster cluster, InputStream answerInput) throws Exception {
-        // With --json, stdout is reserved for events.
-        PrintWriter out = common.json ? common.err : common.out;
+        PrintWriter out = out();
         printIndented(out, journal.text("mystery.begins"));
         printIndented(out, journal.text("mystery.tools", SUGGESTED_COMMANDS, cluster.common.bootstrapServer));
         out.println();
 
         cluster.silence();
         journal.hide();
-        journal.listen(facts::accept);
         try (HiddenFaults hidden = hideFaults(cluster)) {
             runWhileShowingRates(run, out);
-
-            out.println();
-            printIndented(out, journal.text("mystery.questions"));
-            answers.ask(answerInput, out, cluster.roles().nodes());
+            askQuestions(answerInput, cluster.roles().nodes());
         } finally {
             journal.reveal();
         }
 
+        printResultSoFar();
         run.restore();
+    }
+
+    /** With --json, stdout is reserved for events. */
+    private PrintWriter out() {
+        return common.json ? common.err : common.out;
+    }
+
+    void askQuestions(InputStream answerInput, Collection<Integer> nodeIds) throws InterruptedException {
+        out().println();
+        printIndented(out(), journal.text("mystery.questions"));
+
+        // On a terminal, the lab's writers hold text back until its line ends, so the prompt uses the original stream.
+        CommandLine commandLine = common.spec.commandLine();
+        PrintWriter prompts = common.json ? commandLine.getErr() : commandLine.getOut();
+        answers.ask(new MysteryConsole(answerInput, out(), prompts), nodeIds);
+    }
+
+    void printResultSoFar() {
+        List<GradedAnswer> graded = answers.gradeWithoutChecks(facts).stream()
+                .filter(GradedAnswer::isGraded)
+                .toList();
+        out().println();
+        printIndented(out(), journal.text("mystery.so-far", countRight(graded), graded.size()));
     }
 
     /** Hides the fault from the status commands. Returns null if the cluster has no local data directory. */
@@ -76,7 +108,7 @@ public final class LabMystery {
     }
 
     private void runWhileShowingRates(ScenarioRun run, PrintWriter out) throws Exception {
-        try (MysteryRates rates = new MysteryRates(out, journal.words)) {
+        try (MysteryRates rates = new MysteryRates(out, journal.words, backlog)) {
             journal.listen(rates::accept);
             rates.start();
             run.carryOut();
@@ -93,14 +125,41 @@ public final class LabMystery {
         journal.begin(journal.text("mystery.answers"), command);
         journal.ask("mystery.question");
 
-        List<MysteryAnswers.GradedAnswer> graded = answers.grade(facts, verdict.totalLost());
-        for (MysteryAnswers.GradedAnswer answer : graded) {
+        storeAnswers(verdict);
+        journal.end(journal.text("mystery.means", countRight(verdict.answers), verdict.answers.size()));
+    }
+
+    /** Stores the answers of a run that was interrupted or aborted before the grading step. */
+    public void keepAnswers(LabVerdict verdict) {
+        if (answers.isEmpty() || !verdict.answers.isEmpty()) {
+            return;
+        }
+
+        journal.say("mystery.kept");
+        storeAnswers(verdict);
+    }
+
+    private void storeAnswers(LabVerdict verdict) {
+        verdict.answers =
+                isLossKnown(verdict) ? answers.grade(facts, verdict.totalLost()) : answers.gradeWithoutChecks(facts);
+        for (GradedAnswer answer : verdict.answers) {
             journal.line(answer.describe(journal.words));
         }
-        verdict.answers = graded;
+    }
 
-        long correct =
-                graded.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
-        journal.end(journal.text("mystery.means", correct, graded.size()));
+    /** One lost record proves a loss, but only complete checks of both topics prove that nothing is lost. */
+    private static boolean isLossKnown(LabVerdict verdict) {
+        if (verdict.totalLost() > 0) {
+            return true;
+        }
+        if (verdict.delivery == null || verdict.load == null) {
+            return false;
+        }
+        return verdict.load.exitCode() != Cli.INCOMPLETE
+                && verdict.delivery.verdicts().stream().noneMatch(topic -> topic.exitCode() == Cli.INCOMPLETE);
+    }
+
+    private static long countRight(List<GradedAnswer> graded) {
+        return graded.stream().filter(GradedAnswer::isRight).count();
     }
 }

@@ -2,8 +2,6 @@
 
 package scripts.lib.teaching.mystery;
 
-import java.io.InputStream;
-import java.io.PrintWriter;
 import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Collection;
@@ -23,6 +21,7 @@ public final class MysteryAnswers {
      * A student's answer together with the solution. All texts are already translated.
      *
      * @param answer the student's answer, or an empty string if the student skipped the question
+     * @param solution the right answer, or an empty string if it isn't known
      * @param reason a sentence that explains the solution, or an empty string
      */
     public record GradedAnswer(String question, String answer, boolean isRight, String solution, String reason) {
@@ -31,7 +30,17 @@ public final class MysteryAnswers {
             return (outcome(messages) + " " + reason).strip();
         }
 
+        /** Returns false if the solution isn't known, so that the answer is neither right nor wrong. */
+        public boolean isGraded() {
+            return !solution.isEmpty();
+        }
+
         private String outcome(Messages messages) {
+            if (!isGraded()) {
+                return answer.isEmpty()
+                        ? messages.text("mystery.open-ungraded", question)
+                        : messages.text("mystery.ungraded", question, answer);
+            }
             if (answer.isEmpty()) {
                 return messages.text("mystery.open", question, solution);
             }
@@ -79,8 +88,8 @@ public final class MysteryAnswers {
      *
      * @param nodeIds the IDs of all nodes in the cluster
      */
-    public void ask(InputStream in, PrintWriter out, Collection<Integer> nodeIds) throws InterruptedException {
-        MysteryPrompt prompt = new MysteryPrompt(messages, in, out, nodeIds);
+    public void ask(MysteryConsole console, Collection<Integer> nodeIds) throws InterruptedException {
+        MysteryPrompt prompt = new MysteryPrompt(messages, console, nodeIds);
         for (Question question : Question.values()) {
             Optional<String> answer = prompt.ask(question);
             if (answer.isEmpty()) {
@@ -99,6 +108,19 @@ public final class MysteryAnswers {
         return Arrays.stream(Question.values())
                 .map(question -> gradeAnswer(question, facts, lostRecords))
                 .toList();
+    }
+
+    /** Grades the questions whose solution doesn't depend on lost records, and keeps the other answers ungraded. */
+    public List<GradedAnswer> gradeWithoutChecks(MysteryFacts facts) {
+        return Arrays.stream(Question.values())
+                .map(question ->
+                        question.dependsOnChecks() ? ungradedAnswer(question) : gradeAnswer(question, facts, 0))
+                .toList();
+    }
+
+    /** Returns true if the student hasn't answered any question. */
+    public boolean isEmpty() {
+        return answers.isEmpty();
     }
 
     /**
@@ -128,7 +150,9 @@ public final class MysteryAnswers {
             }
             recordAnswer(questions[i], answer.get());
         }
-        return Optional.of(grade(facts, lostRecords));
+
+        boolean wasChecked = stored.get(Question.LOST.ordinal()).isGraded();
+        return Optional.of(wasChecked ? grade(facts, lostRecords) : gradeWithoutChecks(facts));
     }
 
     private void recordAnswer(Question question, String answer) {
@@ -176,15 +200,24 @@ public final class MysteryAnswers {
     private GradedAnswer gradeAnswer(Question question, MysteryFacts facts, long lostRecords) {
         String answer = answers.getOrDefault(question, "");
         boolean isRight = !answer.isEmpty() && question.isRight(answer, facts, lostRecords);
-        boolean isChoice = !answer.isEmpty() && !question.choiceKeys().isEmpty();
-        String answerText = isChoice ? messages.text(question.choiceKey(answer)) : answer;
 
         return new GradedAnswer(
                 messages.text("ask." + question),
-                Cli.printable(answerText),
+                answerText(question),
                 isRight,
                 solution(question, facts, lostRecords),
                 reason(question, facts, lostRecords));
+    }
+
+    private GradedAnswer ungradedAnswer(Question question) {
+        String reason = messages.text("why.unchecked");
+        return new GradedAnswer(messages.text("ask." + question), answerText(question), false, "", reason);
+    }
+
+    private String answerText(Question question) {
+        String answer = answers.getOrDefault(question, "");
+        boolean isChoice = !answer.isEmpty() && !question.choiceKeys().isEmpty();
+        return Cli.printable(isChoice ? messages.text(question.choiceKey(answer)) : answer);
     }
 
     private String solution(Question question, MysteryFacts facts, long lostRecords) {

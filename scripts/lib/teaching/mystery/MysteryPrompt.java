@@ -1,6 +1,5 @@
 package scripts.lib.teaching.mystery;
 
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.util.Collection;
 import java.util.List;
@@ -16,12 +15,14 @@ final class MysteryPrompt {
     private final Messages messages;
     private final InterruptibleLineReader reader;
     private final PrintWriter out;
+    private final PrintWriter prompts;
     private final Collection<Integer> nodeIds;
 
-    MysteryPrompt(Messages messages, InputStream in, PrintWriter out, Collection<Integer> nodeIds) {
+    MysteryPrompt(Messages messages, MysteryConsole console, Collection<Integer> nodeIds) {
         this.messages = messages;
-        this.reader = new InterruptibleLineReader(in);
-        this.out = out;
+        this.reader = new InterruptibleLineReader(console.in());
+        this.out = console.lines();
+        this.prompts = console.prompts();
         this.nodeIds = nodeIds;
     }
 
@@ -54,8 +55,10 @@ final class MysteryPrompt {
 
     private Optional<String> readAnswer(Question question) throws InterruptedException {
         while (true) {
-            out.print(INDENT + "> ");
             out.flush();
+            prompts.print(INDENT + "> ");
+            prompts.flush();
+
             Optional<String> line = reader.readLine().map(String::strip);
             if (line.isEmpty() || line.get().isEmpty()) {
                 return line;

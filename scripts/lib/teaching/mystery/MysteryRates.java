@@ -1,6 +1,7 @@
 package scripts.lib.teaching.mystery;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -14,12 +15,14 @@ import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import scripts.ResilientProducer.Backlog;
 import scripts.lib.core.cli.Messages;
 
 /**
- * Prints the number of acknowledged records and the maximum latency once per second during a mystery. At the end, it
- * prints the recent maximum latency of each partition.
+ * Prints the number of acknowledged records, the maximum latency and the producer's backlog once per second during a
+ * mystery. At the end, it prints the recent maximum latency of each partition.
  */
 public final class MysteryRates implements AutoCloseable {
     private static final DateTimeFormatter TIME_FORMAT =
@@ -31,8 +34,12 @@ public final class MysteryRates implements AutoCloseable {
     /** The latency of a second without acknowledgements. Real latencies are rounded up to at least 1 ms. */
     private static final long NO_WRITES = 0;
 
+    /** A healthy producer always has a few records in flight, so a younger backlog isn't shown. */
+    private static final Duration MIN_SHOWN_BACKLOG_AGE = Duration.ofSeconds(1);
+
     private final PrintWriter out;
     private final Messages messages;
+    private final Supplier<Backlog> backlog;
     private final ScheduledExecutorService scheduler = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "mystery-rates");
         thread.setDaemon(true);
@@ -45,9 +52,10 @@ public final class MysteryRates implements AutoCloseable {
     private int acksThisSecond;
     private long maxLatencyUsThisSecond;
 
-    public MysteryRates(PrintWriter out, Messages messages) {
+    public MysteryRates(PrintWriter out, Messages messages, Supplier<Backlog> backlog) {
         this.out = out;
         this.messages = messages;
+        this.backlog = backlog;
     }
 
     /** Starts printing at the next full second of the wall clock. */
@@ -72,11 +80,10 @@ public final class MysteryRates implements AutoCloseable {
         maxLatenciesMs.add(Math.max(maxLatenciesMs.removeLast(), latencyMs));
     }
 
-    private synchronized void finishSecond() {
+    synchronized void finishSecond() {
         // Label the line with the second that has just ended.
         String time = TIME_FORMAT.format(Instant.now().minusMillis(INTERVAL_MS / 2));
-        String key = acksThisSecond == 0 ? "mystery.second-silent" : "mystery.second";
-        out.println("   " + messages.text(key, time, acksThisSecond, maxLatencyUsThisSecond / 1e3));
+        out.println("   " + describeSecond(time, backlog.get()));
 
         acksThisSecond = 0;
         maxLatencyUsThisSecond = 0;
@@ -86,6 +93,19 @@ public final class MysteryRates implements AutoCloseable {
                 maxLatenciesMs.remove();
             }
         }
+    }
+
+    private String describeSecond(String time, Backlog waiting) {
+        boolean isBacklogShown = waiting.oldest().compareTo(MIN_SHOWN_BACKLOG_AGE) >= 0;
+        String silentKey = isBacklogShown ? "mystery.second-none" : "mystery.second-silent";
+        String key = acksThisSecond == 0 ? silentKey : "mystery.second";
+        String acknowledged = messages.text(key, time, acksThisSecond, maxLatencyUsThisSecond / 1e3);
+        if (!isBacklogShown) {
+            return acknowledged;
+        }
+
+        long oldestSeconds = waiting.oldest().toSeconds();
+        return acknowledged + "; " + messages.text("mystery.waiting", waiting.messages(), oldestSeconds);
     }
 
     /** Stops the periodic output, and prints the maximum latency of each partition within the summary window. */

@@ -79,6 +79,11 @@ enum Question {
         return List.of();
     }
 
+    /** Returns true if the solution depends on whether records were lost. */
+    boolean dependsOnChecks() {
+        return this == LOST || this == REMEDY;
+    }
+
     /** Returns the message key of the choice that a valid answer selects. */
     String choiceKey(String answer) {
         return choiceKeys().get(Integer.parseInt(answer) - 1);

@@ -73,6 +73,7 @@ function shift(run, by) {
   }
   [...run.faults, ...run.restored, ...run.memberFaults, ...run.deeds].forEach(mark => move(mark, 't'));
   move(run.lostRecords ?? {}, 'x');
+  move(run.pending?.writes ?? {}, 'since');
   run.waits.flatMap(({ phases }) => phases).forEach(phase => move(phase, 'x'));
   run.links.forEach(link => move(link, 'x'));
   run.phases.forEach(step => move(step, 'from', 'to'));

@@ -26,7 +26,7 @@ function showLiveStatus() {
   for (const element of byId('top').querySelectorAll('[data-now]')) {
     const run = data.runs[Number(element.getAttribute('data-now'))];
     const { severity, headline, details } = liveStatus(run);
-    const paragraph = [describeCurrentStep(run), ...details].filter(text => text !== headline).join(' ').trim();
+    const paragraph = details.join(' ').trim();
 
     element.className = 'verdict ' + severity;
     [headline, paragraph].forEach((text, i) => {
@@ -71,7 +71,7 @@ function liveStatus(run) {
     return {
       severity: stalled.length === run.waiting.length ? 'fail' : 'incomplete',
       headline: describeStall(run, stalled),
-      details: [describeStallStart(run, stalled), describeCluster(run)],
+      details: [describeCauseOfStall(run), describeStallStart(run, stalled)],
     };
   }
 
@@ -86,10 +86,14 @@ function liveStatus(run) {
     return { severity: 'incomplete', headline: translate('No active controller.'), details };
   }
 
+  const failure = run.pending?.failures[0];
+  if (failure && !isWriting(run)) {
+    return { severity: 'fail', headline: failure, details: [translate('Other results are still pending.')] };
+  }
+
   if (controllerId == null && !run.acks) {
     const waiting = run.events ? translate('Waiting for a controller.') : translate('Waiting for events.');
-    const details = [waiting, describeReplicas(run)];
-    return { severity: 'none', headline: describeCurrentStep(run) || waiting, details };
+    return { severity: 'none', headline: waiting, details: [describeReplicas(run)] };
   }
 
   if (isStale(run)) {
@@ -106,25 +110,23 @@ function liveStatus(run) {
  */
 function statusOfAvailableCluster(run, controllerId) {
   const isUnderReplicated = run.isr.x.length > 0 && last(run.isr.inSync) < last(run.isr.replicas);
-  const severity = isUnderReplicated || !isResponsive(run, controllerId) ? 'incomplete' : 'pass';
+  const isDegraded = isUnderReplicated || !isResponsive(run, controllerId) || unresponsiveBrokers(run).length > 0;
+  const severity = isDegraded ? 'incomplete' : 'pass';
+  const details = [describeCluster(run)];
   if (isWriting(run)) {
-    return { severity, headline: translate('Writes are acknowledged.'), details: [describeCluster(run)] };
+    const unconfirmed = describeUnconfirmedWrites(run);
+    return unconfirmed
+      ? { severity: isDegraded ? 'incomplete' : 'none', headline: unconfirmed, details }
+      : { severity, headline: translate('Writes are acknowledged.'), details };
   }
 
-  const step = describeCurrentStep(run);
-  if (step) {
-    return { severity, headline: step, details: [describeCluster(run)] };
+  const isLab = run.phases.length > 0;
+  if (isLab && run.acks) {
+    return { severity: 'none', headline: translate('The verdict is pending.'), details };
   }
-  return { severity, headline: describeController(run), details: [describeReplicas(run), describeWrites(run)] };
-}
 
-/**
- * @param {Run} run
- * @returns {string} empty if no step of the lab is running
- */
-function describeCurrentStep({ phases: steps }) {
-  const step = last(steps);
-  return step && step.to == null ? translate('Step {0}: {1}.', steps.length, step.name) : '';
+  const writes = isLab ? '' : describeWrites(run);
+  return { severity, headline: describeController(run), details: [describeReplicas(run), writes] };
 }
 
 /**
@@ -141,9 +143,6 @@ function currentSeconds(run) {
 
 /** @type {(run: Run) => boolean} */
 const isStale = run => !run.cluster && currentSeconds(run) - run.end > STALE_AFTER_SECONDS;
-
-/** @type {(run: Run) => boolean} */
-const isWriting = run => isProducing(run) && run.waiting.length > 0;
 
 /**
  * Returns the entries of run.waiting whose acknowledgement is overdue. If all producers seem stalled although the
@@ -173,7 +172,8 @@ const formatStall = seconds => seconds < 60 ? translate('{0} s', Math.floor(seco
  * @returns {string}
  */
 function describeStall(run, stalled) {
-  const duration = formatStall(Math.floor(currentSeconds(run) - earliestStallStart(stalled)));
+  // No-break spaces keep a narrow screen from separating the number and its unit.
+  const duration = formatStall(Math.floor(currentSeconds(run) - earliestStallStart(stalled))).replace(/ /g, '\u00a0');
   return stalled.length === run.waiting.length
     ? translate('No write acknowledged for {0}.', duration)
     : translate('{0} of {1} producers: no write acknowledged for {2}.', stalled.length, run.waiting.length, duration);
@@ -186,31 +186,25 @@ function describeStall(run, stalled) {
  */
 function describeStallStart(run, stalled) {
   const time = timeOfDay(run, earliestStallStart(stalled));
-  return run.acks
-    ? translate('The last one was at {0} UTC.', time)
-    : translate('The producer began at {0} UTC.', time);
+  return awaitsFirstAck(run)
+    ? translate('The producer began at {0} UTC.', time)
+    : translate('The last acknowledgement was at {0} UTC.', time);
 }
 
 /**
+ * Names a missing majority of controllers as the cause. In any other case, it only describes the cluster.
  * @param {Run} run
  * @returns {string}
  */
-function describeWrites(run) {
-  if (isWriting(run)) {
-    return translate('Writes are still acknowledged.');
+function describeCauseOfStall(run) {
+  const { cluster } = run;
+  if (!cluster?.lost || 2 * cluster.answering > cluster.voters) {
+    return describeCluster(run);
   }
-  if (run.producer || run.acks) {
-    return translate('No producer is writing now.');
-  }
-
-  const unknown = translate('Whether writes are acknowledged is not known: no producer\u2019s events are here.');
-  const joinedRunningCluster = run.cluster && !run.phases.length && !frozenSince(run);
-  if (!joinedRunningCluster) {
-    return unknown;
-  }
-
-  const startTime = timeOfDay(run, 0);
-  return unknown + ' ' + translate('What was before {0} UTC, when this dashboard started, is not known.', startTime);
+  return cluster.answering
+    ? translate('Only {0} of {1} controllers {0|responds|respond}, so there is no quorum.',
+      cluster.answering, cluster.voters)
+    : translate('No controller responds, so there is no quorum.');
 }
 
 /**
@@ -260,9 +254,23 @@ function describeController(run) {
  * @param {Run} run
  * @returns {string} empty if the run has no ISR events
  */
-function describeReplicas({ isr }) {
-  return isr.x.length ? translate('{0} of {1} replicas in sync.', last(isr.inSync), last(isr.replicas)) : '';
+function describeReplicas(run) {
+  if (!run.isr.x.length) {
+    return '';
+  }
+
+  const [inSync, replicas] = [last(run.isr.inSync), last(run.isr.replicas)];
+  const brokers = unresponsiveBrokers(run);
+  if (inSync === replicas && brokers.length) {
+    return translate('The metadata still lists all {0} replicas as in sync, although {1|node|nodes} {2} '
+      + '{1|does|do} not respond.', replicas, brokers.length, brokers.join(', '));
+  }
+  return translate('{0} of {1} replicas in sync.', inSync, replicas);
 }
+
+/** @type {(run: Run) => number[]} */
+const unresponsiveBrokers = run =>
+  nodesOf(run).filter(id => !run.controllersOnly.includes(id) && !isResponsive(run, id));
 
 /**
  * Describes when the metadata stopped changing because the quorum was lost. The live cluster state takes precedence

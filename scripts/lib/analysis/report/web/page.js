@@ -33,7 +33,11 @@ function fillWords() {
   const nameOf = run => several ? ': ' + run.name : '';
   showLiveStatus();
   fill('now', data.runs.flatMap(clusterTable));
-  fill('figures', several ? [differences(data.runs)] : [figureList(data.runs[0])]);
+  const isPending = data.runs.some(run => run.pending);
+  fill('figures', [
+    isPending ? paragraph(translate('These figures are not final yet.')) : null,
+    several ? differences(data.runs) : figureList(data.runs[0]),
+  ]);
   fill('faults', data.runs.filter(hasFaults).flatMap(run =>
     [el('h2', {}, translate('What each fault cost') + nameOf(run)), faultTable(run)]));
   fill('tables', data.runs.flatMap(run => [several ? el('h2', {}, run.name) : null, latencyTable(run)]));

@@ -195,9 +195,11 @@ const isrPanel = {
 
   rest(run) {
     const all = max(run.isr.replicas);
-    return lowest(run) === all && last(run.isr.inSync) === all
+    const latest = last(run.isr.inSync);
+    const latestInWords = run.pending ? translate('{0} now', latest) : translate('{0} in the end', latest);
+    return lowest(run) === all && latest === all
       ? [translate('always {0} of {1}', all, all)]
-      : [translate('at least {0} of {1}', lowest(run), all), translate('{0} in the end', last(run.isr.inSync))];
+      : [translate('at least {0} of {1}', lowest(run), all), latestInWords];
   },
 
   key: run => [

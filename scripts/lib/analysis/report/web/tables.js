@@ -110,10 +110,14 @@ const CONTROLLER_NOTES = {
   'note.no-quorum': translate('no quorum'),
   'note.no-election': translate('the same'),
 };
+const PENDING_CONTROLLER_NOTES = {
+  ...CONTROLLER_NOTES,
+  'note.not-elected': translate('not seen yet'),
+  'note.no-election': translate('the same so far'),
+};
 const IN_SYNC_NOTES = {
   'note.nobody-watched': translate('not watched'),
   'note.not-restored': translate('not yet'),
-  'note.not-in-sync': translate('not seen'),
 };
 
 /** @param {FaultCost} outage @param {Record<string, string>} words @param {string} otherwise */
@@ -121,12 +125,18 @@ const noted = (outage, words, otherwise) =>
   outage.notes.map(note => words[note]).find(word => word) ?? otherwise;
 
 /** @param {Run} run @param {FaultCost} outage */
-const electionCell = (run, outage) => momentCell(run, outage, 'elected', noted(outage, CONTROLLER_NOTES, NO_VALUE));
+function electionCell(run, outage) {
+  const notes = run.pending && outage.restored == null ? PENDING_CONTROLLER_NOTES : CONTROLLER_NOTES;
+  return momentCell(run, outage, 'elected', noted(outage, notes, NO_VALUE));
+}
 
 /** @param {Run} run @param {FaultCost} outage */
-const inSyncCell = (run, outage) =>
-  momentCell(run, outage, 'inSync',
-    noted(outage, IN_SYNC_NOTES, outage.hasReplicas ? translate('not seen') : translate('has no replicas')));
+function inSyncCell(run, outage) {
+  const notSeen = run.pending ? translate('not seen yet') : translate('not seen');
+  const notes = { ...IN_SYNC_NOTES, 'note.not-in-sync': notSeen };
+  return momentCell(run, outage, 'inSync',
+    noted(outage, notes, outage.hasReplicas ? notSeen : translate('has no replicas')));
+}
 
 /** @param {Run} run @param {FaultCost} outage */
 const firstAckCell = (run, outage) => momentCell(run, outage, 'firstAck', withoutAck(run, outage));
@@ -140,6 +150,9 @@ function withoutAck(run, outage) {
   }
   if (outage.isOpen || outage.gap && !outage.gap.ended) {
     return translate('none yet');
+  }
+  if (run.pending?.faults.includes(run.outages.indexOf(outage) + 1)) {
+    return translate('not known yet');
   }
   if (outage.notes.includes('note.only-back')) {
     return translate('no gap before it was back');
@@ -338,6 +351,9 @@ function lagInWords(node) {
 
 // ---- Several runs ----
 
+/** @type {(run: Run) => boolean} */
+const isUnfinished = run => run.brokeOff || run.pending != null;
+
 /** Each figure, and how it differs from the first run's. @param {Run[]} runs */
 function differences(runs) {
   const figuresOf = runs.map(run => [...figures(run), ...faultFigures(run)]);
@@ -346,7 +362,7 @@ function differences(runs) {
     const values = figuresOf.map(list => list.find(figure => figure.label === label));
     return el('tr', {}, el('th', { scope: 'row' }, label), values.map((figure, i) =>
       el('td', { class: 'n' },
-        i ? difference(figure, values[0], runs[0].brokeOff || runs[i].brokeOff) : null,
+        i ? difference(figure, values[0], isUnfinished(runs[0]) || isUnfinished(runs[i])) : null,
         figure ? figure.form(figure.value) : NO_VALUE)));
   });
   const names = runs.map(run => run.brokeOff ? translate('{0} (broke off)', run.name) : run.name);

@@ -23,6 +23,8 @@ interface Run {
   firstDamage: string;
   /** Whether it did not come to its end. */
   brokeOff: boolean;
+  /** The state of a run in progress, or null if the run has ended. */
+  pending: Pending | null;
   /** By how many seconds its times were moved. */
   shifted: number;
   /** How often each type of event came that the page does not know. */
@@ -100,6 +102,15 @@ interface Run {
 
   rows?: Row<LedPartition>[];
   ownedRows?: Row<OwnedPartition>[];
+}
+
+interface Pending {
+  /** The numbers of the faults whose effect on clients isn't fully known yet. They start at 1. */
+  faults: number[];
+  /** A sentence for each failure that the checks have found so far. */
+  failures: string[];
+  /** While a disruption lasts, this counts the partitions that have acknowledged a record sent after its start. */
+  writes?: { since: number, confirmed: number, total: number };
 }
 
 /** How many acknowledged records are lost, and when: all of them between these times, or of the first ones. */

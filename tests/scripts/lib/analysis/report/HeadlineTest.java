@@ -12,6 +12,7 @@ import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import support.Browser;
 import support.PlantedEvents;
+import support.PlantedRun;
 import support.TestCluster;
 
 /** Tests in a browser that a live page says on top only what it can know, and is green only while that is good. */
@@ -157,8 +158,8 @@ class HeadlineTest {
         event(began, "phase", "phase", "Load test", "state", "start");
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
-            assertEquals("Step 1: Load test.", browser.text("h1"));
-            assertEquals("Waiting for a controller.", browser.text(".verdict p"));
+            assertEquals("Step 1: Load test", browser.text(".step"));
+            assertEquals("Waiting for a controller.", browser.text("h1"));
             assertEquals("", browser.text("#timeline"), "no excuse for what may come");
             event(began, "ack", "topic", "t", "partition", 0, "seq", 1, "latencyUs", 5000, "producer", "p1");
             String scale = "return views[0].plots.find(p => p.kind === 'rate')?.u.scales.y.max ?? 0";
@@ -193,11 +194,60 @@ class HeadlineTest {
             browser.open(page.address());
             String first = browser.text("h1");
             TestCluster.await("another second", () -> !browser.text("h1").equals(first));
-            assertTrue(browser.text("h1").matches("No write acknowledged for \\d+ s\\."), browser.text("h1"));
+            assertTrue(verdict().matches(".*\\| No write acknowledged for \\d+\u00a0s\\. \\|.*"), verdict());
             event(Instant.now(), "verdict", "verdict", "pass", "topic", "t", "acknowledged", 151, "lost", 0);
         }
         TestCluster.await("its end", () -> browser.text("#state").startsWith("The run has ended."));
         assertEquals("Nothing was lost. All 151 acknowledged records are in the log.", browser.text("h1"));
+    }
+
+    /** The events lie in the future, so that the page's clock stands at the last one however slow the test is. */
+    @Test
+    void writesCountOnlyIfTheyWereSentAfterTheFault() throws Exception {
+        PlantedRun planted = new PlantedRun(Instant.now().plusSeconds(3600), "en").boot("fast", "all", 0);
+        planted.events.forEach(run);
+        assertShows(shown(), "verdict none | Waiting for the first acknowledgement.");
+
+        planted.events.clear();
+        planted.writes(10).fault(19, 2, "kill").ack(0, 18.99, 19.1).with("producer", "p1");
+        planted.events.forEach(run);
+        assertShows(
+                shown(),
+                "verdict incomplete | It is not known yet whether new writes are acknowledged.",
+                "The metadata still lists all 18 replicas as in sync, although node 2 does not respond.");
+        assertShows("" + browser.js("return document.querySelector('.faults').textContent"), "not known yet");
+
+        planted.events.clear();
+        planted.ack(0, 19.2, 19.21).with("producer", "p1").events.forEach(run);
+        assertShows(shown(), "verdict incomplete | 1 of 6 partitions has acknowledged a write since ");
+
+        planted.events.clear();
+        planted.fault(19.3, 1, "kill").controller(19.4, -1, -1).events.forEach(run);
+        run.cluster(cluster(planted.ts(19.4), planted.ts(19.4)));
+        assertShows(shown(), "verdict fail | Quorum lost", "It is not known yet whether new writes are acknowledged.");
+
+        planted.events.clear();
+        planted.controller(24.3, -1, -1).events.forEach(run);
+        assertShows(
+                shown(),
+                "| No write acknowledged for 5\u00a0s. | Only 1 of 3 controllers responds, so there is no quorum.");
+    }
+
+    @Test
+    void theRunIsLiveWhileItsChecksRun() throws Exception {
+        PlantedRun planted = new PlantedRun(Instant.now().plusSeconds(3600), "en").boot("fast", "all", 0);
+        planted.writes(10).producer(20, "end", "p1").delivery("pass", 100, 0).phase(30, "Check the load", "start");
+        planted.events.forEach(run);
+        try (LivePage page = new LivePage(List.of(run), 0)) {
+            browser.open(page.address());
+            assertShows(verdict(), "verdict none | The verdict is pending.");
+            TestCluster.await("the connection", () -> browser.text("#state").equals("Live"));
+
+            planted.events.clear();
+            planted.load("fail", 1000, 7).events.forEach(run);
+            TestCluster.await(
+                    "the loss", () -> verdict().startsWith("verdict fail | 7 acknowledged records are lost."));
+        }
     }
 
     @Test

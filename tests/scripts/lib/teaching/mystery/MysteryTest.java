@@ -121,7 +121,8 @@ class MysteryTest {
             throws Exception {
         MysteryAnswers answers = new MysteryAnswers(ENGLISH);
         InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-        answers.ask(in, new PrintWriter(Writer.nullWriter()), List.of(1, 2, 3));
+        PrintWriter out = new PrintWriter(Writer.nullWriter());
+        answers.ask(new MysteryConsole(in, out, out), List.of(1, 2, 3));
         return answers.grade(facts, lostRecords);
     }
 

@@ -1,0 +1,50 @@
+package scripts.lib.analysis.report;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.core.events.Event;
+
+/** Tells whether more evidence about a run is expected. While it is, the dashboard shows missing results as pending. */
+enum RunProgress {
+    RUNNING,
+    ENDED;
+
+    /** The lab starts its next step at once, so it has ended if no step follows within this time. */
+    private static final Duration MAX_PAUSE_BETWEEN_STEPS = Duration.ofMinutes(1);
+
+    /** Determines the progress of a run whose files may still grow. */
+    static RunProgress ofFollowedRun(RunModel run, Optional<VerdictFile> verdictFile) {
+        if (verdictFile.isPresent()) {
+            return ENDED;
+        }
+
+        boolean hasEnded = run.isChecked() && (run.steps.isEmpty() ? isFullyChecked(run) : hasFinishedSteps(run));
+        return hasEnded ? ENDED : RUNNING;
+    }
+
+    /** A page that follows only an event file never sees verdict.json. The replica check is the lab's last check. */
+    private static boolean hasFinishedSteps(RunModel run) {
+        Long lastStepEndUs = run.steps.get(run.steps.size() - 1).to();
+        if (lastStepEndUs == null) {
+            return false;
+        }
+
+        Instant nextStepDeadline = Event.instant(lastStepEndUs).plus(MAX_PAUSE_BETWEEN_STEPS);
+        return !run.verdicts.of(Verdicts.Check.REPLICAS).isEmpty()
+                || Instant.now().isAfter(nextStepDeadline);
+    }
+
+    /** A run of standalone scripts has ended if all its clients are checked, and no write or fault came later. */
+    private static boolean isFullyChecked(RunModel run) {
+        long lastCheckUs = run.verdicts.of(Verdicts.Check.values()).stream()
+                .mapToLong(Event::time)
+                .max()
+                .orElse(0);
+        boolean hasContinued = Stream.concat(
+                        run.acks.last().stream(), run.faults.stream().map(RunModel.Mark::time))
+                .anyMatch(timeUs -> timeUs > lastCheckUs);
+        return !hasContinued && !run.lacksDeliveryCheck() && !run.lacksProcessingCheck();
+    }
+}

@@ -1,0 +1,53 @@
+// Describes whether a run in progress can still write. An acknowledgement counts as evidence only if its record was
+// sent after the latest fault, so the answer is pending for a moment after each fault.
+
+/** @type {(run: Run) => boolean} */
+const isWriting = run => isProducing(run) && run.waiting.length > 0;
+
+/** @type {(run: Run) => boolean} */
+const awaitsFirstAck = ({ lastAck, producer }) => lastAck == null || (producer != null && lastAck < producer[0]);
+
+/**
+ * Explains why it isn't certain that all writes of a running producer are acknowledged.
+ * @param {Run} run
+ * @returns {string} empty if every partition has acknowledged a write since the latest fault
+ */
+function describeUnconfirmedWrites(run) {
+  if (awaitsFirstAck(run)) {
+    return translate('Waiting for the first acknowledgement.');
+  }
+
+  const writes = run.pending?.writes;
+  if (!writes || writes.confirmed === writes.total) {
+    return '';
+  }
+  if (writes.confirmed === 0) {
+    return translate('It is not known yet whether new writes are acknowledged.');
+  }
+  return translate('{0} of {1} partitions {0|has|have} acknowledged a write since {2} UTC.',
+    writes.confirmed, writes.total, timeOfDay(run, writes.since));
+}
+
+/**
+ * Describes the writes below a headline about the cluster. It gives a time, because writes may stop at any moment.
+ * @param {Run} run
+ * @returns {string}
+ */
+function describeWrites(run) {
+  if (isWriting(run)) {
+    return describeUnconfirmedWrites(run)
+      || translate('The last acknowledgement was at {0} UTC.', timeOfDay(run, run.lastAck ?? 0));
+  }
+  if (run.producer || run.acks) {
+    return translate('No producer is writing now.');
+  }
+
+  const unknown = translate('Whether writes are acknowledged is not known: no producer\u2019s events are here.');
+  const joinedRunningCluster = run.cluster && !run.phases.length && !frozenSince(run);
+  if (!joinedRunningCluster) {
+    return unknown;
+  }
+
+  const startTime = timeOfDay(run, 0);
+  return unknown + ' ' + translate('What was before {0} UTC, when this dashboard started, is not known.', startTime);
+}

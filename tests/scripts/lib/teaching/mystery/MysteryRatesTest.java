@@ -1,0 +1,39 @@
+package scripts.lib.teaching.mystery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.ResilientProducer.Backlog;
+import scripts.lib.core.cli.Messages;
+
+/** Tests the line that a mystery prints for each second. */
+class MysteryRatesTest {
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "12 | 160 | 21400 | 12 acknowledged, the slowest after 72 ms; 160 still waiting, the oldest for 21 s",
+                "0  | 40  | 2000  | 0 acknowledged; 40 still waiting, the oldest for 2 s",
+                "12 | 1   | 3     | 12 acknowledged, the slowest after 72 ms",
+                "0  | 0   | 0     | -"
+            })
+    void countsWritesThatAreStillWaiting(int acknowledged, int waiting, long oldestMs, String expected) {
+        StringWriter out = new StringWriter();
+        Backlog backlog = new Backlog(waiting, Duration.ofMillis(oldestMs));
+        Messages messages = Messages.of("en", "mystery-messages");
+
+        try (MysteryRates rates = new MysteryRates(new PrintWriter(out, true), messages, () -> backlog)) {
+            for (int i = 0; i < acknowledged; i++) {
+                rates.accept(Map.of("type", "ack", "partition", 0, "latencyUs", 72_000));
+            }
+            rates.finishSecond();
+        }
+
+        assertEquals(expected, out.toString().strip().substring("hh:mm:ss ".length()));
+    }
+}

@@ -140,6 +140,7 @@ public class Lab implements Callable<Integer> {
     private LabProducer producer;
     private LabConsumers consumers;
     private LabDashboard live;
+    private LabMystery mystery;
     private KillNode.RuntimeKind runtime;
     private RunLock clusterLock;
     private Interrupts interrupts;
@@ -187,6 +188,9 @@ public class Lab implements Callable<Integer> {
     /** Ends an experiment that did not come to its end, and throws why, unless it was Ctrl-C. */
     private int fail(Exception e) throws Exception {
         verdict.hasBrokenOff = true;
+        if (mystery != null) {
+            mystery.keepAnswers(verdict);
+        }
         Exception cause = alarm.reason().isPresent() ? alarm.reason().get() : e;
         Cli.Exit exit = common.exit(cause);
         boolean isInterrupted = Thread.interrupted() && cause == e || exit.code == INTERRUPTED;
@@ -302,10 +306,10 @@ public class Lab implements Callable<Integer> {
                 new ScenarioRun.Parts(cluster, journal, watch, clients, faults, choice.waitDuration());
         LabSurvivor survivor = new LabSurvivor(cluster, journal, faults);
         ScenarioRun run = new ScenarioRun(scenario, parts, PROBED);
-        LabMystery mystery = riddle == null ? null : new LabMystery(riddle.fault(), journal, common);
+        mystery = riddle == null ? null : new LabMystery(riddle.fault(), journal, common);
         LabChecks checks = new LabChecks(cluster, faults, journal, folder, verdict, word, processed);
 
-        runScenario(run, mystery);
+        runScenario(run);
         if (stepFailure != null) {
             recoverAndCheck(run, checks, survivor);
             return;
@@ -317,14 +321,14 @@ public class Lab implements Callable<Integer> {
         }
     }
 
-    /** Runs the scenario until it ends or a step fails. The mystery is null for an ordinary scenario. */
-    private void runScenario(ScenarioRun run, LabMystery mystery) throws Exception {
+    /** Runs the scenario until it ends or a step fails. */
+    private void runScenario(ScenarioRun run) throws Exception {
         journal.machine.restartEvaluating();
         try {
             if (mystery == null) {
                 run.run();
             } else {
-                play(mystery, run);
+                play(run);
             }
         } catch (Exception e) {
             rethrowIfCancelled(e);
@@ -362,8 +366,9 @@ public class Lab implements Callable<Integer> {
     }
 
     /** What is drawn below the lines would give the mystery away. */
-    private void play(LabMystery mystery, ScenarioRun run) throws Exception {
+    private void play(ScenarioRun run) throws Exception {
         screen.close();
+        mystery.showBacklog(producer::backlog);
         mystery.play(run, cluster, answers);
     }
 
@@ -379,6 +384,9 @@ public class Lab implements Callable<Integer> {
         scenario = scenario(journal.words, roles);
         scenario.requireNodes(roles);
         scenario.requireRacks(faults);
+        if (live != null) {
+            live.plan(scenario, choice.storedOptions);
+        }
         SetupReporter.report(journal, scenario, cluster, choice.rate);
         watch.start(faults::broken, this::nodeEnded, background);
         WatchIsr.Snapshot s = watch.await("controller", x -> x.controller() >= 0);

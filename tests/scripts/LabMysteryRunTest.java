@@ -69,6 +69,8 @@ class LabMysteryRunTest {
         assertEquals(
                 5, output.lines().filter(line -> line.startsWith("   Right: ")).count(), output);
         assertTrue(output.contains("Right: What happened? " + solution), output);
+        assertTrue(output.contains("Right answers so far: 3 of 3."), output);
+        assertTrue(solution.contains("network") || output.contains(" still waiting, the oldest for "), output);
         assertEquals(expectedExitCode, exitCode, output);
 
         String outputBeforeQuestions = output.substring(0, output.indexOf("What happened?"));

@@ -127,7 +127,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
 
     private static String describeAbort(RunModel run, int stepIndex, ReportTranslator translator) {
         return run.isChecked()
-                ? translator.translate("The run broke off in step {0}: not everything was checked.", stepIndex + 1)
+                ? translator.translate("Step {0} did not finish, so the run is incomplete.", stepIndex + 1)
                 : translator.translate("The run broke off in step {0}: nothing was checked.", stepIndex + 1);
     }
 

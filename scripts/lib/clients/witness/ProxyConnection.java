@@ -76,9 +76,6 @@ final class ProxyConnection {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Client client = new Client("", "");
 
-    /** Set when a response matches no request. From then on, frames are forwarded without being parsed. */
-    private volatile boolean isPassThrough;
-
     /**
      * Set after a version 0 SaslHandshake. Both sides then exchange raw SASL tokens without headers. The number of
      * tokens depends on the mechanism, so the flag stays set until the next regular response.
@@ -196,7 +193,7 @@ final class ProxyConnection {
     }
 
     private void onRequest(ByteBuffer frame) throws IOException {
-        boolean shouldParse = !isPassThrough && (!expectsSaslTokens || looksLikeRequest(frame));
+        boolean shouldParse = !expectsSaslTokens || looksLikeRequest(frame);
         RequestAction action;
         if (shouldParse) {
             pendingPermits.acquireUninterruptibly();
@@ -307,13 +304,15 @@ final class ProxyConnection {
             return;
         }
 
-        PendingRequest request = isPassThrough ? null : pollPending();
+        PendingRequest request = pollPending();
         if (!isResponseTo(request, frame)) {
             if (request != null) {
                 request.abandon();
             }
-            switchToPassThrough();
             sendToClient(frame);
+
+            // Any further traffic on this connection would be missing from the ledger.
+            throw new EOFException("a response matches no request");
         } else if (request.action().endsConnection()) {
             withholdResponse(request);
         } else {
@@ -338,17 +337,6 @@ final class ProxyConnection {
         return request != null
                 && frame.remaining() >= MIN_RESPONSE_FRAME_BYTES
                 && frame.getInt(RESPONSE_CORRELATION_ID_POSITION) == request.correlationId();
-    }
-
-    private void switchToPassThrough() {
-        if (!isPassThrough) {
-            // Responses no longer release permits, so unblock the request thread now.
-            pendingPermits.release(MAX_PENDING_REQUESTS);
-        }
-        isPassThrough = true;
-
-        // The remaining requests can no longer be matched with their responses.
-        abandonPendingRequests();
     }
 
     /** A {@code drop} fault closes the connection immediately. A {@code swallow} fault leaves it open but stalled. */

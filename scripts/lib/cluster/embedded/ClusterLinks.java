@@ -6,11 +6,11 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRules;
@@ -139,13 +139,8 @@ public final class ClusterLinks {
         OwnFiles.replace(rulesFile, after.text());
         awaitApplied(after.text(), common);
 
-        SortedSet<Link> links = new TreeSet<>(before.faultedLinks());
-        links.addAll(after.faultedLinks());
-        for (Link link : links) {
-            LinkEvent event = LinkEvents.of(after, link);
-            if (!event.equals(LinkEvents.of(before, link))) {
-                common.emit(event);
-            }
+        for (LinkEvent event : LinkEvents.ofChange(before, after, Instant.now().truncatedTo(ChronoUnit.MICROS))) {
+            common.emit(event);
         }
     }
 

@@ -1,5 +1,10 @@
 package scripts.lib.cluster.embedded;
 
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.network.LinkRules;
 import scripts.lib.core.events.LinkEvent;
@@ -7,6 +12,24 @@ import scripts.lib.core.events.LinkEvent;
 /** Describes links as events. {@link LinkRules} can't do that itself, because the forwarder may use only the JDK. */
 public final class LinkEvents {
     private LinkEvents() {}
+
+    /**
+     * Returns an event for each link that an action changed. The events share one time, so that the analysis sees one
+     * fault even if a busy machine writes them far apart.
+     */
+    public static List<LinkEvent> ofChange(LinkRules before, LinkRules after, Instant at) {
+        SortedSet<Link> links = new TreeSet<>(before.faultedLinks());
+        links.addAll(after.faultedLinks());
+
+        List<LinkEvent> events = new ArrayList<>();
+        for (Link link : links) {
+            LinkEvent state = of(after, link);
+            if (!state.equals(of(before, link))) {
+                events.add(new LinkEvent(state.from(), state.to(), state.state(), state.delayMs(), at));
+            }
+        }
+        return events;
+    }
 
     /** Returns the state of one link. Disconnected and isolated nodes are reported by {@code fault} events instead. */
     public static LinkEvent of(LinkRules rules, Link link) {

@@ -138,6 +138,11 @@ public final class LabProducer {
         return client.report();
     }
 
+    /** Returns the writes that are waiting for an acknowledgement. */
+    public ResilientProducer.Backlog backlog() {
+        return client.backlog();
+    }
+
     public void abort() throws Exception {
         if (client != null) client.abort();
     }

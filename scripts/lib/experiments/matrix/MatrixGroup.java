@@ -15,6 +15,7 @@ import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.GroupProtocol;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.KafkaSettings;
 import scripts.lib.experiments.workload.BuiltInGroup;
 
 /** The consumer group of one run: a process for each partition, one of which a fault may kill or pause. */
@@ -95,7 +96,7 @@ final class MatrixGroup implements AutoCloseable {
         Config settings =
                 load.admin.describeConfigs(List.of(broker)).all().get().get(broker);
         long minimum = Long.parseLong(
-                settings.get("group.consumer.min.session.timeout.ms").value());
+                KafkaSettings.require(settings, "group.consumer.min.session.timeout.ms"));
         if (minimum > SESSION_MS) {
             cluster.say(
                     "   the brokers allow no session timeout of %d s: %d s applies", SESSION_MS / 1000, minimum / 1000);

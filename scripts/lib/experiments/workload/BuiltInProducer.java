@@ -178,6 +178,11 @@ public final class BuiltInProducer implements ProducingClient {
     }
 
     @Override
+    public ResilientProducer.Backlog backlog() {
+        return producer.backlog();
+    }
+
+    @Override
     public int partitions() {
         return producer.partitions();
     }

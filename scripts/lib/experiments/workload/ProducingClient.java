@@ -31,6 +31,11 @@ public interface ProducingClient {
     /** Returns the longest time so far in which it could write and nothing was acknowledged. */
     Duration longestGap();
 
+    /** Returns the writes that are waiting for an acknowledgement. The backlog of a user's program isn't visible. */
+    default ResilientProducer.Backlog backlog() {
+        return ResilientProducer.Backlog.NONE;
+    }
+
     /** Returns how many partitions it writes to. */
     int partitions();
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.config.ConfigResource;
 import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.core.cli.KafkaSettings;
 
 /**
  * What Kafka promises to flush of a topic. By default that is nothing: it acknowledges before it flushes, and leaves
@@ -30,8 +31,8 @@ record FlushPolicy(long messages, long ms) {
                 .toList();
         Map<String, FlushPolicy> policies = new TreeMap<>();
         admin.describeConfigs(topics).all().get().forEach((topic, config) -> {
-            long messages = Long.parseLong(config.get("flush.messages").value());
-            long ms = Long.parseLong(config.get("flush.ms").value());
+            long messages = Long.parseLong(KafkaSettings.require(config, "flush.messages"));
+            long ms = Long.parseLong(KafkaSettings.require(config, "flush.ms"));
             policies.put(topic.name(), new FlushPolicy(messages, ms));
         });
         return policies;

@@ -1,7 +1,9 @@
 package scripts.lib.clients.witness;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.EOFException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
@@ -18,6 +20,8 @@ class ProxyConnectionTest {
             wire.broker.sendsWrongCorrelationId = true;
             client.sendRequest(ApiKeys.PRODUCE, WireClient.produceRequest(-1, new SimpleRecord(new byte[1])));
             client.readResponse();
+
+            assertThrows(EOFException.class, client::readResponse, "the proxy must close the connection");
         }
 
         assertTrue(wire.ledgerText.contains("\"outcome\":\"indeterminate\""), wire.ledgerText);

@@ -28,7 +28,7 @@ import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.LoadLedger;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.checks.delivery.TopicFilter;
-import scripts.lib.checks.reported.ProgramOutput;
+import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
@@ -121,7 +121,7 @@ public class CheckDelivery implements Callable<Integer> {
         if (where.isEmpty())
             throw new Cli.Exit(Cli.USAGE, "--stored needs --topic: where the records are that the log speaks of.");
         ReportedRecords said = new ReportedRecords("--stored", word.stored);
-        for (File log : files()) ProgramOutput.readLog(log, said);
+        LogFiles.readAll(files(), said);
         ReportedVerdict verdict = junit.run(
                         "check-delivery",
                         () -> List.of(ReportedStoredCheck.run(common, said, word.recordId(), where, Map.of())))

@@ -287,12 +287,15 @@ public class Witness implements Callable<Integer> {
     private int stopProgram(Process program) throws InterruptedException {
         // A shell doesn't forward the signal to its children.
         program.descendants().forEach(ProcessHandle::destroy);
-        program.destroy();
+
+        // Process.destroy() would close the program's output, and discard the lines that it prints while it stops.
+        program.toHandle().destroy();
 
         if (program.waitFor(common.timeout.toMillis(), TimeUnit.MILLISECONDS)) {
             return Cli.INTERRUPTED;
         }
-        return program.destroyForcibly().waitFor();
+        program.toHandle().destroyForcibly();
+        return program.waitFor();
     }
 
     private static void copyOutputToStderr(Process program) {

@@ -114,6 +114,16 @@ class ReportedRecordsClusterTest {
     }
 
     @Test
+    void isIncompleteIfProgramCommitsNothing() throws Exception {
+        String producer = CORRECT_PRODUCER.replace("'said'", "'said-other'").replace("range(80)", "range(1)");
+        TestCluster.createTopic("said-other", "--partitions", "1");
+
+        Map<String, Object> verdict = runThroughWitness(Cli.INCOMPLETE, "--processed", "done (\\S+)", producer);
+
+        assertTrue(verdict.get("incomplete").toString().contains("no group committed"), verdict.toString());
+    }
+
+    @Test
     void checksLogFileAfterTheRun() throws Exception {
         Path log = Files.writeString(directory.resolve("app.log"), "order a1 stored\norder nowhere stored\n");
         String[] args = {"" + log, "--topic", TOPIC, "--stored", "order (\\S+) stored", "--timeout", "3s"};

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import scripts.lib.core.cli.TextFile;
 
 /** Follows a running program's stdout and stderr, or its log file, and collects the records that it reports. */
 public final class OutputFollower {
@@ -17,11 +18,17 @@ public final class OutputFollower {
 
     private static final long PROCESS_COUNT_INTERVAL_NANOS = 200_000_000;
 
+    private interface ReadAction {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private record Reader(ProgramOutput output, Thread thread) {}
+
     private final List<ReportedRecords> collectors;
-    private final List<ProgramOutput> outputs = new ArrayList<>();
-    private final List<Thread> readers = new ArrayList<>();
+    private final List<Reader> readers = new ArrayList<>();
     private volatile boolean hasProgramExited;
     private volatile boolean hasSeveralWriters;
+    private volatile boolean wasLogTruncated;
 
     public OutputFollower(List<ReportedRecords> collectors) {
         this.collectors = collectors;
@@ -29,31 +36,73 @@ public final class OutputFollower {
 
     /** Follows the program's stdout and stderr, and copies them to the given streams. */
     void followOutput(Process program, OutputStream out, OutputStream err) {
-        startReader(new ProcessStream(program, program.getInputStream()), out);
-        startReader(new ProcessStream(program, program.getErrorStream()), err);
+        followStream("the program's stdout", new ProcessStream(program, program.getInputStream()), out);
+        followStream("the program's stderr", new ProcessStream(program, program.getErrorStream()), err);
+    }
+
+    void followStream(String name, InputStream in, OutputStream copy) {
+        ProgramOutput output = new ProgramOutput(name, collectors, ProgramOutput.Source.LIVE);
+        startReader(output, () -> {
+            try (in) {
+                output.read(in, copy);
+            }
+        });
     }
 
     /** Follows the lines that are appended to the log file from now on. The file doesn't have to exist yet. */
     public void followLog(Path log) throws IOException {
-        long startPosition = Files.exists(log) ? Files.size(log) : 0;
-        startReader(new GrowingFileStream(log, startPosition), OutputStream.nullOutputStream());
+        ProgramOutput output = new ProgramOutput(log.toString(), collectors, ProgramOutput.Source.LIVE);
+        if (Files.exists(log) && !Files.isRegularFile(log)) {
+            startReader(output, () -> readPipe(log, output));
+            return;
+        }
+
+        RotatingLog rotatingLog = new RotatingLog(log, output);
+        startReader(output, () -> readUntilExit(rotatingLog));
     }
 
-    private void startReader(InputStream in, OutputStream copy) {
-        ProgramOutput output = new ProgramOutput(collectors, ProgramOutput.Source.LIVE);
+    private void readUntilExit(RotatingLog log) throws IOException, InterruptedException {
+        try (log) {
+            while (!hasProgramExited) {
+                log.poll();
+
+                // Java has no portable way to wait for a file to grow.
+                Thread.sleep(POLL_INTERVAL_MS);
+            }
+
+            log.finish();
+            wasLogTruncated = log.wasTruncated();
+        }
+    }
+
+    /** A named pipe ends whenever its last writer closes it, but the program may open it again. */
+    private void readPipe(Path pipe, ProgramOutput output) throws IOException, InterruptedException {
+        try (InputStream in = Files.newInputStream(pipe)) {
+            while (!hasProgramExited) {
+                output.read(in, OutputStream.nullOutputStream());
+                Thread.sleep(POLL_INTERVAL_MS);
+            }
+            output.read(in, OutputStream.nullOutputStream());
+        }
+    }
+
+    private void startReader(ProgramOutput output, ReadAction action) {
         Runnable readToEnd = () -> {
-            try (in) {
-                output.read(in, copy);
-            } catch (IOException ignored) {
-                // The stream closes when the program exits.
+            try {
+                action.run();
+            } catch (IOException e) {
+                output.markStopped(TextFile.describeError(e));
+            } catch (InterruptedException e) {
+                output.markStopped("interrupted");
             }
         };
 
-        Thread reader = new Thread(readToEnd, "program-output");
-        reader.setDaemon(true);
-        reader.start();
-        outputs.add(output);
-        readers.add(reader);
+        // A regular expression can overflow the stack on a long line.
+        Thread thread = new Thread(readToEnd, "program-output");
+        thread.setUncaughtExceptionHandler((ignored, error) -> output.markStopped(error.toString()));
+        thread.setDaemon(true);
+        thread.start();
+        readers.add(new Reader(output, thread));
     }
 
     /**
@@ -63,9 +112,13 @@ public final class OutputFollower {
      */
     public void finish(long timeoutMs) throws InterruptedException {
         hasProgramExited = true;
-        for (Thread reader : readers) {
-            reader.join(timeoutMs);
+        for (Reader reader : readers) {
+            reader.thread.join(timeoutMs);
+            if (reader.thread.isAlive()) {
+                reader.output.markStopped("it was still open after the program had exited");
+            }
         }
+        collectors.forEach(ReportedRecords::stopCollecting);
     }
 
     /** Records that several processes write to the output. Any one of them may have buffered lines and lost them. */
@@ -78,7 +131,10 @@ public final class OutputFollower {
         if (hasSeveralWriters) {
             return "several processes print: lines of one that was killed may be lost";
         }
-        return outputs.stream().allMatch(ProgramOutput::isUnbuffered)
+        if (wasLogTruncated) {
+            return "the log was copied and then truncated, which loses the lines that are written in between";
+        }
+        return readers.stream().allMatch(reader -> reader.output.isUnbuffered())
                 ? null
                 : "the program is not seen to write each line at once: if it was killed, its last ones may be lost";
     }
@@ -110,55 +166,6 @@ public final class OutputFollower {
                 hasSeveralWriters |= maySeveralPrint(program.descendants());
             }
             return bytesRead;
-        }
-    }
-
-    /** Reads a growing file, like {@code tail -f}, until the program has exited. */
-    private final class GrowingFileStream extends InputStream {
-        private final Path file;
-        private final long startPosition;
-        private InputStream in;
-
-        GrowingFileStream(Path file, long startPosition) {
-            this.file = file;
-            this.startPosition = startPosition;
-        }
-
-        @Override
-        public int read() throws IOException {
-            byte[] singleByte = new byte[1];
-            return read(singleByte, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(singleByte[0]);
-        }
-
-        @Override
-        public int read(byte[] bytes, int offset, int length) throws IOException {
-            while (true) {
-                // Check the flag before reading, so that the last attempt sees all of the program's output.
-                boolean isLastAttempt = hasProgramExited;
-                if (in == null && Files.exists(file)) {
-                    in = Files.newInputStream(file);
-                    in.skipNBytes(startPosition);
-                }
-
-                int bytesRead = in == null ? -1 : in.read(bytes, offset, length);
-                if (bytesRead > 0 || isLastAttempt) {
-                    return bytesRead;
-                }
-
-                // Java has no portable way to wait for a file to grow.
-                try {
-                    Thread.sleep(POLL_INTERVAL_MS);
-                } catch (InterruptedException e) {
-                    return -1;
-                }
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            if (in != null) {
-                in.close();
-            }
         }
     }
 }

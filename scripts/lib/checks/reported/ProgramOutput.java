@@ -1,14 +1,12 @@
 package scripts.lib.checks.reported;
 
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
-import scripts.lib.core.cli.Cli;
+import java.util.regex.Pattern;
 import scripts.lib.core.cli.TextFile;
 
 /**
@@ -31,16 +29,26 @@ public final class ProgramOutput {
     private static final int MAX_INCONCLUSIVE_READS = 10;
 
     private static final long BACK_TO_BACK_READ_NANOS = 5_000_000;
-    private static final int INITIAL_BUFFER_BYTES = 128 * 1024;
-    private static final int MAX_LINE_BYTES = 1024 * 1024;
+    private static final int BUFFER_BYTES = 128 * 1024;
 
+    /** Matches colors and other control sequences, hyperlinks, character set switches and byte order marks. */
+    private static final Pattern INVISIBLE_TEXT =
+            Pattern.compile("\\e\\[[0-?]*[ -/]*[@-~]|\\e\\][^\\a\\e]*(?:\\a|\\e\\\\)|\\e[()][0-9A-Z]|\\ufeff");
+
+    /** Matches UTF-16 or UTF-32 that was decoded as another encoding. */
+    private static final Pattern WIDE_TEXT = Pattern.compile("(?:[ -~]\\x00{1,3}){8}");
+
+    /** Matches the signatures of zip, bzip2, xz and Zstandard, as {@link LenientText} decodes them. */
+    private static final Pattern ARCHIVE_SIGNATURE =
+            Pattern.compile("PK\\x03\\x04|BZh[1-9]1AY&SY|\\xfd7zXZ|\\(\\xb5/\\xfd");
+
+    private final String name;
     private final List<ReportedRecords> collectors;
     private final Source source;
 
-    /** Starts with the incomplete last line, which is {@link #pendingBytes} long. */
-    private byte[] buffer = new byte[INITIAL_BUFFER_BYTES];
+    /** The number of lines in the current chunk that reported records. */
+    private int reportingLines;
 
-    private int pendingBytes;
     private boolean hasReportedRecords;
     private long lastReadNanos;
 
@@ -50,7 +58,9 @@ public final class ProgramOutput {
     /** The total size of the reads that reported records. */
     private long reportingBytes;
 
-    ProgramOutput(List<ReportedRecords> collectors, Source source) {
+    /** @param name the name of the file or stream in messages */
+    ProgramOutput(String name, List<ReportedRecords> collectors, Source source) {
+        this.name = name;
         this.collectors = collectors;
         this.source = source;
     }
@@ -59,35 +69,59 @@ public final class ProgramOutput {
     public static void readLog(Path log, long startPosition, ReportedRecords reported) throws IOException {
         try (InputStream in = Files.newInputStream(log)) {
             in.skipNBytes(startPosition);
-            readRecorded(in, reported);
+            readRecorded(log.toString(), in, reported);
         }
     }
 
-    /** Reads a finished log file, or stdin if the file's name is "-". */
-    public static void readLog(File log, ReportedRecords reported) {
-        try (InputStream in = log.getPath().equals("-") ? TextFile.decode(System.in) : TextFile.open(log)) {
-            readRecorded(in, reported);
+    static void readRecorded(String name, InputStream in, ReportedRecords reported) {
+        ProgramOutput output = new ProgramOutput(name, List.of(reported), Source.RECORDED);
+        try {
+            output.read(in, OutputStream.nullOutputStream());
         } catch (IOException e) {
-            throw new Cli.Exit(Cli.USAGE, "Cannot read " + Cli.printable(log) + ": " + TextFile.describeError(e) + ".");
+            output.markStopped(TextFile.describeError(e));
         }
-    }
-
-    private static void readRecorded(InputStream in, ReportedRecords reported) throws IOException {
-        new ProgramOutput(List.of(reported), Source.RECORDED).read(in, OutputStream.nullOutputStream());
     }
 
     /** Reads the stream to its end, and writes every chunk to {@code copy} as soon as it arrives. */
     void read(InputStream in, OutputStream copy) throws IOException {
+        LineSplitter lines = newSplitter();
+        byte[] buffer = new byte[BUFFER_BYTES];
         int bytesRead;
-        while ((bytesRead = in.read(buffer, pendingBytes, buffer.length - pendingBytes)) >= 0) {
-            copy.write(buffer, pendingBytes, bytesRead);
+        while ((bytesRead = in.read(buffer, 0, buffer.length)) >= 0) {
+            copy.write(buffer, 0, bytesRead);
             copy.flush();
-            processChunk(bytesRead);
+            accept(lines, buffer, bytesRead);
         }
+        lines.finish();
+    }
 
-        if (pendingBytes > 0) {
-            processLine(RecordId.decode(buffer, 0, pendingBytes));
-        }
+    /** Returns a splitter that passes its lines to this output. Each file of a rotated log needs its own. */
+    LineSplitter newSplitter() {
+        return new LineSplitter(new LineSplitter.Listener() {
+            @Override
+            public void line(String text, boolean isTerminated) {
+                processLine(text, isTerminated);
+            }
+
+            @Override
+            public void overlongLine() {
+                markPartlyRead(name + " has a line of more than 1 MB, which was not searched");
+            }
+        });
+    }
+
+    synchronized void accept(LineSplitter lines, byte[] bytes, int length) {
+        reportingLines = 0;
+        lines.accept(bytes, length);
+        trackBuffering(length);
+    }
+
+    void markPartlyRead(String reason) {
+        collectors.forEach(collector -> collector.markPartlyRead(reason));
+    }
+
+    void markStopped(String cause) {
+        markPartlyRead(name + " was not read to its end: " + cause);
     }
 
     /** Returns true if the output is demonstrably unbuffered, or if this stream hasn't reported any records. */
@@ -96,47 +130,28 @@ public final class ProgramOutput {
         return !hasReportedRecords || unbufferedReads > maxReadsIfBuffered;
     }
 
-    private synchronized void processChunk(int bytesRead) {
-        int end = pendingBytes + bytesRead;
-        int lineStart = 0;
-        int reportingLines = 0;
-        for (int i = pendingBytes; i < end; i++) {
-            if (buffer[i] != '\n') {
-                continue;
-            }
-            if (processLine(RecordId.decode(buffer, lineStart, i - lineStart))) {
-                reportingLines++;
-            }
-            lineStart = i + 1;
+    private synchronized void processLine(String line, boolean isTerminated) {
+        if (line.indexOf(0) >= 0 && WIDE_TEXT.matcher(line).find()) {
+            markPartlyRead(name + " mixes encodings or uses UTF-32: save it as UTF-8");
+        }
+        if (ARCHIVE_SIGNATURE.matcher(line).lookingAt()) {
+            markPartlyRead(name + " is compressed in another format than gzip: decompress it");
         }
 
-        keepIncompleteLine(lineStart, end);
-        trackBuffering(bytesRead, reportingLines);
-    }
-
-    /** Returns true if the line reports at least one record. */
-    private boolean processLine(String line) {
+        boolean hasInvisibleText = line.indexOf('\u001b') >= 0 || line.indexOf('\ufeff') >= 0;
+        String text = hasInvisibleText ? INVISIBLE_TEXT.matcher(line).replaceAll("") : line;
         long printedAtMs = source == Source.LIVE ? System.currentTimeMillis() : ReportedRecords.UNKNOWN_TIME;
+
         boolean reportsRecord = false;
         for (ReportedRecords collector : collectors) {
-            reportsRecord |= collector.acceptLine(line.stripTrailing(), printedAtMs);
+            reportsRecord |= collector.acceptLine(text.stripTrailing(), printedAtMs, isTerminated);
         }
-        return reportsRecord;
-    }
-
-    private void keepIncompleteLine(int lineStart, int end) {
-        pendingBytes = end - lineStart;
-        System.arraycopy(buffer, lineStart, buffer, 0, pendingBytes);
-
-        if (pendingBytes >= MAX_LINE_BYTES) {
-            // A line of this length isn't a report about a record, so discard it.
-            pendingBytes = 0;
-        } else if (pendingBytes == buffer.length) {
-            buffer = Arrays.copyOf(buffer, 2 * pendingBytes);
+        if (reportsRecord) {
+            reportingLines++;
         }
     }
 
-    private void trackBuffering(int bytesRead, int reportingLines) {
+    private void trackBuffering(int bytesRead) {
         long nowNanos = System.nanoTime();
         boolean isBackToBack = nowNanos - lastReadNanos < BACK_TO_BACK_READ_NANOS;
         lastReadNanos = nowNanos;

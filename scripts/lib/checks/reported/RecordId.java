@@ -1,68 +1,105 @@
 package scripts.lib.checks.reported;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.header.Header;
 
 /**
  * Extracts the ID by which a program refers to a record. By default, the ID is the key, or the whole value if the
  * record has no key.
  *
- * @param valuePattern finds the ID in the value instead, or null to use the default
+ * @param valuePattern finds the ID in the value instead, or null
+ * @param header the name of the header that contains the ID instead, or null
  */
-public record RecordId(Pattern valuePattern) {
-    /** The UTF-8 decoder substitutes this character for malformed input. */
-    private static final char REPLACEMENT_CHARACTER = '\ufffd';
+public record RecordId(Pattern valuePattern, String header) {
+    /** A larger length takes more than one byte in Avro and Protobuf. */
+    private static final int MAX_LENGTH_BYTE = 127;
 
-    /** Returns the record's ID, or null if the record doesn't contain one. */
-    String extract(byte[] key, String value) {
+    /** Returns the record's ID in each encoding that fits. The result is empty if the record doesn't contain an ID. */
+    Map<IdEncoding, String> readings(RecordContent record) {
+        Map<IdEncoding, String> ids = new EnumMap<>(IdEncoding.class);
+        byte[] bytes = bytesWithId(record);
+        if (bytes == null) {
+            return ids;
+        }
+
         if (valuePattern != null) {
-            return value == null ? null : findIn(value, valuePattern);
-        }
-        return key != null ? formatKey(key) : value;
-    }
-
-    /** Formats a key as a program would print it. The output of IntegerSerializer and LongSerializer becomes digits. */
-    static String formatKey(byte[] key) {
-        boolean hasControlCharacter = false;
-        for (byte b : key) {
-            hasControlCharacter |= b >= 0 && b < ' ';
+            findInValue(bytes, ids);
+            return ids;
         }
 
-        if (hasControlCharacter && key.length == Integer.BYTES) {
-            return String.valueOf(ByteBuffer.wrap(key).getInt());
-        }
-        if (hasControlCharacter && key.length == Long.BYTES) {
-            return String.valueOf(ByteBuffer.wrap(key).getLong());
-        }
-        return decode(key, 0, key.length);
-    }
-
-    /**
-     * Decodes UTF-8, falling back to ISO-8859-1 for malformed input. Both the program's output and the records are
-     * decoded here, so that equal bytes yield equal IDs.
-     */
-    static String decode(byte[] bytes, int offset, int length) {
-        String text = new String(bytes, offset, length, UTF_8);
-        return text.indexOf(REPLACEMENT_CHARACTER) < 0 ? text : new String(bytes, offset, length, ISO_8859_1);
-    }
-
-    /** Returns the ID that the pattern's first match captures, or null if there is none. */
-    static String findIn(String text, Pattern pattern) {
-        Matcher matcher = pattern.matcher(text);
-        return matcher.find() ? firstCapturedGroup(matcher) : null;
-    }
-
-    /** Returns the first group that took part in the current match, or null if no group did. */
-    static String firstCapturedGroup(Matcher matcher) {
-        for (int i = 1; i <= matcher.groupCount(); i++) {
-            if (matcher.group(i) != null) {
-                return matcher.group(i);
+        for (IdEncoding encoding : IdEncoding.values()) {
+            String id = encoding.decode(bytes);
+            if (id != null) {
+                ids.put(encoding, id);
             }
         }
-        return null;
+        return ids;
+    }
+
+    private byte[] bytesWithId(RecordContent record) {
+        if (header != null) {
+            Header found = record.headers.lastHeader(header);
+            return found == null ? null : found.value();
+        }
+        return valuePattern != null || record.key == null ? record.value : record.key;
+    }
+
+    private void findInValue(byte[] value, Map<IdEncoding, String> ids) {
+        findInText(LenientText.decode(value), IdEncoding.TEXT, ids);
+
+        // The schema ID can look like text, so the pattern is also applied to the payload alone.
+        if (IdEncoding.isFramed(value)) {
+            String payload = LenientText.decode(value, IdEncoding.FRAME_BYTES, value.length - IdEncoding.FRAME_BYTES);
+            findInText(payload, IdEncoding.FRAMED_TEXT, ids);
+        }
+    }
+
+    private void findInText(String text, IdEncoding encoding, Map<IdEncoding, String> ids) {
+        Matcher matcher = valuePattern.matcher(text);
+        int group = matcher.find() ? firstCapturedGroup(matcher) : -1;
+        if (group < 0) {
+            return;
+        }
+
+        String id = matcher.group(group);
+        ids.put(encoding, id);
+
+        // Avro and Protobuf don't mark the end of a string, so the match can run into the next field. The byte before
+        // the string contains its length, which Avro doubles.
+        int lengthByte = matcher.start(group) == 0 ? 0 : text.charAt(matcher.start(group) - 1);
+        if (lengthByte == 0 || lengthByte > MAX_LENGTH_BYTE) {
+            return;
+        }
+
+        byte[] bytes = id.getBytes(UTF_8);
+        if (lengthByte % 2 == 0 && lengthByte / 2 <= bytes.length) {
+            ids.put(IdEncoding.AVRO_STRING, LenientText.decode(bytes, 0, lengthByte / 2));
+        }
+        if (lengthByte <= bytes.length) {
+            ids.put(IdEncoding.PROTOBUF_STRING, LenientText.decode(bytes, 0, lengthByte));
+        }
+    }
+
+    /** Returns the option that selects this ID, or null for the default. */
+    String optionName() {
+        if (header != null) {
+            return "--id-in-header";
+        }
+        return valuePattern == null ? null : "--id-in-value";
+    }
+
+    /** Returns the number of the first group that took part in the current match, or -1 if no group did. */
+    static int firstCapturedGroup(Matcher matcher) {
+        for (int i = 1; i <= matcher.groupCount(); i++) {
+            if (matcher.start(i) >= 0) {
+                return i;
+            }
+        }
+        return -1;
     }
 }

@@ -2,28 +2,48 @@ package scripts.lib.checks.reported;
 
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.log.TolerantTopicReader;
+import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.OffsetRanges;
 
 /** Finds records that a group committed past although the program never reported them as processed. */
 public final class ReportedProcessedCheck extends ReportedRecordsCheck {
-    private final Map<Integer, OffsetRanges> committed;
-    private final Findings<ReportedAnomaly> findings =
-            new Findings<>(EnumSet.of(ReportedAnomaly.NOT_PROCESSED, ReportedAnomaly.PROCESSED_TWICE));
+    private static final int MAX_EXAMPLES = 10;
 
-    private ReportedProcessedCheck(CommittedOffsets commits, ReportedRecords reported, RecordId recordId) {
-        super(commits.topic(), reported, recordId);
-        this.committed = commits.partitions();
+    private record UnreportedRecord(int partition, long offset, RecordContent content) {}
+
+    private final CommittedOffsets commits;
+    private final Findings<ReportedAnomaly> findings = newFindings();
+    private final List<UnreportedRecord> examples = new ArrayList<>();
+
+    /** The reasons why the check can't pass. They don't prevent it from failing because of another record. */
+    private final Set<String> doubts = new LinkedHashSet<>();
+
+    private long unreportedRecords;
+    private boolean mayBeCompacted;
+
+    private ReportedProcessedCheck(CommittedOffsets commits, TopicMatches matches) {
+        super(commits.topic(), matches);
+        this.commits = commits;
+    }
+
+    private static Findings<ReportedAnomaly> newFindings() {
+        return new Findings<>(EnumSet.of(
+                ReportedAnomaly.NOT_PROCESSED, ReportedAnomaly.FEWER_PROCESSED, ReportedAnomaly.PROCESSED_TWICE));
     }
 
     /**
@@ -39,98 +59,224 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
             String whyLinesMayBeLost)
             throws Exception {
         Reader reader = check -> TolerantTopicReader.read(common, check);
-        List<ReportedVerdict> verdicts = new ArrayList<>();
-        for (CommittedOffsets commits : allCommits) {
-            ReportedVerdict verdict = checkGroup(commits, reported, recordId, whyLinesMayBeLost, reader);
+        List<ReportedVerdict> verdicts = check(allCommits, reported, recordId, whyLinesMayBeLost, reader);
+        for (ReportedVerdict verdict : verdicts) {
             common.emit("said-verdict", verdict.fields().toArray());
-            verdicts.add(verdict);
-            if (verdict.outcome().interrupted()) {
-                break;
-            }
         }
         return verdicts;
     }
 
-    static ReportedVerdict checkGroup(
-            CommittedOffsets commits,
+    /** Emits the verdict for a program that didn't commit any offset. */
+    static ReportedVerdict reportNoCommits(Cli.Common common, ReportedRecords reported) throws Exception {
+        List<String> reasons = List.of("no group committed an offset, so --processed had nothing to compare");
+        Verdict.Outcome<ReportedAnomaly> outcome =
+                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, newFindings(), Set.of(), reasons, false);
+
+        ReportedVerdict verdict = new ReportedVerdict(outcome, "", "", reported.count());
+        common.emit("said-verdict", verdict.fields().toArray());
+        return verdict;
+    }
+
+    static List<ReportedVerdict> check(
+            List<CommittedOffsets> allCommits,
             ReportedRecords reported,
             RecordId recordId,
             String whyLinesMayBeLost,
             Reader reader)
             throws Exception {
-        ReportedProcessedCheck check = new ReportedProcessedCheck(commits, reported, recordId);
-        if (reported.count() == 0) {
-            check.incomplete.add(reported.describeNoMatches());
-        } else {
-            reader.read(check);
+        List<ReportedProcessedCheck> checks = new ArrayList<>();
+        for (CommittedOffsets commits : allCommits) {
+            ReportedProcessedCheck check = new ReportedProcessedCheck(commits, new TopicMatches(reported, recordId));
+            check.read(reader);
+            checks.add(check);
+            if (check.interrupted) {
+                break;
+            }
         }
-        return check.verdict(commits.group(), whyLinesMayBeLost);
+
+        // A line doesn't name its topic, so the lines must cover the records of all topics that the group consumed.
+        List<ReportedVerdict> verdicts = new ArrayList<>();
+        for (ReportedProcessedCheck check : checks) {
+            List<TopicMatches> groupTopics = checks.stream()
+                    .filter(other -> other.commits.group().equals(check.commits.group()))
+                    .map(other -> other.matches)
+                    .toList();
+            verdicts.add(check.verdict(groupTopics, whyLinesMayBeLost));
+        }
+        return verdicts;
     }
 
-    private ReportedVerdict verdict(String group, String whyLinesMayBeLost) {
-        reported.finishTopic();
-        Optional<String> idMismatch = describeIdMismatch();
-        if (idMismatch.isPresent()) {
-            incomplete.add(idMismatch.get());
-        } else {
-            reported.all().forEach(this::countRepeatedReports);
+    private void read(Reader reader) throws Exception {
+        incomplete.addAll(matches.reported.partlyReadReasons());
+        if (matches.reported.count() == 0) {
+            incomplete.add(matches.reported.describeNoMatches());
+            return;
         }
-        // The check of the next group reuses the same reported records.
-        reported.resetLogCounts();
 
-        boolean hasUnreportedRecords = findings.of(ReportedAnomaly.NOT_PROCESSED) > 0;
-        if (hasUnreportedRecords && whyLinesMayBeLost != null) {
+        reader.read(this);
+        describeIdMismatch(reader).ifPresent(incomplete::add);
+    }
+
+    private ReportedVerdict verdict(List<TopicMatches> groupTopics, String whyLinesMayBeLost) {
+        addUnreportedRecords();
+        compareCounts(groupTopics);
+        checkForUnreadRecords();
+        if (matches.hasMixedEncodings()) {
+            doubts.add(describeMixedEncodings());
+        }
+
+        if (unreportedRecords > 0 && whyLinesMayBeLost != null) {
             incomplete.add(whyLinesMayBeLost);
+        }
+        if (matches.hasMatches() && canRecordsWithoutIdBeReported()) {
+            incomplete.add(describeRecordsWithoutId());
         }
 
         boolean isConclusive = incomplete.isEmpty();
         Set<ReportedAnomaly> failed = findings.found(kind -> isConclusive && kind == ReportedAnomaly.NOT_PROCESSED);
-        return new ReportedVerdict(outcome(findings, failed, true), topic, group, reported.count());
+        incomplete.addAll(doubts);
+        return new ReportedVerdict(outcome(findings, failed, true), topic, commits.group(), matches.reported.count());
     }
 
-    private void countRepeatedReports(ReportedRecord record) {
-        int extraReports = record.timesReported - record.timesInLog;
-        if (record.timesInLog == 0 || extraReports <= 0) {
-            return;
+    /** Returns true if all unreported records lack an ID, and enough lines are left over to account for them. */
+    private boolean canRecordsWithoutIdBeReported() {
+        long lines = matches.reported.all().stream()
+                .mapToLong(record -> record.timesReported)
+                .sum();
+        return unreportedRecords > 0
+                && unreportedRecords == matches.recordsWithoutId()
+                && unreportedRecords <= lines - matches.matchedRecords();
+    }
+
+    private void addUnreportedRecords() {
+        for (UnreportedRecord record : examples) {
+            Map<IdEncoding, String> ids = matches.recordId.readings(record.content);
+            String id = ids.getOrDefault(matches.encoding(), ids.getOrDefault(IdEncoding.TEXT, "without an id"));
+            findings.add(
+                    ReportedAnomaly.NOT_PROCESSED,
+                    record.partition,
+                    1,
+                    () -> new EventFields()
+                            .with("anomaly", ReportedAnomaly.NOT_PROCESSED.field())
+                            .with("id", ReportedRecords.abbreviate(id))
+                            .with("partition", record.partition)
+                            .with("offset", record.offset)
+                            .with("in", record.partition)
+                            .with("from", record.offset));
+        }
+        findings.count(ReportedAnomaly.NOT_PROCESSED, unreportedRecords - examples.size());
+    }
+
+    private void compareCounts(List<TopicMatches> groupTopics) {
+        RepeatedIds repeatedIds = new RepeatedIds();
+        for (ReportedRecord record : matches.reported.all()) {
+            if (matches.count(record) == 0) {
+                continue;
+            }
+
+            int committed =
+                    groupTopics.stream().mapToInt(other -> other.count(record)).sum();
+            if (committed > record.timesReported) {
+                addFinding(ReportedAnomaly.FEWER_PROCESSED, committed - record.timesReported, record);
+                repeatedIds.addShortage(record, committed);
+            } else if (committed < record.timesReported) {
+                addFinding(ReportedAnomaly.PROCESSED_TWICE, record.timesReported - committed, record);
+                if (matches.hasDifferentValues(record)) {
+                    repeatedIds.addSurplus(record, committed);
+                }
+            }
         }
 
-        findings.add(
-                ReportedAnomaly.PROCESSED_TWICE,
-                NO_PARTITION,
-                extraReports,
-                () -> example(ReportedAnomaly.PROCESSED_TWICE, record));
+        repeatedIds
+                .describe(
+                        "either records were skipped or one line covers several records",
+                        "a record that was processed twice may hide one that was skipped")
+                .ifPresent(doubts::add);
+    }
+
+    private void addFinding(ReportedAnomaly anomaly, int count, ReportedRecord record) {
+        findings.add(anomaly, NO_PARTITION, count, () -> example(anomaly, record));
+    }
+
+    /** Offsets without a record are normally transaction markers, but in a compacted topic they may have had one. */
+    private void checkForUnreadRecords() {
+        long committedOffsets = commits.partitions().values().stream()
+                .mapToLong(OffsetRanges::count)
+                .sum();
+        if (mayBeCompacted && matches.records() < committedOffsets) {
+            doubts.add("compaction may have removed committed records from " + topic + " before they were checked");
+        }
+    }
+
+    @Override
+    ReportedRecordsCheck repeatWith(TopicMatches otherMatches) {
+        return new ReportedProcessedCheck(commits, otherMatches);
+    }
+
+    @Override
+    public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) throws Exception {
+        mayBeCompacted = new TopicQuery(admin, topic).isCompacted().orElse(true);
+        ends.forEach((partition, end) -> {
+            if (isCommittedBetween(partition.partition(), end, Long.MAX_VALUE)) {
+                doubts.add(describePartition(partition.partition()) + " ends at offset " + end
+                        + ", so the committed records after that could not be checked");
+            }
+        });
+    }
+
+    @Override
+    public void expired(int partition, long from, long to) {
+        if (isCommittedBetween(partition, from, to)) {
+            doubts.add(describePartition(partition) + " begins at offset " + to
+                    + ", so the committed records before that could not be checked");
+        }
+    }
+
+    @Override
+    public void open(int partition, long from) {
+        if (isCommittedBetween(partition, from, Long.MAX_VALUE)) {
+            doubts.add("a transaction is open in " + describePartition(partition)
+                    + ", so the committed records from offset " + from + " could not be checked");
+        }
+    }
+
+    private boolean isCommittedBetween(int partition, long from, long end) {
+        return committedIn(partition)
+                .map(offsets -> offsets.firstBetween(from, end))
+                .isPresent();
+    }
+
+    private Optional<OffsetRanges> committedIn(int partition) {
+        return Optional.ofNullable(commits.partitions().get(partition));
+    }
+
+    private String describePartition(int partition) {
+        return "partition " + partition + " of " + topic;
     }
 
     @Override
     public long startOf(int partition) {
-        return committed.containsKey(partition) ? committed.get(partition).first() : Long.MAX_VALUE;
+        return committedIn(partition).map(OffsetRanges::first).orElse(Long.MAX_VALUE);
     }
 
     @Override
     protected long endOf(int partition, long end) {
-        return committed.containsKey(partition)
-                ? Math.min(end, committed.get(partition).last() + 1)
-                : 0;
+        return committedIn(partition)
+                .map(offsets -> Math.min(end, offsets.last() + 1))
+                .orElse(0L);
     }
 
     @Override
     boolean isInScope(ConsumerRecord<byte[], Long> record) {
-        OffsetRanges offsets = committed.get(record.partition());
+        OffsetRanges offsets = commits.partitions().get(record.partition());
         return offsets != null && offsets.contains(record.offset());
     }
 
     @Override
-    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, String displayId) {
-        findings.add(
-                ReportedAnomaly.NOT_PROCESSED,
-                record.partition(),
-                1,
-                () -> new EventFields()
-                        .with("anomaly", ReportedAnomaly.NOT_PROCESSED.field())
-                        .with("id", displayId)
-                        .with("partition", record.partition())
-                        .with("offset", record.offset())
-                        .with("in", record.partition())
-                        .with("from", record.offset()));
+    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, RecordContent content) {
+        unreportedRecords++;
+        if (examples.size() < MAX_EXAMPLES) {
+            examples.add(new UnreportedRecord(record.partition(), record.offset(), content));
+        }
     }
 }

@@ -1,23 +1,30 @@
 package scripts.lib.checks.reported;
 
+import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.Cli;
 
-/** Collects the record IDs that a pattern finds in a program's output, and counts how often each is in the log. */
+/** Collects the record IDs that a pattern finds in a program's output, and counts how often each is reported. */
 public final class ReportedRecords {
     static final long UNKNOWN_TIME = 0;
 
-    private static final char ESCAPE = '\u001b';
-    private static final Pattern ANSI_ESCAPE_SEQUENCE = Pattern.compile("\u001b\\[[0-9;]*[A-Za-z]");
     private static final int MAX_DISPLAY_LENGTH = 100;
 
     /** A record ID that the program reported at least once. */
     static final class ReportedRecord {
         final String id;
+
+        /** The IDs are numbered from zero, in the order of their first report. */
+        final int index;
+
         final long firstLineNumber;
 
         /** The time of the first report in epoch milliseconds, or {@link #UNKNOWN_TIME}. */
@@ -25,13 +32,9 @@ public final class ReportedRecords {
 
         int timesReported;
 
-        /** The number of records with this ID. If several topics were read, this is the highest count in one topic. */
-        int timesInLog;
-
-        private int timesInCurrentTopic;
-
-        private ReportedRecord(String id, long firstLineNumber, long firstReportedAtMs) {
+        private ReportedRecord(String id, int index, long firstLineNumber, long firstReportedAtMs) {
             this.id = id;
+            this.index = index;
             this.firstLineNumber = firstLineNumber;
             this.firstReportedAtMs = firstReportedAtMs;
         }
@@ -40,6 +43,9 @@ public final class ReportedRecords {
     private final String option;
     private final Pattern pattern;
     private final Map<String, ReportedRecord> recordsById = new LinkedHashMap<>();
+    private final List<ReportedRecord> possiblyCutOff = new ArrayList<>();
+    private final Set<String> partlyReadReasons = new LinkedHashSet<>();
+    private boolean isCollecting = true;
     private long lineCount;
     private String lastNonBlankLine = "";
 
@@ -67,29 +73,60 @@ public final class ReportedRecords {
      * Searches one line of output. Returns true if the line reports at least one record.
      *
      * @param printedAtMs when the line was printed in epoch milliseconds, or {@link #UNKNOWN_TIME}
+     * @param isTerminated false if the input ended before the line break
      */
-    synchronized boolean acceptLine(String line, long printedAtMs) {
+    synchronized boolean acceptLine(String line, long printedAtMs, boolean isTerminated) {
+        if (!isCollecting) {
+            return false;
+        }
+
         lineCount++;
-        String plainText = line.indexOf(ESCAPE) < 0
-                ? line
-                : ANSI_ESCAPE_SEQUENCE.matcher(line).replaceAll("");
-        if (!plainText.isBlank()) {
-            lastNonBlankLine = plainText.strip();
+        if (!line.isBlank()) {
+            lastNonBlankLine = line.strip();
         }
 
         boolean reportsRecord = false;
-        Matcher matcher = pattern.matcher(plainText);
+        Matcher matcher = pattern.matcher(line);
         while (matcher.find()) {
-            String id = RecordId.firstCapturedGroup(matcher);
-            if (id == null) {
+            int group = RecordId.firstCapturedGroup(matcher);
+            if (group < 0) {
                 continue;
             }
+
             reportsRecord = true;
-            ReportedRecord record =
-                    recordsById.computeIfAbsent(id, key -> new ReportedRecord(key, lineCount, printedAtMs));
+            ReportedRecord record = recordsById.computeIfAbsent(
+                    normalize(matcher.group(group)),
+                    id -> new ReportedRecord(id, recordsById.size(), lineCount, printedAtMs));
             record.timesReported++;
+            if (!isTerminated && matcher.end(group) == line.length() && record.timesReported == 1) {
+                possiblyCutOff.add(record);
+            }
         }
         return reportsRecord;
+    }
+
+    /** An accented letter can be one character or two, and a tool that handles the log may convert between them. */
+    private static String normalize(String id) {
+        return Normalizer.normalize(id, Normalizer.Form.NFC);
+    }
+
+    /** Ignores all further lines, so that a reader that is still running can't change the records during a check. */
+    synchronized void stopCollecting() {
+        isCollecting = false;
+    }
+
+    /** Records that some of the program's output wasn't searched, which makes every check of it incomplete. */
+    synchronized void markPartlyRead(String reason) {
+        partlyReadReasons.add(reason);
+    }
+
+    synchronized List<String> partlyReadReasons() {
+        return List.copyOf(partlyReadReasons);
+    }
+
+    /** Returns the IDs at the very end of an input without a final line break. They may be the start of a longer ID. */
+    List<ReportedRecord> possiblyCutOff() {
+        return possiblyCutOff;
     }
 
     /** Returns the number of distinct IDs that the program reported. */
@@ -109,28 +146,9 @@ public final class ReportedRecords {
         return timesById;
     }
 
-    /** Counts a record of the topic that is being read. Returns false if the program never reported its ID. */
-    boolean countLogRecord(String id) {
-        ReportedRecord record = recordsById.get(id);
-        if (record == null) {
-            return false;
-        }
-        record.timesInCurrentTopic++;
-        return true;
-    }
-
-    /** Ends the current topic. Counts aren't summed across topics, because one record may be written to several. */
-    void finishTopic() {
-        for (ReportedRecord record : recordsById.values()) {
-            record.timesInLog = Math.max(record.timesInLog, record.timesInCurrentTopic);
-            record.timesInCurrentTopic = 0;
-        }
-    }
-
-    void resetLogCounts() {
-        for (ReportedRecord record : recordsById.values()) {
-            record.timesInLog = 0;
-        }
+    /** Returns null if the program never reported the ID. */
+    ReportedRecord find(String id) {
+        return recordsById.get(normalize(id));
     }
 
     /** Returns the message for a pattern that matched no line. It quotes the last line to help with the pattern. */

@@ -2,14 +2,10 @@ package scripts.lib.checks.reported;
 
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
@@ -25,28 +21,22 @@ abstract class ReportedRecordsCheck extends LogCheck {
     /** The partition of a finding that refers to the program's output and not to a position in the log. */
     static final int NO_PARTITION = -1;
 
-    /** Limits both the unreported records and the reported IDs that are examined to suggest an ID pattern. */
-    private static final int MAX_SAMPLES = 100;
-
-    private record UnreportedRecord(byte[] key, String value) {}
-
-    final ReportedRecords reported;
-    private final RecordId recordId;
+    final TopicMatches matches;
 
     /** The values that were deserialized but haven't reached {@link #record} yet, by handle. */
-    private final Map<Long, String> pendingValues = new HashMap<>();
+    private final Map<Long, byte[]> pendingValues = new HashMap<>();
 
-    private final List<UnreportedRecord> unreportedSamples = new ArrayList<>();
     private long lastValueHandle;
-    private long matchedRecords;
 
-    ReportedRecordsCheck(String topic, ReportedRecords reported, RecordId recordId) {
+    ReportedRecordsCheck(String topic, TopicMatches matches) {
         this.topic = topic;
-        this.reported = reported;
-        this.recordId = recordId;
+        this.matches = matches;
     }
 
-    /** A {@link LogCheck} receives each value as a Long, so this stores the text and returns a handle to it. */
+    /** Returns a new check that reads the same records. */
+    abstract ReportedRecordsCheck repeatWith(TopicMatches otherMatches);
+
+    /** A {@link LogCheck} receives each value as a Long, so this stores the bytes and returns a handle to them. */
     @Override
     protected Long valueOf(ByteBuffer data) {
         if (data == null) {
@@ -56,30 +46,22 @@ abstract class ReportedRecordsCheck extends LogCheck {
         byte[] bytes = new byte[data.remaining()];
         data.duplicate().get(bytes);
         lastValueHandle++;
-        pendingValues.put(lastValueHandle, RecordId.decode(bytes, 0, bytes.length));
+        pendingValues.put(lastValueHandle, bytes);
         return lastValueHandle;
     }
 
     @Override
     public final void record(ConsumerRecord<byte[], Long> record) {
-        String value = record.value() == null ? null : pendingValues.remove(record.value());
+        byte[] value = record.value() == null ? null : pendingValues.remove(record.value());
         if (!isInScope(record)) {
             return;
         }
 
-        String id = recordId.extract(record.key(), value);
-        if (id != null) {
-            onIdentifiedRecord(record.partition(), id);
-            if (reported.countLogRecord(id)) {
-                matchedRecords++;
-                return;
-            }
+        RecordContent content = new RecordContent(record.key(), value, record.headers());
+        onRecord(record.partition(), content);
+        if (!matches.add(content)) {
+            onUnreportedRecord(record, content);
         }
-
-        if (unreportedSamples.size() < MAX_SAMPLES) {
-            unreportedSamples.add(new UnreportedRecord(record.key(), value));
-        }
-        onUnreportedRecord(record, id == null ? "without an id" : ReportedRecords.abbreviate(id));
     }
 
     /** Returns false for records that the check ignores. */
@@ -87,11 +69,11 @@ abstract class ReportedRecordsCheck extends LogCheck {
         return true;
     }
 
-    /** Receives every record that has an ID, whether or not the program reported it. */
-    void onIdentifiedRecord(int partition, String id) {}
+    /** Receives every record, whether or not the program reported it. */
+    void onRecord(int partition, RecordContent content) {}
 
     /** Receives every record that the program didn't report. */
-    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, String displayId) {}
+    void onUnreportedRecord(ConsumerRecord<byte[], Long> record, RecordContent content) {}
 
     /** Returns an example about a reported ID. Examples are sorted by "offset", so that field holds the line number. */
     static EventFields example(ReportedAnomaly anomaly, ReportedRecord record) {
@@ -110,63 +92,63 @@ abstract class ReportedRecordsCheck extends LogCheck {
     /**
      * Returns a message if the topic contains records but none of them matches a reported ID. That usually means that
      * the check looks for the ID in the wrong part of the record.
+     *
+     * @param reader reads the topic again to verify a suggestion
      */
-    final Optional<String> describeIdMismatch() {
-        if (matchedRecords > 0 || unreportedSamples.isEmpty() || reported.count() == 0) {
+    final Optional<String> describeIdMismatch(Reader reader) throws Exception {
+        if (!matches.isIdMismatch()) {
             return Optional.empty();
         }
 
-        String problem = recordId.valuePattern() != null
-                ? "--id-in-value finds none of them in " + topic
+        String option = matches.recordId.optionName();
+        String problem = option != null
+                ? option + " finds none of them in " + topic
                 : "none of them is the key of a record of " + topic + ", or the value of one without a key";
-        String firstId = ReportedRecords.abbreviate(reported.all().iterator().next().id);
+        String firstId =
+                ReportedRecords.abbreviate(matches.reported.all().iterator().next().id);
 
-        UnreportedRecord sample = unreportedSamples.get(0);
-        String key = sample.key() == null ? "" : "key " + RecordId.formatKey(sample.key()) + " and ";
-        String value = ReportedRecords.abbreviate(String.valueOf(sample.value()));
-        String hint = suggestIdPattern()
-                .map(pattern -> "; try --id-in-value '" + pattern + "'")
-                .orElse("");
+        RecordContent sample = matches.unmatchedSamples().get(0);
+        String key = sample.key == null ? "" : "key " + display(sample.key) + " and ";
+        String advice = suggestId(reader)
+                .map(id -> "try " + IdSuggestion.toArguments(id))
+                .orElse("--id-in-value and --id-in-header say where the id is");
 
-        return Optional.of(
-                problem + ": it says " + firstId + ", and the first record has " + key + "value " + value + hint);
+        return Optional.of(problem + ": it says " + firstId + ", and the first record has " + key + "value "
+                + display(sample.value) + "; " + advice);
     }
 
-    /** Returns a pattern for --id-in-value if one of the sampled values contains a reported ID. */
-    private Optional<String> suggestIdPattern() {
-        return unreportedSamples.stream()
-                .map(UnreportedRecord::value)
-                .filter(Objects::nonNull)
-                .flatMap(value -> reported.all().stream()
-                        .limit(MAX_SAMPLES)
-                        .flatMap(record -> patternThatExtracts(record.id, value).stream()))
-                .findFirst();
-    }
-
-    /**
-     * Builds a pattern from the text around the ID. The prefix reaches back to the last comma or opening brace, which
-     * in JSON is where the field starts. The group ends at the character that follows the ID.
-     */
-    private static Optional<String> patternThatExtracts(String id, String value) {
-        if (value.equals(id)) {
-            return Optional.of("(.+)");
-        }
-        Matcher wholeWord =
-                Pattern.compile("(?<!\\w)" + Pattern.quote(id) + "(?!\\w)").matcher(value);
-        if (!wholeWord.find()) {
+    private Optional<RecordId> suggestId(Reader reader) throws Exception {
+        Optional<RecordId> candidate = IdSuggestion.bestCandidate(matches.reported, matches.unmatchedSamples());
+        if (candidate.isEmpty() || interrupted) {
             return Optional.empty();
         }
 
-        String prefix = value.substring(0, wholeWord.start()).replaceFirst("(?s).*[,{]\\s*", "");
-        int end = wholeWord.end();
-        String group = end == value.length() ? "(.+)" : "([^" + escapeRegex(value.substring(end, end + 1)) + "]+)";
-        String pattern = escapeRegex(prefix) + group;
-
-        boolean extractsId = id.equals(RecordId.findIn(value, Pattern.compile(pattern)));
-        return extractsId ? Optional.of(pattern) : Optional.empty();
+        ReportedRecordsCheck trial = repeatWith(new TopicMatches(matches.reported, candidate.get()));
+        reader.read(trial);
+        if (trial.interrupted) {
+            interrupt();
+        }
+        return trial.incomplete.isEmpty() && IdSuggestion.isVerified(trial.matches) ? candidate : Optional.empty();
     }
 
-    private static String escapeRegex(String text) {
-        return text.replaceAll("[\\\\\\[\\](){}.*+?^$|]", "\\\\$0");
+    private static String display(byte[] bytes) {
+        if (bytes == null) {
+            return "null";
+        }
+
+        String text = LenientText.decode(bytes);
+        boolean isBinary = text.chars().anyMatch(Character::isISOControl);
+        String number = isBinary ? IdEncoding.INTEGER.decode(bytes) : null;
+        return ReportedRecords.abbreviate(Objects.requireNonNullElse(number, text));
+    }
+
+    final String describeMixedEncodings() {
+        return "the ids in " + topic + " are not all encoded in the same way";
+    }
+
+    final String describeRecordsWithoutId() {
+        String option = Objects.requireNonNullElse(matches.recordId.optionName(), "the check");
+        return option + " finds no id in " + matches.recordsWithoutId() + " of the records of " + topic
+                + ", and the program may have reported those";
     }
 }

@@ -113,6 +113,10 @@ public final class ReportedRecordsOptions {
 
         if (processed != null) {
             List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger), filter);
+            if (commits.isEmpty() && !writtenTopics.isEmpty()) {
+                // The check of the produced records could otherwise pass the run, although this check never ran.
+                verdicts.add(ReportedProcessedCheck.reportNoCommits(common, processed));
+            }
             verdicts.addAll(
                     ReportedProcessedCheck.run(common, processed, recordId, commits, follower.whyLinesMayBeLost()));
         }

@@ -5,9 +5,11 @@ import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
@@ -20,6 +22,9 @@ import scripts.lib.core.cli.Cli;
  *
  * <p>If the program was killed and lost some of its output, fewer records are checked, which can't cause a false
  * positive. A missing record fails the check only if every partition was read up to its confirmed end.
+ *
+ * <p>If an ID is reported several times, the numbers of lines and records must agree. A difference makes the check
+ * incomplete, because it can't tell a lost record from a repeated line.
  */
 public final class ReportedStoredCheck {
     /** Receives every record in the log that has an ID. Within a partition, the records arrive in offset order. */
@@ -27,17 +32,26 @@ public final class ReportedStoredCheck {
         void record(int partition, String id);
     }
 
+    private record ReadRecord(int partition, Map<IdEncoding, String> ids) {}
+
     private final ReportedRecords reported;
     private final RecordId recordId;
     private final Map<TopicPartition, Long> startOffsets;
     private final ReportedRecordsCheck.Reader reader;
+
+    /** Is null if the caller doesn't need the IDs. */
     private final RecordIdListener listener;
-    private final Findings<ReportedAnomaly> findings =
-            new Findings<>(EnumSet.of(ReportedAnomaly.NOT_STORED, ReportedAnomaly.MORE_OFTEN));
+
+    private final Findings<ReportedAnomaly> findings = new Findings<>(
+            EnumSet.of(ReportedAnomaly.NOT_STORED, ReportedAnomaly.MORE_OFTEN, ReportedAnomaly.FEWER_STORED));
+    private final List<TopicScan> scans = new ArrayList<>();
     private final Set<String> incompleteReasons = new LinkedHashSet<>();
 
     /** The reasons why a stored record might not be readable. They matter only if a record is missing. */
     private final Set<String> caveats = new LinkedHashSet<>();
+
+    /** The reasons why the check can't pass. They don't prevent it from failing because of another record. */
+    private final Set<String> doubts = new LinkedHashSet<>();
 
     private boolean isInterrupted;
 
@@ -46,7 +60,7 @@ public final class ReportedStoredCheck {
             RecordId recordId,
             Map<TopicPartition, Long> startOffsets,
             ReportedRecordsCheck.Reader reader) {
-        this(reported, recordId, startOffsets, reader, (partition, id) -> {});
+        this(reported, recordId, startOffsets, reader, null);
     }
 
     ReportedStoredCheck(
@@ -89,64 +103,136 @@ public final class ReportedStoredCheck {
     }
 
     ReportedVerdict check(Set<String> topics) throws Exception {
+        incompleteReasons.addAll(reported.partlyReadReasons());
         if (reported.count() == 0) {
             incompleteReasons.add(reported.describeNoMatches());
+            return verdict(topics);
         }
 
-        Set<String> topicsToRead = reported.count() == 0 ? Set.of() : topics;
-        List<TopicScan> scans = new ArrayList<>();
-        List<String> idMismatches = new ArrayList<>();
-        for (String topic : topicsToRead) {
-            TopicScan scan = new TopicScan(topic);
+        for (String topic : topics) {
+            TopicScan scan = new TopicScan(topic, new TopicMatches(reported, recordId));
             read(scan);
             scans.add(scan);
-            scan.describeIdMismatch().ifPresent(idMismatches::add);
         }
 
         // If no ID matches any record, a misconfigured ID is more likely than the loss of every record.
-        boolean isIdMisconfigured = !idMismatches.isEmpty() && countMissing() == reported.count();
+        boolean isIdMisconfigured = scans.stream().noneMatch(scan -> scan.matches.hasMatches())
+                && scans.stream().anyMatch(scan -> scan.matches.isIdMismatch());
         if (isIdMisconfigured) {
-            incompleteReasons.addAll(idMismatches);
-        }
-
-        if (countMissing() > 0 && incompleteReasons.isEmpty()) {
             for (TopicScan scan : scans) {
-                read(new TailScan(scan));
+                scan.describeIdMismatch(this::read).ifPresent(incompleteReasons::add);
             }
+        } else {
+            readTailsIfRecordsAreMissing();
+            compareCounts();
         }
 
-        if (!isIdMisconfigured) {
-            reported.all().forEach(this::checkRecord);
+        if (listener != null) {
+            scans.forEach(TopicScan::notifyListener);
         }
-        if (findings.of(ReportedAnomaly.NOT_STORED) > 0) {
-            incompleteReasons.addAll(caveats);
-        }
-        return verdict(String.join(", ", topics));
+        return verdict(topics);
     }
 
-    private void read(TopicScan scan) throws Exception {
+    private void read(LogCheck scan) throws Exception {
         if (isInterrupted) {
             return;
         }
 
         reader.read(scan);
-        reported.finishTopic();
         isInterrupted |= scan.interrupted;
         incompleteReasons.addAll(scan.incomplete);
     }
 
-    private long countMissing() {
-        return reported.all().stream().filter(record -> record.timesInLog == 0).count();
+    private void readTailsIfRecordsAreMissing() throws Exception {
+        boolean isMirrored = isMirrored();
+        boolean lacksRecords =
+                reported.all().stream().anyMatch(record -> countInLog(record, isMirrored) < record.timesReported);
+        if (lacksRecords && incompleteReasons.isEmpty()) {
+            for (TopicScan scan : scans) {
+                read(new TailScan(scan));
+            }
+        }
     }
 
-    private void checkRecord(ReportedRecord record) {
-        if (record.timesInLog == 0) {
-            addFinding(ReportedAnomaly.NOT_STORED, 1, record);
+    /** Returns true if the program writes a record to several topics and reports it only once. */
+    private boolean isMirrored() {
+        return scans.size() > 1
+                && reported.all().stream().anyMatch(record -> {
+                    int total = countInAllTopics(record);
+                    return total > record.timesReported && total > countInBestTopic(record);
+                });
+    }
+
+    /** The copies of a mirrored record count once, so that they can't make up for a lost record. */
+    private int countInLog(ReportedRecord record, boolean isMirrored) {
+        return isMirrored ? countInBestTopic(record) : countInAllTopics(record);
+    }
+
+    private int countInAllTopics(ReportedRecord record) {
+        return scans.stream().mapToInt(scan -> scan.matches.count(record)).sum();
+    }
+
+    private int countInBestTopic(ReportedRecord record) {
+        return scans.stream().mapToInt(scan -> scan.matches.count(record)).max().orElse(0);
+    }
+
+    private void compareCounts() {
+        boolean isMirrored = isMirrored();
+        RepeatedIds repeatedIds = new RepeatedIds();
+        for (ReportedRecord record : reported.all()) {
+            int inLog = countInLog(record, isMirrored);
+            if (inLog == 0) {
+                addMissingRecord(record);
+            } else if (inLog < record.timesReported) {
+                addFinding(ReportedAnomaly.FEWER_STORED, record.timesReported - inLog, record);
+                repeatedIds.addShortage(record, inLog);
+            } else if (inLog > record.timesReported) {
+                addFinding(ReportedAnomaly.MORE_OFTEN, inLog - record.timesReported, record);
+                if (record.timesReported > 1) {
+                    repeatedIds.addSurplus(record, inLog);
+                }
+            }
         }
 
-        int extraCopies = record.timesInLog - record.timesReported;
-        if (extraCopies > 0) {
-            addFinding(ReportedAnomaly.MORE_OFTEN, extraCopies, record);
+        repeatedIds
+                .describe(
+                        "either records are lost or the program reports a record more than once",
+                        "duplicates or older records may hide a loss")
+                .ifPresent(doubts::add);
+        if (findings.of(ReportedAnomaly.FEWER_STORED) > 0) {
+            doubts.addAll(caveats);
+        }
+        if (findings.of(ReportedAnomaly.NOT_STORED) > 0) {
+            incompleteReasons.addAll(caveats);
+            checkRecordsWithoutId();
+        }
+    }
+
+    private void addMissingRecord(ReportedRecord record) {
+        for (TopicScan scan : scans) {
+            if (scan.matches.isInOtherEncoding(record)) {
+                doubts.add(scan.describeMixedEncodings());
+                return;
+            }
+            if (scan.matches.isStartOfLongerId(record)) {
+                doubts.add("line " + record.firstLineNumber + " has no line break, so its id "
+                        + ReportedRecords.abbreviate(record.id) + " may be cut off");
+                return;
+            }
+        }
+        addFinding(ReportedAnomaly.NOT_STORED, 1, record);
+    }
+
+    /** A loss is certain only if more records are missing than the records without an ID could account for. */
+    private void checkRecordsWithoutId() {
+        List<TopicScan> affected = scans.stream()
+                .filter(scan -> scan.matches.hasMatches() && scan.matches.recordsWithoutId() > 0)
+                .toList();
+        long withoutId = affected.stream()
+                .mapToLong(scan -> scan.matches.recordsWithoutId())
+                .sum();
+        if (withoutId >= findings.of(ReportedAnomaly.NOT_STORED)) {
+            affected.forEach(scan -> incompleteReasons.add(scan.describeRecordsWithoutId()));
         }
     }
 
@@ -155,26 +241,46 @@ public final class ReportedStoredCheck {
                 anomaly, ReportedRecordsCheck.NO_PARTITION, count, () -> ReportedRecordsCheck.example(anomaly, record));
     }
 
-    private ReportedVerdict verdict(String topicNames) {
+    private ReportedVerdict verdict(Set<String> topics) {
         boolean isConclusive = incompleteReasons.isEmpty();
         Set<ReportedAnomaly> failed =
                 isConclusive ? findings.found(kind -> kind == ReportedAnomaly.NOT_STORED) : Set.of();
-        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), isConclusive);
+        Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), isConclusive && doubts.isEmpty());
+        incompleteReasons.addAll(doubts);
 
         Verdict.Outcome<ReportedAnomaly> outcome =
                 new Verdict.Outcome<>(result, findings, failed, List.copyOf(incompleteReasons), isInterrupted);
-        return new ReportedVerdict(outcome, topicNames, null, reported.count());
+        return new ReportedVerdict(outcome, String.join(", ", topics), null, reported.count());
     }
 
     /** Reads the records that were appended to one topic after the program started. */
     private class TopicScan extends ReportedRecordsCheck {
-        TopicScan(String name) {
-            super(name, ReportedStoredCheck.this.reported, ReportedStoredCheck.this.recordId);
+        /** The listener gets the IDs after the scan, because their encoding isn't known until then. */
+        private final List<ReadRecord> recordsForListener = new ArrayList<>();
+
+        TopicScan(String name, TopicMatches matches) {
+            super(name, matches);
         }
 
         @Override
-        void onIdentifiedRecord(int partition, String id) {
-            listener.record(partition, id);
+        ReportedRecordsCheck repeatWith(TopicMatches otherMatches) {
+            return new TopicScan(topic, otherMatches);
+        }
+
+        @Override
+        void onRecord(int partition, RecordContent content) {
+            if (listener != null) {
+                recordsForListener.add(new ReadRecord(partition, recordId.readings(content)));
+            }
+        }
+
+        void notifyListener() {
+            for (ReadRecord record : recordsForListener) {
+                String id = record.ids.get(matches.encoding());
+                if (id != null) {
+                    listener.record(record.partition, id);
+                }
+            }
         }
 
         @Override
@@ -185,7 +291,11 @@ public final class ReportedStoredCheck {
         @Override
         public void begins(Admin admin, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends)
                 throws Exception {
-            if (new TopicQuery(admin, topic).isCompacted().orElse(false)) {
+            Optional<Boolean> isCompacted = new TopicQuery(admin, topic).isCompacted();
+            if (isCompacted.isEmpty()) {
+                caveats.add("the cleanup policy of " + topic + " could not be read, so compaction may have removed"
+                        + " the missing records");
+            } else if (isCompacted.get()) {
                 caveats.add(topic + " is compacted: what is missing may have been replaced");
             }
         }
@@ -212,8 +322,13 @@ public final class ReportedStoredCheck {
         private final TopicScan previous;
 
         private TailScan(TopicScan previous) {
-            super(previous.topic);
+            super(previous.topic, previous.matches);
             this.previous = previous;
+        }
+
+        @Override
+        void onRecord(int partition, RecordContent content) {
+            previous.onRecord(partition, content);
         }
 
         @Override

@@ -60,6 +60,10 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
     }
 
     private String describeProcessed() {
+        if (topic.isEmpty()) {
+            return "records said to be processed: " + reportedCount;
+        }
+
         long missing = count(ReportedAnomaly.NOT_PROCESSED);
         long extraReports = count(ReportedAnomaly.PROCESSED_TWICE);
 

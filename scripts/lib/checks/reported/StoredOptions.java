@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.RegexConverter;
 
-/** The --stored and --id-in-value options, which match a program's reports of stored records with the log. */
+/** The options that match a program's reports of stored records with the log. */
 public final class StoredOptions {
     @Option(
             names = "--stored",
@@ -23,14 +23,23 @@ public final class StoredOptions {
                     + " the whole value of a record without a key).")
     public Pattern idInValue;
 
+    @Option(names = "--id-in-header", paramLabel = "NAME", description = "The record header that contains that id.")
+    public String idInHeader;
+
     /**
      * Checks that each regular expression has a capturing group, and that the options make sense together.
      *
-     * @param isIdNeeded whether a requested check uses record IDs; if none does, --id-in-value is a usage error
+     * @param isIdNeeded whether a requested check uses record IDs; if none does, the ID options are usage errors
      */
     public void requireUsable(boolean isIdNeeded) {
         if (stored != null) {
             ReportedRecords.requireCapturingGroup("--stored", stored);
+        }
+        if (idInHeader != null && idInValue != null) {
+            throw new Cli.Exit(Cli.USAGE, "Use either --id-in-header or --id-in-value, not both.");
+        }
+        if (idInHeader != null && !isIdNeeded) {
+            throw new Cli.Exit(Cli.USAGE, "--id-in-header says where the ids of --stored are: add that.");
         }
         if (idInValue == null) {
             return;
@@ -43,6 +52,6 @@ public final class StoredOptions {
     }
 
     public RecordId recordId() {
-        return new RecordId(idInValue);
+        return new RecordId(idInValue, idInHeader);
     }
 }

@@ -3,7 +3,7 @@ package scripts.lib.experiments.lab;
 import java.util.Set;
 import java.util.TreeSet;
 import scripts.lib.checks.log.EndOffsets;
-import scripts.lib.checks.reported.ProgramOutput;
+import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
@@ -44,7 +44,7 @@ public final class ReportedStoredStep {
         journal.ask("word.question");
 
         ReportedRecords reported = new ReportedRecords("--stored", options.stored);
-        ProgramOutput.readLog(directory.file("producer.log").toFile(), reported);
+        LogFiles.read(directory.file("producer.log").toFile(), reported);
         Set<String> topics = new TreeSet<>();
         verdict.delivery.verdicts().forEach(topicVerdict -> topics.add(topicVerdict.topic()));
 

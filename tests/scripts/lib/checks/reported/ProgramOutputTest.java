@@ -42,7 +42,7 @@ class ProgramOutputTest {
         };
 
         ReportedRecords reported = new ReportedRecords("--processed", Pattern.compile("done (\\d+)"));
-        ProgramOutput output = new ProgramOutput(List.of(reported), ProgramOutput.Source.LIVE);
+        ProgramOutput output = new ProgramOutput("stdout", List.of(reported), ProgramOutput.Source.LIVE);
         output.read(in, OutputStream.nullOutputStream());
         return output.isUnbuffered();
     }

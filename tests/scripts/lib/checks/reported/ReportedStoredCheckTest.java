@@ -33,7 +33,7 @@ class ReportedStoredCheckTest {
     private static ReportedRecords collectReports(String pattern, String output) throws Exception {
         ReportedRecords reported = new ReportedRecords("--stored", Pattern.compile(pattern));
         byte[] bytes = output.getBytes(StandardCharsets.UTF_8);
-        new ProgramOutput(List.of(reported), ProgramOutput.Source.RECORDED)
+        new ProgramOutput("stdout", List.of(reported), ProgramOutput.Source.RECORDED)
                 .read(new ByteArrayInputStream(bytes), OutputStream.nullOutputStream());
         return reported;
     }
@@ -59,7 +59,7 @@ class ReportedStoredCheckTest {
             String cleanupPolicy,
             Map<TopicPartition, Long> starts)
             throws Exception {
-        RecordId id = new RecordId(idInValue == null ? null : Pattern.compile(idInValue));
+        RecordId id = new RecordId(idInValue == null ? null : Pattern.compile(idInValue), null);
         ReportedRecordsCheck.Reader reader = check -> {
             ModelledTopic topic = new ModelledTopic(check.topic, "id", List.of(topics.get(check.topic)));
             TopicReader.read(new TopicWithPolicy(topic, cleanupPolicy), check);
@@ -197,14 +197,50 @@ class ReportedStoredCheckTest {
         assertEquals(Cli.USAGE, exit.code);
     }
 
-    /** IntegerSerializer and LongSerializer write binary keys, but a program prints those keys as digits. */
     @Test
-    void formatsBinaryIntegerKeysAsDigits() {
-        RecordId id = new RecordId(null);
+    void isIncompleteIfRepeatedIdHasFewerRecordsThanLines() throws Exception {
+        ReportedVerdict verdict = check("order a stored\n".repeat(3), null, Map.of("orders", log(0, "a=1", "a=2")));
 
-        assertEquals("17", id.extract(new byte[] {0, 0, 0, 17}, "x"));
-        assertEquals("1700000000", id.extract(new byte[] {0, 0, 0, 0, 0x65, 0x53, (byte) 0xf1, 0}, "x"));
-        assertEquals("abcd", id.extract("abcd".getBytes(StandardCharsets.UTF_8), "x"));
+        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(1, verdict.count(ReportedAnomaly.FEWER_STORED));
+        assertTrue(verdict.sentence().contains("id a is in 3 lines and 2 records"), verdict.sentence());
+    }
+
+    @Test
+    void passesRepeatedIdOnlyIfCountsAgree() throws Exception {
+        String output = "order a stored\n".repeat(2);
+        ReportedVerdict equal = check(output, null, Map.of("orders", log(0, "a=1", "a=2")));
+        ReportedVerdict withOlder = check(output, null, Map.of("orders", log(0, "a=old", "a=old", "a=1")));
+
+        assertEquals(Verdict.Result.PASS, equal.outcome().result());
+        assertEquals(Verdict.Result.INCOMPLETE, withOlder.outcome().result());
+    }
+
+    @Test
+    void failsForMissingRecordDespiteRepeatedLines() throws Exception {
+        String output = "order a stored\norder b stored\n".repeat(2);
+        ReportedVerdict verdict = check(output, null, Map.of("orders", log(0, "a=1")));
+
+        assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
+        assertEquals(1, verdict.count(ReportedAnomaly.NOT_STORED));
+    }
+
+    @Test
+    void addsUpTopicsUnlessRecordsAreMirrored() throws Exception {
+        Map<String, Log> topics = Map.of("audit", log(0, "a=1", "a=2"), "orders", log(0, "a=1", "a=2"));
+        ReportedVerdict linePerCopy = check("order a stored\n".repeat(4), null, topics);
+        ReportedVerdict lostInBoth = check("order a stored\n".repeat(3), null, topics);
+
+        assertEquals(Verdict.Result.PASS, linePerCopy.outcome().result());
+        assertEquals(1, lostInBoth.count(ReportedAnomaly.FEWER_STORED));
+    }
+
+    @Test
+    void isIncompleteIfCleanupPolicyIsUnknownAndRecordIsMissing() throws Exception {
+        String output = "order a stored\norder b stored\n";
+        ReportedVerdict verdict = check(output, null, Map.of("orders", log(0, "b=1")), null, Map.of());
+
+        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
     }
 
     @Test
@@ -219,7 +255,7 @@ class ReportedStoredCheckTest {
         };
 
         var copy = new ByteArrayOutputStream();
-        new ProgramOutput(List.of(reported), ProgramOutput.Source.LIVE).read(fragmentedInput, copy);
+        new ProgramOutput("stdout", List.of(reported), ProgramOutput.Source.LIVE).read(fragmentedInput, copy);
 
         assertArrayEquals(bytes, copy.toByteArray());
         assertEquals(

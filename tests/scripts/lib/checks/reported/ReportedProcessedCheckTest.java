@@ -1,0 +1,103 @@
+package scripts.lib.checks.reported;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import scripts.lib.checks.delivery.CommittedOffsets;
+import scripts.lib.checks.log.TopicReader;
+import scripts.lib.checks.verdict.Verdict.Result;
+import scripts.lib.core.util.OffsetRanges;
+
+/** Compares the records that a program reports as processed with the offsets that its group committed. */
+class ReportedProcessedCheckTest {
+    private static CommittedOffsets commits(long first, long last) {
+        OffsetRanges offsets = new OffsetRanges();
+        offsets.add(new OffsetRanges.Range(first, last));
+        return new CommittedOffsets("billing", BinaryTopic.NAME, Map.of(0, offsets));
+    }
+
+    private static ReportedVerdict check(BinaryTopic topic, CommittedOffsets commits, ReportedRecords reported)
+            throws Exception {
+        return ReportedProcessedCheck.check(
+                        List.of(commits), reported, BinaryTopic.KEY, null, check -> TopicReader.read(topic, check))
+                .get(0);
+    }
+
+    private static ReportedVerdict check(BinaryTopic topic, CommittedOffsets commits, String... ids) throws Exception {
+        return check(topic, commits, BinaryTopic.reports(List.of(ids)));
+    }
+
+    private static void assertResult(Result expected, String text, ReportedVerdict verdict) {
+        assertEquals(expected, verdict.outcome().result(), verdict.sentence());
+        assertTrue(verdict.sentence().contains(text), verdict.sentence());
+    }
+
+    @Test
+    void comparesCountsOfRepeatedId() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "a");
+
+        assertResult(Result.PASS, "committed no others", check(topic, commits(0, 1), "a", "a"));
+        assertResult(Result.INCOMPLETE, "in 1 line and 2 records", check(topic, commits(0, 1), "a"));
+        assertResult(Result.INCOMPLETE, "may hide one that was skipped", check(topic, commits(0, 1), "a", "a", "a"));
+    }
+
+    @Test
+    void passesRedeliveredRecordAndItsDuplicate() throws Exception {
+        BinaryTopic topic = new BinaryTopic();
+        topic.add("a".getBytes(UTF_8), new byte[] {1});
+        topic.add("a".getBytes(UTF_8), new byte[] {1});
+
+        assertResult(Result.PASS, "said again: 2", check(topic, commits(0, 1), "a", "a", "a", "a"));
+    }
+
+    @Test
+    void isIncompleteOnlyIfCommittedRecordsHaveExpired() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b");
+        topic.logStart = 1;
+
+        assertResult(Result.INCOMPLETE, "begins at offset 1", check(topic, commits(0, 1), "b"));
+        assertResult(Result.PASS, "committed no others", check(topic, commits(1, 1), "b"));
+    }
+
+    @Test
+    void isIncompleteOnlyIfOpenTransactionHidesCommittedRecords() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b");
+        topic.lastStable = 1;
+
+        assertResult(Result.INCOMPLETE, "a transaction is open", check(topic, commits(0, 1), "a"));
+        assertResult(Result.PASS, "committed no others", check(topic, commits(0, 0), "a"));
+    }
+
+    @Test
+    void isIncompleteIfCommittedRecordsWereTruncatedOrCompacted() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b");
+
+        assertResult(Result.INCOMPLETE, "ends at offset 2", check(topic, commits(0, 2), "a", "b"));
+
+        topic.cleanupPolicy = "compact";
+        topic.records.set(0, null);
+
+        assertResult(Result.INCOMPLETE, "compaction may have removed", check(topic, commits(0, 1), "b"));
+    }
+
+    @Test
+    void failsForUnreportedRecordEvenIfOthersHaveExpired() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b", "c");
+        topic.logStart = 1;
+
+        assertResult(Result.FAIL, "committed: 1", check(topic, commits(0, 2), "b"));
+    }
+
+    @Test
+    void doesNotFailIfOutputWasPartlyRead() throws Exception {
+        ReportedRecords reported = BinaryTopic.reports(List.of("a"));
+        reported.markPartlyRead("a file is missing");
+
+        assertResult(
+                Result.INCOMPLETE, "a file is missing", check(BinaryTopic.withKeys("a", "b"), commits(0, 1), reported));
+    }
+}

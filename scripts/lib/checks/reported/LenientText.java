@@ -6,6 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetDecoder;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Decodes both the program's output and the records, so that equal bytes yield equal IDs. */
 final class LenientText {
@@ -14,7 +17,22 @@ final class LenientText {
 
     private static final Charset WINDOWS_1252 = Charset.forName("windows-1252");
 
+    /** Matches the JSON escapes of the escape character and of non-ASCII characters. Others could add delimiters. */
+    private static final Pattern JSON_ESCAPE = Pattern.compile("\\\\u(001[bB]|(?!00[0-7])\\p{XDigit}{4})");
+
     private LenientText() {}
+
+    /** Resolves the escapes that JSON loggers write, and replaces no-break spaces with ordinary spaces. */
+    static String simplify(String text) {
+        String unescaped = text;
+        if (text.indexOf('\\') >= 0) {
+            unescaped = JSON_ESCAPE.matcher(text).replaceAll(escape -> {
+                char character = (char) HexFormat.fromHexDigits(escape.group(1));
+                return Matcher.quoteReplacement(String.valueOf(character));
+            });
+        }
+        return unescaped.replace('\u00a0', ' ').replace('\u202f', ' ');
+    }
 
     static String decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length);

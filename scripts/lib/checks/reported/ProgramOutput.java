@@ -138,8 +138,10 @@ public final class ProgramOutput {
             markPartlyRead(name + " is compressed in another format than gzip: decompress it");
         }
 
-        boolean hasInvisibleText = line.indexOf('\u001b') >= 0 || line.indexOf('\ufeff') >= 0;
-        String text = hasInvisibleText ? INVISIBLE_TEXT.matcher(line).replaceAll("") : line;
+        String text = LenientText.simplify(line);
+        if (text.indexOf('\u001b') >= 0 || text.indexOf('\ufeff') >= 0) {
+            text = INVISIBLE_TEXT.matcher(text).replaceAll("");
+        }
         long printedAtMs = source == Source.LIVE ? System.currentTimeMillis() : ReportedRecords.UNKNOWN_TIME;
 
         boolean reportsRecord = false;

@@ -107,7 +107,7 @@ public final class ReportedRecords {
 
     /** An accented letter can be one character or two, and a tool that handles the log may convert between them. */
     private static String normalize(String id) {
-        return Normalizer.normalize(id, Normalizer.Form.NFC);
+        return Normalizer.normalize(LenientText.simplify(id), Normalizer.Form.NFC);
     }
 
     /** Ignores all further lines, so that a reader that is still running can't change the records during a check. */

@@ -88,6 +88,13 @@ class LogFilesTest {
     }
 
     @Test
+    void readsJsonEscapesAndNoBreakSpaces() throws Exception {
+        read(Files.writeString(log(), "stored caf\\u00e9\nstored\u00a0b\nstored \\u001b[1mc\\u001b[0m\n"));
+
+        assertResult(Result.PASS, "stored: 3", "caf\u00e9", "b", "c");
+    }
+
+    @Test
     void readsFileOnceIfItIsNamedTwice() throws Exception {
         read(Files.writeString(log(), "stored a\n"), log());
 

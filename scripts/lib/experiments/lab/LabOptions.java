@@ -31,6 +31,7 @@ public final class LabOptions {
             "--producer-command",
             "--stored",
             "--id-in-value",
+            "--id-in-header",
             "--processed",
             "--consumer-command",
             "--rate",

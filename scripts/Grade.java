@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,17 +25,20 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.teaching.grade.GradeFiles;
 import scripts.lib.teaching.grade.GradePage;
 import scripts.lib.teaching.grade.GradeTable;
+import scripts.lib.teaching.grade.Gradebook;
 import scripts.lib.teaching.grade.Grades;
+import scripts.lib.teaching.grade.StudentResults;
 
 /**
- * Checks the runs that students submitted, as directories or as zip files from a course system. The Kafka logs no
+ * Checks the runs that students submitted, as directories or as archives from a course system. The Kafka logs no
  * longer exist, so the command compares facts that a run recorded in several files. It also detects copied runs, and
- * generates an HTML report that explains why the outages differ.
+ * generates an HTML report that explains why the outages differ, and a CSV file for the gradebook.
  *
  * <pre>grade submissions.zip
- * grade runs/ann runs/ben.zip --out class.html</pre>
+ * grade student-a/ student-b.tar.gz --out class.html</pre>
  */
 @Command(
         name = "grade",
@@ -44,7 +48,8 @@ public class Grade implements Callable<Integer> {
     @Parameters(
             paramLabel = "FOLDER",
             arity = "1..*",
-            description = "Folders or zip files with runs; also one that has those of all students.")
+            description = "Directories, zip files or tar archives with runs, or a download from Canvas, Moodle or"
+                    + " ILIAS.")
     List<Path> submissions;
 
     @Option(
@@ -53,6 +58,13 @@ public class Grade implements Callable<Integer> {
             defaultValue = "grades.html",
             description = "The page (default: ${DEFAULT-VALUE}).")
     Path reportFile;
+
+    @Option(
+            names = "--csv",
+            paramLabel = "FILE",
+            description = "The file for the gradebook (default: the page's name with .csv). It is never replaced once"
+                    + " you have edited it.")
+    Path csvFile;
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -69,25 +81,76 @@ public class Grade implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        GradePage.requireOverwritable(reportFile);
+        GradeFiles.requireOverwritablePage(reportFile);
+        if (csvFile != null
+                && csvFile.toAbsolutePath()
+                        .normalize()
+                        .equals(reportFile.toAbsolutePath().normalize())) {
+            throw new Cli.Exit(Cli.USAGE, "--csv and --out must name different files.");
+        }
 
         Grades grades = Grades.read(submissions);
         Messages messages = Grades.messages(grades.language());
+        String csv = new Gradebook(grades, messages).csv();
+        Optional<Path> gradebook = chooseGradebook(csv);
+
+        int width = TerminalWidth.of(common.out);
+        boolean isTerminal = width != TerminalWidth.NO_LIMIT;
         if (!common.json) {
-            common.out.print(new GradeTable(grades, messages).format(TerminalWidth.of(common.out)));
+            common.out.print(
+                    isTerminal
+                            ? new StudentResults(grades, messages).format(width)
+                            : new GradeTable(grades, messages).format(width));
+            common.out.flush();
         }
         grades.emitTo(fields -> common.emit("graded", fields.toArray()));
 
+        writePage(new GradePage(grades, messages), csv);
+        gradebook.ifPresent(file -> writeGradebook(file, csv));
+
+        if (!common.json && isTerminal) {
+            String gradebookHint = gradebook
+                    .map(file -> "    " + messages.text("grade.gradebook", file))
+                    .orElse("");
+            common.out.println("\n" + messages.text("grade.page", reportFile) + gradebookHint);
+        } else if (!common.json) {
+            common.out.println(reportFile);
+        }
+        return grades.exitCode();
+    }
+
+    /** An existing file at the default path only causes a warning, so that a class can be graded again. */
+    private Optional<Path> chooseGradebook(String csv) {
+        Optional<Path> file = Optional.ofNullable(csvFile).or(() -> GradeFiles.defaultCsv(reportFile));
+        if (file.isEmpty() || GradeFiles.canWriteCsv(file.get(), csv, reportFile)) {
+            return file;
+        }
+
+        String problem = file.get() + " wasn't replaced, because it was edited or doesn't belong to " + reportFile
+                + ". Name another file with --csv.";
+        if (csvFile != null) {
+            throw new Cli.Exit(Cli.USAGE, problem);
+        }
+        common.say("%s", problem);
+        return Optional.empty();
+    }
+
+    private void writePage(GradePage page, String csv) {
         try {
-            new GradePage(grades, messages).write(reportFile);
+            GradeFiles.writePage(reportFile, page.html(), csv);
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.FAILED,
                     "Cannot write the page " + reportFile + ": " + OwnFiles.reason(e) + "; name another with --out.");
         }
-        if (!common.json) {
-            common.out.println(reportFile);
+    }
+
+    private static void writeGradebook(Path file, String csv) {
+        try {
+            GradeFiles.write(file, csv);
+        } catch (IOException e) {
+            throw new Cli.Exit(
+                    Cli.FAILED, "Cannot write " + file + ": " + OwnFiles.reason(e) + ". Name another file with --csv.");
         }
-        return grades.exitCode();
     }
 }

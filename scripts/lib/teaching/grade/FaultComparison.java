@@ -80,9 +80,23 @@ record FaultComparison(String step, List<RunCost> costs) {
 
     /**
      * Describes how much the stalls differ, which phase differs most, and the usual cause of that phase's length.
-     * Returns an empty string if there is only one run.
+     * A stall that didn't end has no known length, so it isn't compared.
      */
     String explain(Messages messages) {
+        List<RunCost> ended =
+                costs.stream().filter(cost -> cost.fault.hasEnded()).toList();
+        String unended = costs.stream()
+                .filter(cost -> !cost.fault.hasEnded())
+                .map(cost -> cost.entry.submitter().name())
+                .collect(Collectors.joining(", "));
+
+        String difference = new FaultComparison(step, ended).explainDifference(messages);
+        return unended.isEmpty()
+                ? difference
+                : (difference + " " + messages.text("why-differ.unended", unended)).strip();
+    }
+
+    private String explainDifference(Messages messages) {
         if (costs.size() < 2) {
             return "";
         }
@@ -142,7 +156,7 @@ record FaultComparison(String step, List<RunCost> costs) {
     private String describeBusyMachines(Messages messages) {
         String names = costs.stream()
                 .filter(cost -> cost.entry.run().busyMs() > 0)
-                .map(cost -> cost.entry.name())
+                .map(cost -> cost.entry.submitter().name())
                 .collect(Collectors.joining(", "));
         return names.isEmpty() ? "" : messages.text("why-differ.busy", names);
     }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 
 /**
@@ -12,7 +13,7 @@ import scripts.lib.core.events.Event;
  * @param number the position of the fault in the run
  * @param step the title of the lab step that injected the fault, or the fault's mode if the run has no steps
  * @param seconds the length of the stall, or 0 if writes didn't stall
- * @param hasEnded false if the end of the stall wasn't observed, so that {@code seconds} is a lower bound
+ * @param hasEnded false if the end of any partition's stall wasn't observed, so that {@code seconds} is a lower bound
  * @param isLinkFault true if the fault cut or delayed links instead of affecting a node
  */
 record FaultCost(
@@ -36,7 +37,14 @@ record FaultCost(
         Map<Gap.Phase, Double> secondsByPhase = new TreeMap<>();
         longest.phases().ms().forEach((phase, ms) -> secondsByPhase.put(phase, ms / MS_PER_SECOND));
         double seconds = longest.ms() / MS_PER_SECOND;
-        return new FaultCost(outage.number(), step, seconds, longest.ended(), isLinkFault, secondsByPhase);
+        boolean hasEnded = outage.partitions().stream().allMatch(Gap::ended);
+        return new FaultCost(outage.number(), step, seconds, hasEnded, isLinkFault, secondsByPhase);
+    }
+
+    /** Formats the length of a stall, which is only a lower bound if the stall didn't end. */
+    static String describe(double seconds, boolean hasEnded, Messages messages) {
+        String duration = messages.text("outages.seconds", seconds);
+        return hasEnded ? duration : messages.text("grade.at-least", duration);
     }
 
     double secondsIn(Gap.Phase phase) {

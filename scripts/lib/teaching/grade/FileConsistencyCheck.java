@@ -71,7 +71,8 @@ final class FileConsistencyCheck {
         LedgerSummary ledger =
                 LedgerSummary.read(directory.resolve(RunFiles.LEDGER)).orElse(null);
         if (ledger == null) {
-            if (events.hasAcks()) {
+            // A manual run has no verdict.json, so without a ledger its events can't be compared with anything.
+            if (events.hasAcks() || events.steps.isEmpty()) {
                 remarks.add(Remark.missing("file", RunFiles.LEDGER));
             }
             return;

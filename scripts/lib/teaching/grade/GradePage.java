@@ -6,8 +6,6 @@ package scripts.lib.teaching.grade;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +16,6 @@ import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.report.Html;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.core.os.OwnFiles;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /**
@@ -26,55 +23,45 @@ import scripts.lib.teaching.mystery.MysteryAnswers;
  * single file without JavaScript.
  */
 public final class GradePage {
-    /** Identifies a file as a grade report, which may be overwritten. */
-    private static final String FILE_HEADER = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
-
     private static final List<String> STYLESHEETS =
             List.of("report/colours.css", "report/page.css", "report/top.css", "grade/grade.css");
     private static final List<String> SETUP_FIELDS = List.of("scenario", "timeouts", "kafka", "machine", "run");
 
     private final Grades grades;
     private final GradeTable table;
+    private final StudentResults results;
     private final Messages messages;
 
     public GradePage(Grades grades, Messages messages) {
         this.grades = grades;
         this.messages = messages;
         table = new GradeTable(grades, messages);
+        results = new StudentResults(grades, messages);
     }
 
-    /** Exits with a usage error if the file exists and isn't a grade report. */
-    public static void requireOverwritable(Path file) throws IOException {
-        boolean isLinkToFile = Files.isSymbolicLink(file) && Files.isRegularFile(file);
-        OwnFiles.requireOurs(isLinkToFile ? file.toRealPath() : file, "a page of grade", FILE_HEADER);
-    }
-
-    public void write(Path file) throws IOException {
-        // Replacing a pipe, a device or a symbolic link such as /dev/stdout would destroy it, so write through it.
-        if (OwnFiles.isPipeOrDevice(file) || Files.isSymbolicLink(file)) {
-            Files.writeString(file, html());
-        } else {
-            OwnFiles.replace(file, html());
-        }
-    }
-
-    String html() throws IOException {
+    /** Returns the report without the header, which {@link GradeFiles} adds. */
+    public String html() throws IOException {
         StringBuilder css = new StringBuilder();
         for (String stylesheet : STYLESHEETS) {
             css.append(readResource(stylesheet));
         }
 
-        List<Html> sections = new ArrayList<>(List.of(header(), runTable()));
+        List<Html> sections = new ArrayList<>(List.of(header(), studentTable()));
+        if (grades.students.stream().anyMatch(student -> !student.reasons().isEmpty())) {
+            sections.add(reasonSection());
+        }
+        sections.add(Html.of("section")
+                .add(Html.of("h2", table.summary()))
+                .add(Html.of("div").with("class", "wide").add(runTable())));
         FaultComparison.compare(grades.entries).forEach(comparison -> sections.add(faultSection(comparison)));
         if (grades.entries.stream().anyMatch(entry -> !entry.run().answers().isEmpty())) {
             sections.add(answerSection());
         }
 
-        return FILE_HEADER
-                + readResource("grade/page.html")
-                        .replace("$LANGUAGE", messages.language)
-                        .replace("$STYLE", css)
-                        .replace("$CONTENT", Html.join(sections));
+        return readResource("grade/page.html")
+                .replace("$LANGUAGE", messages.language)
+                .replace("$STYLE", css)
+                .replace("$CONTENT", Html.join(sections));
     }
 
     private static String readResource(String name) throws IOException {
@@ -91,8 +78,43 @@ public final class GradePage {
         };
         return Html.of("div")
                 .with("class", "verdict " + severityClass)
-                .add(Html.of("h1", table.summary()))
+                .add(Html.of("h1", results.summary()))
                 .add(Html.of("p", messages.text("grade.limits")));
+    }
+
+    private Html studentTable() {
+        Html headerRow = Html.of("tr");
+        results.columnTitles().forEach(title -> headerRow.add(Html.of("th", title)));
+
+        Html studentTable = Html.of("table").with("class", "runs").add(headerRow);
+        for (Grades.Student student : results.students()) {
+            Html row = Html.of("tr").with("class", student.needsLook() ? "look" : "fine");
+            results.cells(student).forEach(cell -> row.add(Html.of("td", cell)));
+            studentTable.add(row);
+        }
+        return Html.of("div").with("class", "wide").add(studentTable);
+    }
+
+    private Html reasonSection() {
+        Html section = Html.of("section").with("class", "reasons").add(Html.of("h2", messages.text("grade.reasons")));
+        for (Grades.Student student : grades.students) {
+            if (!student.reasons().isEmpty()) {
+                section.add(Html.of("h3", student.submitter().name()));
+                student.reasons().forEach(reason -> section.addAll(describe(reason)));
+            }
+        }
+        return section;
+    }
+
+    private List<Html> describe(WrittenReason reason) {
+        Html text = reason.isWritten()
+                ? Html.of("blockquote", reason.text())
+                : Html.of("blockquote", messages.text("grade.no-reason")).with("class", "unwritten");
+        return switch (reason.kind()) {
+            case PROMPTED -> List.of(Html.of("p", reason.question()), text);
+            case ADDED -> List.of(Html.of("p", messages.text("grade.added", reason.question())), text);
+            case UNREADABLE -> List.of(Html.of("p", messages.text("grade.unreadable-reasons", reason.question())));
+        };
     }
 
     private Html runTable() {
@@ -132,8 +154,9 @@ public final class GradePage {
         double longestSeconds = comparison.costs().get(0).fault().seconds();
         Html list = Html.of("ol").with("class", "incidents");
         for (FaultComparison.RunCost cost : comparison.costs()) {
-            String duration = messages.text("outages.seconds", cost.fault().seconds());
-            Html title = Html.of("p", cost.entry().name() + " ")
+            String duration =
+                    FaultCost.describe(cost.fault().seconds(), cost.fault().hasEnded(), messages);
+            Html title = Html.of("p", cost.entry().submitter().name() + " ")
                     .add(Html.of("span", duration).with("class", "of"));
             list.add(Html.of("li").add(title).add(phaseBar(cost.fault(), longestSeconds)));
         }
@@ -176,7 +199,7 @@ public final class GradePage {
                 answerCounts.merge(question, 1, Integer::sum);
                 List<String> wrongAnswers = wrongAnswersByQuestion.computeIfAbsent(question, key -> new ArrayList<>());
                 if (!answer.isRight()) {
-                    wrongAnswers.add(entry.name() + ": " + answer.describe(messages));
+                    wrongAnswers.add(entry.submitter().name() + ": " + answer.describe(messages));
                 }
             }
         }

@@ -10,7 +10,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
 
-/** Formats the grades as text: a table with one row per run, followed by the problems and the wrong answers. */
+/** Formats the grades for a pipe: a table with one row per run, followed by the problems and the wrong answers. */
 public final class GradeTable {
     private static final String EMPTY_CELL = "-";
 
@@ -61,10 +61,12 @@ public final class GradeTable {
         double longestStallSeconds = run.longestStallSeconds();
         return List.of(
                 entry.name(),
-                student.isEmpty() ? EMPTY_CELL : student,
-                verdictCell(run),
+                student.isEmpty() ? EMPTY_CELL : Cli.printable(student),
+                Cli.printable(verdictCell(run)),
                 answersCell(run),
-                longestStallSeconds == 0 ? EMPTY_CELL : messages.text("outages.seconds", longestStallSeconds),
+                longestStallSeconds == 0
+                        ? EMPTY_CELL
+                        : FaultCost.describe(longestStallSeconds, run.haveStallsEnded(), messages),
                 consistencyCell(entry));
     }
 

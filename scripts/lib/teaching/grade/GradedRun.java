@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.core.cli.Messages;
@@ -25,7 +24,6 @@ import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
  * @param unfinishedStep the number of the first unfinished step, counted from 1, or 0 if all steps finished
  * @param answers the answers to mystery questions, followed by the guesses
  * @param busyMs how long the machine had no idle core
- * @param fingerprints values from the event stream that {@link DuplicateDetector} uses to find copies
  */
 record GradedRun(
         Event setup,
@@ -36,13 +34,25 @@ record GradedRun(
         List<FaultCost> faultCosts,
         long busyMs,
         List<Remark> remarks,
-        Set<Long> fingerprints) {
+        RunContent content) {
     private static final int MAX_VERDICT_BYTES = 10_000_000;
     private static final int NO_STEP = 0;
 
     /** Returns a placeholder for a submission that couldn't be read. */
-    static GradedRun rejected(Remark reason) {
-        return new GradedRun(new Event(Map.of()), "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), Set.of());
+    static GradedRun rejected(Remark reason, RunContent content) {
+        return new GradedRun(new Event(Map.of()), "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
+    }
+
+    /** Returns a placeholder that can still be recognized as a copy, so that damaging one file doesn't hide it. */
+    static GradedRun unreadable(Path directory, Remark reason) {
+        try {
+            EventSummary events =
+                    EventSummary.read(directory.resolve(RunFiles.EVENTS)).orElseGet(EventSummary::new);
+            RunContent content = RunContent.read(directory, events.fingerprints);
+            return new GradedRun(events.setup, "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
+        } catch (IOException | RuntimeException e) {
+            return rejected(reason, RunContent.of(FileSignature.NONE));
+        }
     }
 
     static GradedRun read(Path directory) throws IOException {
@@ -85,11 +95,21 @@ record GradedRun(
                 faultCosts,
                 events.busyMs,
                 remarks,
-                events.fingerprints);
+                RunContent.read(directory, events.fingerprints));
     }
 
     boolean has(Remark.Kind kind) {
         return remarks.stream().anyMatch(remark -> remark.kind() == kind);
+    }
+
+    /** Returns true if the events no longer have the checksum that the run recorded. */
+    boolean hasChangedEvents() {
+        return remarks.stream().anyMatch(remark -> remark.key().equals("changed") && remark.isAbout(RunFiles.EVENTS));
+    }
+
+    /** Returns false if a stall didn't end during the run, so that the longest stall is only a lower bound. */
+    boolean haveStallsEnded() {
+        return faultCosts.stream().allMatch(FaultCost::hasEnded);
     }
 
     boolean hasUnfinishedStep() {

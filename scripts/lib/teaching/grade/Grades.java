@@ -2,13 +2,14 @@
 
 package scripts.lib.teaching.grade;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
@@ -22,7 +23,15 @@ public final class Grades {
      *
      * @param remarks the remarks about duplicates, followed by the remarks about the run's files
      */
-    record Entry(String name, GradedRun run, List<Remark> remarks) {
+    record Entry(String name, Submitter submitter, GradedRun run, List<Remark> remarks) {
+        Optional<Remark> find(String key) {
+            return remarks.stream().filter(remark -> remark.key().equals(key)).findFirst();
+        }
+
+        boolean needsLook() {
+            return has(Remark.Kind.DISAGREES) || has(Remark.Kind.MISSING) || run.hasUnfinishedStep();
+        }
+
         boolean has(Remark.Kind kind) {
             return remarks.stream().anyMatch(remark -> remark.kind() == kind);
         }
@@ -40,36 +49,24 @@ public final class Grades {
         }
     }
 
-    /** Grades each run as it is found, because a run from a zip file is deleted after the callback. */
-    private static final class RunCollector implements Submissions.Visitor {
-        private final List<List<String>> paths = new ArrayList<>();
-        private final List<GradedRun> runs = new ArrayList<>();
-
-        @Override
-        public void onRun(List<String> path, Path directory) {
-            try {
-                add(path, GradedRun.read(directory));
-            } catch (IOException | RuntimeException e) {
-                // One unreadable run must not prevent the remaining runs from being graded.
-                onRejected(path, Remark.missing("unreadable", Cli.printable(Cli.reason(e))));
-            }
-        }
-
-        @Override
-        public void onRejected(List<String> path, Remark reason) {
-            add(path, GradedRun.rejected(reason));
-        }
-
-        private void add(List<String> path, GradedRun run) {
-            paths.add(path);
-            runs.add(run);
+    /** One student, who has at least one entry. */
+    record Student(Submitter submitter, List<Entry> entries, List<WrittenReason> reasons) {
+        boolean needsLook() {
+            return entries.stream().anyMatch(Entry::needsLook);
         }
     }
 
-    final List<Entry> entries;
+    /** A run before it has been compared with the others. */
+    private record Row(List<String> path, Submitter submitter, GradedRun run, List<Remark> notes) {}
 
-    private Grades(List<Entry> entries) {
+    private static final int MAX_LISTED_FILES = 3;
+
+    final List<Entry> entries;
+    final List<Student> students;
+
+    private Grades(List<Entry> entries, List<Student> students) {
         this.entries = entries;
+        this.students = students;
     }
 
     /** Returns the messages for grades, including the messages for mystery answers and outages. */
@@ -77,29 +74,106 @@ public final class Grades {
         return Messages.of(language, "grade-messages", "mystery-messages", Outage.MESSAGES);
     }
 
-    /** Finds and grades all runs in the given directories and zip files. */
-    public static Grades read(List<Path> submissions) {
-        return read(submissions, SafeZipExtractor.DEFAULT_MAX_BYTES);
+    /** Finds and grades all submissions in the given files, directories and archives. */
+    public static Grades read(List<Path> arguments) {
+        return read(arguments, Submissions.DEFAULT_MAX_BYTES);
     }
 
-    static Grades read(List<Path> submissions, long maxExtractedBytes) {
-        RunCollector collector = new RunCollector();
-        for (Path submission : submissions) {
-            new Submissions(collector, maxExtractedBytes).scan(submission);
+    static Grades read(List<Path> arguments, long maxExtractedBytes) {
+        return of(new Submissions(GradedRun::read, maxExtractedBytes).scan(arguments));
+    }
+
+    static Grades of(List<Finding> arguments) {
+        List<Roster.Submission> submissions = Roster.of(arguments);
+        List<Entry> entries = compare(submissions.stream()
+                .flatMap(submission -> rows(submission).stream())
+                .toList());
+
+        List<Student> students = new ArrayList<>();
+        for (Roster.Submission submission : submissions) {
+            List<Entry> own = entries.stream()
+                    .filter(entry -> entry.submitter().equals(submission.submitter()))
+                    .toList();
+            students.add(new Student(submission.submitter(), own, reasons(submission)));
+        }
+        students.sort(Comparator.comparing(student -> student.submitter().name(), String.CASE_INSENSITIVE_ORDER));
+        return new Grades(entries, List.copyOf(students));
+    }
+
+    /** Returns a row for each run, or a single row that lists the files if the student didn't hand in a run. */
+    private static List<Row> rows(Roster.Submission submission) {
+        List<Finding> findings = submission.findings();
+        List<Finding> otherFiles =
+                findings.stream().flatMap(Finding::otherFiles).toList();
+        List<Remark> notes = otherFiles.isEmpty() ? List.of() : List.of(Remark.note("other-files", list(otherFiles)));
+
+        List<Row> rows = new ArrayList<>();
+        for (Finding finding : findings.stream().flatMap(Finding::flatten).toList()) {
+            finding.run().ifPresent(run -> rows.add(new Row(finding.path(), submission.submitter(), run, notes)));
+        }
+        if (!rows.isEmpty()) {
+            return rows;
         }
 
-        List<GradedRun> runs = collector.runs;
-        List<String> names = RunNames.derive(collector.paths);
-        List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(names, runs);
+        List<Finding> files = findings.stream()
+                .flatMap(Finding::flatten)
+                .filter(finding -> finding.kind() != Finding.Kind.CONTAINER)
+                .toList();
+        Remark reason = files.isEmpty() ? Remark.missing("empty") : Remark.missing("no-run", list(files));
+        String signature =
+                FileSignature.combine(files.stream().map(Finding::signature).toList());
+        GradedRun placeholder = GradedRun.rejected(reason, RunContent.of(signature));
+        return List.of(new Row(findings.get(0).path(), submission.submitter(), placeholder, List.of()));
+    }
+
+    /** Lists the first files by the names under which they were uploaded. */
+    private static String list(List<Finding> files) {
+        String names = files.stream()
+                .limit(MAX_LISTED_FILES)
+                .map(file -> CourseSystem.parseFlat(file.name())
+                        .map(CourseSystem.Label::fileName)
+                        .orElse(file.name()))
+                .collect(Collectors.joining(", "));
+        return Cli.printable(files.size() > MAX_LISTED_FILES ? names + ", ..." : names);
+    }
+
+    /** A submission can include unused copies of the lab's notebooks, whose empty prompts must not be counted. */
+    private static List<WrittenReason> reasons(Roster.Submission submission) {
+        List<List<WrittenReason>> byFile = submission.findings().stream()
+                .flatMap(Finding::flatten)
+                .map(Finding::reasons)
+                .filter(reasons -> !reasons.isEmpty())
+                .distinct()
+                .toList();
+        boolean hasWritten = byFile.stream().flatMap(List::stream).anyMatch(WrittenReason::isWritten);
+
+        List<WrittenReason> kept = new ArrayList<>();
+        for (List<WrittenReason> reasons : byFile) {
+            boolean isUnused = reasons.stream()
+                    .allMatch(reason -> reason.kind() == WrittenReason.Kind.PROMPTED && !reason.isWritten());
+            if (!isUnused || (!hasWritten && kept.isEmpty())) {
+                kept.addAll(reasons);
+            }
+        }
+        return kept;
+    }
+
+    private static List<Entry> compare(List<Row> rows) {
+        List<String> names = RunNames.derive(rows.stream().map(Row::path).toList());
+        List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(names, 
+                rows.stream().map(Row::submitter).toList(),
+                rows.stream().map(Row::run).toList());
 
         List<Entry> entries = new ArrayList<>();
-        for (int i = 0; i < runs.size(); i++) {
+        for (int i = 0; i < rows.size(); i++) {
+            Row row = rows.get(i);
             List<Remark> remarks = new ArrayList<>(duplicateRemarks.get(i));
-            remarks.addAll(runs.get(i).remarks());
-            entries.add(new Entry(names.get(i), runs.get(i), remarks));
+            remarks.addAll(row.run().remarks());
+            remarks.addAll(row.notes());
+            entries.add(new Entry(names.get(i), row.submitter(), row.run(), remarks));
         }
         entries.sort(Comparator.comparing(Entry::name, String.CASE_INSENSITIVE_ORDER));
-        return new Grades(List.copyOf(entries));
+        return List.copyOf(entries);
     }
 
     long countRunsWith(Remark.Kind kind) {
@@ -139,7 +213,10 @@ public final class Grades {
                     .with("missing", entry.describeRemarks(Remark.Kind.MISSING, english))
                     .with("notes", entry.describeRemarks(Remark.Kind.NOTE, english))
                     .with("openStep", run.hasUnfinishedStep() ? run.unfinishedStep() : null)
-                    .with("longestMs", Math.round(run.longestStallSeconds() * 1000));
+                    .with("longestMs", Math.round(run.longestStallSeconds() * 1000))
+                    .with("stallsEnded", run.haveStallsEnded())
+                    .with("submitter", entry.submitter.name())
+                    .with("submitterId", entry.submitter.id().isEmpty() ? null : entry.submitter.id());
 
             List<Map<String, Object>> answers = run.answers().stream()
                     .map(MysteryAnswers.GradedAnswer::fields)

@@ -30,6 +30,10 @@ record Remark(Kind kind, String key, Object... args) {
         return new Remark(Kind.NOTE, key, args);
     }
 
+    boolean isAbout(String fileName) {
+        return args.length > 0 && fileName.equals(args[0]);
+    }
+
     String describe(Messages messages) {
         return messages.text("remark." + key, args);
     }

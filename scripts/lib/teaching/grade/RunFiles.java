@@ -4,6 +4,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import scripts.lib.core.os.ChecksumFile;
 
 /** The files in a run directory that grading reads. */
 final class RunFiles {
@@ -27,6 +29,11 @@ final class RunFiles {
 
     /** A directory that contains any of these files is a run. */
     static final List<String> RUN_MARKERS = List.of(EVENTS, VERDICT, LEDGER);
+
+    /** Only these files are extracted for a run. */
+    static final List<String> ALL = Stream.of(IMMUTABLE, EDITABLE, List.of(ChecksumFile.FILE_NAME))
+            .flatMap(List::stream)
+            .toList();
 
     private RunFiles() {}
 

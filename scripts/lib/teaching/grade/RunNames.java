@@ -20,7 +20,7 @@ final class RunNames {
     /**
      * Returns the names in the order of the paths. If several runs have the same name, their paths are appended.
      *
-     * @param paths for each run, the command-line argument followed by the directories and zip files below it
+     * @param paths for each run, the command-line argument followed by the directories and archives below it
      */
     static List<String> derive(List<List<String>> paths) {
         Map<String, Set<String>> childrenByArgument = paths.stream()
@@ -47,7 +47,8 @@ final class RunNames {
         return name.replaceFirst(ZIP_EXTENSION, "").replaceFirst(MOODLE_SUFFIX, "");
     }
 
-    private static String fileName(String argument) {
+    /** Returns the last segment of a command-line argument. */
+    static String fileName(String argument) {
         String[] segments = argument.replaceFirst("/+$", "").split("/");
         return segments[segments.length - 1];
     }

@@ -30,7 +30,7 @@ final class StoredText {
     private final Set<String> lines;
     private final String normalizedText;
 
-    private StoredText(String text) {
+    StoredText(String text) {
         this.text = text;
         lines = text.lines().map(String::stripTrailing).collect(Collectors.toSet());
         normalizedText = normalize(text);
@@ -45,6 +45,10 @@ final class StoredText {
             String content = new String(in.readNBytes(MAX_FILE_BYTES), StandardCharsets.UTF_8);
             return Optional.of(new StoredText(file.toString().endsWith(".ipynb") ? extractCellText(content) : content));
         }
+    }
+
+    String text() {
+        return text;
     }
 
     /** Searches for a sentence, ignoring spaces and punctuation. */

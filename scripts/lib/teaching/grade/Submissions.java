@@ -1,245 +1,293 @@
 package scripts.lib.teaching.grade;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.teaching.grade.LimitedInput.Limit;
 
 /**
- * Finds the runs in students' submissions. Course systems nest directories and zip files in any combination, so the
- * search is recursive. A run in a zip file is extracted to a temporary directory only while it is being read.
- *
- * <p>The private {@code scan} methods return true if they reported a run or a rejection to the visitor.
+ * Scans students' submissions, and grades the runs in them. Course systems nest directories and archives in any
+ * combination, so the scan is recursive. Files are extracted to a temporary directory only while they are being read,
+ * and never under a name that the archive chose.
  */
 final class Submissions {
-    /**
-     * Receives the results of a scan. Each {@code path} is the command-line argument followed by the names of the
-     * directories and zip files below it.
-     */
-    interface Visitor {
-        /** Called for each run. The directory may be deleted when this method returns. */
-        void onRun(List<String> path, Path directory);
+    /** The largest runs have a few hundred megabytes of events. */
+    static final long DEFAULT_MAX_BYTES = 1L << 30;
 
-        /** Called for a submission that can't be read or doesn't contain a run. */
-        void onRejected(List<String> path, Remark reason);
+    private static final int MAX_ARCHIVE_DEPTH = 6;
+
+    /** A nested archive, including all archives inside it, may unpack to this many times the limit of one run. */
+    private static final int NESTED_LIMIT_FACTOR = 16;
+
+    /** Opening an archive uses up this fraction of a run's limit, so that tiny archives can't multiply either. */
+    private static final int ARCHIVES_PER_RUN_LIMIT = 256;
+
+    private static final Pattern ARCHIVE = Pattern.compile("(?is).*\\.(zip|tar|tgz|tbz2?|gz|bz2|rar|7z|t?xz|zst)");
+
+    /** These extensions are also used for single compressed files, such as logs. */
+    private static final Pattern COMPRESSED_FILE = Pattern.compile("(?is)(?!.*\\.tar).*\\.(gz|bz2|xz|zst)");
+
+    /** Operating systems and tools create these files and directories without the student's knowledge. */
+    private static final Pattern METADATA = Pattern.compile(
+            "\\._.*|__MACOSX|\\.DS_Store|Thumbs\\.db|desktop\\.ini|\\.git|\\.ipynb_checkpoints|\\.kraft-lab");
+
+    /** Grades the run in a directory, which may be deleted afterwards. */
+    interface RunReader {
+        GradedRun read(Path directory) throws IOException;
     }
 
     private interface Scan {
-        boolean run() throws IOException;
+        Finding run() throws IOException;
     }
 
     private interface TempDirectoryScan {
-        boolean run(Path tempDirectory) throws IOException;
+        Finding run(Path tempDirectory) throws IOException;
     }
 
-    private static final int MAX_ZIP_DEPTH = 6;
-    private static final List<String> UNSUPPORTED_ARCHIVES = List.of(".rar", ".7z", ".tar", ".tgz", ".gz");
+    private final RunReader runReader;
+    private final long maxBytes;
 
-    private final Visitor visitor;
-    private final long maxExtractedBytes;
+    /** The number of archives that are currently open. */
+    private int archiveDepth;
 
-    /** The number of nested zip files that are currently open. */
-    private int zipDepth;
+    /** Stops an archive that contains many archives, each of which is within the limit. */
+    private Limit nestedLimit = new Limit(Long.MAX_VALUE);
 
-    Submissions(Visitor visitor, long maxExtractedBytes) {
-        this.visitor = visitor;
-        this.maxExtractedBytes = maxExtractedBytes;
+    /** @param maxBytes the size limit for each extracted run, each nested archive and each tar archive */
+    Submissions(RunReader runReader, long maxBytes) {
+        this.runReader = runReader;
+        this.maxBytes = maxBytes;
     }
 
-    /** Scans a directory or a zip file that was given on the command line. */
-    void scan(Path argument) {
-        if (!Files.exists(argument)) {
-            throw new Cli.Exit(Cli.USAGE, "There is no " + Cli.printable(argument) + ".");
+    /** Scans the files and directories that were given on the command line. */
+    List<Finding> scan(List<Path> arguments) {
+        List<SubmittedFile> files =
+                arguments.stream().<SubmittedFile>map(DiskFile::ofArgument).toList();
+        return scanFiles(files, List.of(), LooseRuns.group(files), Set.of());
+    }
+
+    /** @param directoryRunFiles the files that the caller grades as the run of their directory */
+    private List<Finding> scanFiles(
+            List<SubmittedFile> files,
+            List<String> parent,
+            List<Map<String, SubmittedFile>> looseRuns,
+            Set<SubmittedFile> directoryRunFiles) {
+        Set<SubmittedFile> runFiles = new HashSet<>(directoryRunFiles);
+        Map<SubmittedFile, Map<String, SubmittedFile>> runsByFirstFile = new HashMap<>();
+        for (Map<String, SubmittedFile> run : looseRuns) {
+            runFiles.addAll(run.values());
+            runsByFirstFile.put(run.values().iterator().next(), run);
         }
 
-        // "." would be useless as the name of a run, so use the directory's real name.
-        boolean isWorkingDirectory = argument.normalize().toString().isEmpty();
-        Path root = isWorkingDirectory ? argument.toAbsolutePath().normalize() : argument;
-        List<String> path = List.of(root.toString());
-        if (!scanFile(argument, path)) {
-            rejectAsEmpty(path);
+        List<Finding> findings = new ArrayList<>();
+        for (SubmittedFile file : files) {
+            List<String> path =
+                    Stream.concat(parent.stream(), Stream.of(file.name())).toList();
+            findings.add(scanOrReject(path, file, () -> {
+                if (!runFiles.contains(file)) {
+                    return scanFile(file, path);
+                }
+
+                Finding part = Finding.file(path, Finding.Kind.RUN_FILE, FileSignature.NONE, readReasons(file));
+                return runsByFirstFile.containsKey(file) ? extractAndGrade(part, runsByFirstFile.get(file)) : part;
+            }));
         }
-    }
-
-    private boolean scanFile(Path file, List<String> path) {
-        return scanOrReject(path, () -> {
-            if (Files.isDirectory(file)) {
-                return scanDirectory(file, path);
-            }
-            if (hasExtension(file, ".zip")) {
-                return scanZip(file, path);
-            }
-
-            boolean isUnsupported = UNSUPPORTED_ARCHIVES.stream().anyMatch(extension -> hasExtension(file, extension));
-            if (isUnsupported) {
-                visitor.onRejected(path, Remark.missing("not-zip"));
-            }
-            return isUnsupported;
-        });
+        return findings;
     }
 
     /** Turns any failure into a rejection, so that one bad submission doesn't stop the scan. */
-    private boolean scanOrReject(List<String> path, Scan scan) {
-        String reason;
+    private static Finding scanOrReject(List<String> path, SubmittedFile file, Scan scan) {
         try {
             return scan.run();
+        } catch (IOException | RuntimeException e) {
+            return Finding.rejected(path, unreadable(e), signatureOf(file));
+        }
+    }
+
+    private static Remark unreadable(Exception e) {
+        String reason = e instanceof IOException io && io.getMessage() != null ? OwnFiles.reason(io) : Cli.reason(e);
+        return Remark.missing("unreadable", Cli.printable(reason));
+    }
+
+    private static String signatureOf(SubmittedFile file) {
+        try {
+            return file.type() == SubmittedFile.Type.REGULAR ? file.signature() : FileSignature.NONE;
         } catch (IOException e) {
-            reason = OwnFiles.reason(e);
-        } catch (RuntimeException e) {
-            reason = Cli.reason(e);
+            return FileSignature.NONE;
         }
-
-        visitor.onRejected(path, Remark.missing("unreadable", Cli.printable(reason)));
-        return true;
     }
 
-    private boolean scanDirectory(Path directory, List<String> path) throws IOException {
-        if (!containsAny(directory, RunFiles.RUN_MARKERS)) {
-            if (scanChildren(directory, path)) {
-                return true;
-            }
-            if (!containsAny(directory, RunFiles.EDITABLE)) {
-                return false;
-            }
+    private Finding scanFile(SubmittedFile file, List<String> path) throws IOException {
+        if (file.type() == SubmittedFile.Type.DIRECTORY) {
+            return scanDirectory(file, path);
         }
-
-        visitor.onRun(path, directory);
-        return true;
+        if (file.type() == SubmittedFile.Type.REGULAR && isArchive(file.name())) {
+            return scanArchive(file, path);
+        }
+        return Finding.file(path, Finding.Kind.OTHER_FILE, signatureOf(file), readReasons(file));
     }
 
-    private boolean scanChildren(Path directory, List<String> path) throws IOException {
-        List<Path> children;
-        try (Stream<Path> files = Files.list(directory)) {
-            children =
-                    files.filter(file -> !Files.isSymbolicLink(file)).sorted().toList();
-        }
-
-        int submissionCount = 0;
-        Set<String> directoriesWithoutRun = new TreeSet<>();
-        for (Path child : children) {
-            String name = child.getFileName().toString();
-            if (scanFile(child, append(path, name))) {
-                submissionCount++;
-            } else if (Files.isDirectory(child)) {
-                directoriesWithoutRun.add(name);
-            }
-        }
-
-        rejectStudentsWithoutRun(path, submissionCount, directoriesWithoutRun);
-        return submissionCount > 0;
+    static boolean isArchive(String fileName) {
+        return ARCHIVE.matcher(fileName).matches();
     }
 
-    private boolean scanZip(Path file, List<String> path) throws IOException {
-        if (zipDepth == MAX_ZIP_DEPTH) {
-            return false;
+    private List<WrittenReason> readReasons(SubmittedFile file) {
+        if (file.type() != SubmittedFile.Type.REGULAR || !WrittenReasons.canContainReasons(file.name())) {
+            return List.of();
         }
 
-        zipDepth++;
-        try (SafeZipExtractor zip = new SafeZipExtractor(file, maxExtractedBytes)) {
-            Set<String> reported = visitZipEntries(zip, path);
+        try (InputStream in = new LimitedInput(file.open(), nestedLimit)) {
+            return WrittenReasons.read(file.name(), in);
+        } catch (IOException e) {
+            return List.of(WrittenReason.unreadable(file.name()));
+        }
+    }
 
-            Set<String> submitters =
-                    reported.stream().map(SafeZipExtractor::firstSegment).collect(Collectors.toSet());
-            Set<String> directoriesWithoutRun = new TreeSet<>(zip.topLevelDirectories());
-            directoriesWithoutRun.removeAll(submitters);
-            rejectStudentsWithoutRun(path, submitters.size(), directoriesWithoutRun);
-            return !reported.isEmpty();
+    private Finding scanDirectory(SubmittedFile directory, List<String> path) throws IOException {
+        List<SubmittedFile> files = directory.children().stream()
+                .filter(file -> !METADATA.matcher(file.name()).matches())
+                .sorted(Comparator.comparing(SubmittedFile::name))
+                .toList();
+        List<SubmittedFile> runFiles = files.stream()
+                .filter(file -> file.type() == SubmittedFile.Type.REGULAR && RunFiles.ALL.contains(file.name()))
+                .toList();
+        boolean hasMarker = containsAny(runFiles, RunFiles.RUN_MARKERS);
+
+        // In a run directory, a file such as naive-ledger.jsonl is an extra file and not another run.
+        List<SubmittedFile> looseFiles = files.stream()
+                .filter(file ->
+                        !hasMarker || CourseSystem.parseFlat(file.name()).isPresent())
+                .toList();
+        Finding finding =
+                Finding.container(path, scanFiles(files, path, LooseRuns.group(looseFiles), Set.copyOf(runFiles)));
+
+        boolean isRun = hasMarker || (containsAny(runFiles, RunFiles.EDITABLE) && !finding.containsRun());
+        if (!isRun) {
+            return finding;
+        }
+        if (directory.location().isPresent()) {
+            return grade(finding, directory.location().get());
+        }
+
+        Map<String, SubmittedFile> filesByName = new HashMap<>();
+        for (SubmittedFile file : runFiles) {
+            if (filesByName.put(file.name(), file) != null) {
+                return reject(finding, new IOException("it has two files of the name " + file.name()));
+            }
+        }
+        return extractAndGrade(finding, filesByName);
+    }
+
+    private static boolean containsAny(List<SubmittedFile> files, List<String> names) {
+        return files.stream().anyMatch(file -> names.contains(file.name()));
+    }
+
+    /** The keys of the map must be names from {@link RunFiles#ALL}. */
+    private Finding extractAndGrade(Finding finding, Map<String, SubmittedFile> filesByName) {
+        try {
+            return inTempDirectory(directory -> {
+                Limit limit = new Limit(maxBytes);
+                for (Map.Entry<String, SubmittedFile> file : filesByName.entrySet()) {
+                    extract(file.getValue(), directory.resolve(file.getKey()), limit);
+                }
+                return grade(finding, directory);
+            });
+        } catch (IOException e) {
+            return reject(finding, e);
+        }
+    }
+
+    /** Keeps the findings below the run, because they can belong to other students. */
+    private static Finding reject(Finding finding, IOException e) {
+        return finding.withRun(GradedRun.rejected(unreadable(e), RunContent.of(FileSignature.NONE)), List.of());
+    }
+
+    private Finding grade(Finding finding, Path directory) {
+        try {
+            return finding.withRun(runReader.read(directory), WrittenReasons.addedToNotebooks(directory));
+        } catch (IOException | RuntimeException e) {
+            return finding.withRun(GradedRun.unreadable(directory, unreadable(e)), List.of());
+        }
+    }
+
+    private Finding scanArchive(SubmittedFile archive, List<String> path) throws IOException {
+        if (archiveDepth == MAX_ARCHIVE_DEPTH) {
+            throw new IOException("its archives are nested more than " + MAX_ARCHIVE_DEPTH + " deep");
+        }
+
+        nestedLimit.use(maxBytes / ARCHIVES_PER_RUN_LIMIT);
+
+        Limit outerLimit = nestedLimit;
+        if (archiveDepth == 1) {
+            nestedLimit = new Limit(NESTED_LIMIT_FACTOR * maxBytes);
+        }
+
+        archiveDepth++;
+        try {
+            return inTempDirectory(directory -> {
+                Path file = archive.location().orElse(directory.resolve("archive"));
+                if (archive.location().isEmpty()) {
+                    extract(archive, file, new Limit(maxBytes));
+                }
+                return scanArchiveFile(archive, file, directory, path);
+            });
         } finally {
-            zipDepth--;
+            archiveDepth--;
+            nestedLimit = outerLimit;
         }
     }
 
-    /** Returns the paths within the zip file of the runs and nested zip files that it contains. */
-    private Set<String> visitZipEntries(SafeZipExtractor zip, List<String> path) {
-        Set<String> reported = new TreeSet<>();
-        for (String directory : zip.directoriesContaining(RunFiles.RUN_MARKERS)) {
-            visitZippedRun(zip, directory, path);
-            reported.add(directory);
-        }
-        for (String nestedZip : zip.nestedZips()) {
-            visitNestedZip(zip, nestedZip, append(path, nestedZip.split("/")));
-            reported.add(nestedZip);
+    /** The content decides the format, because students rename archives to satisfy an upload form. */
+    private Finding scanArchiveFile(SubmittedFile archive, Path file, Path tempDirectory, List<String> path)
+            throws IOException {
+        if (TarArchive.isTar(file)) {
+            Limit limit = new Limit(maxBytes);
+            SubmittedFile root;
+            try {
+                root = TarArchive.extract(file, tempDirectory, limit);
+            } finally {
+                nestedLimit.use(limit.usedBytes());
+            }
+            return scanDirectory(root, path);
         }
 
-        // A notebook or report counts as a run only if no run lies below it, so visit subdirectories first.
-        List<String> candidates = new ArrayList<>(zip.directoriesContaining(RunFiles.EDITABLE));
-        Collections.reverse(candidates);
-        for (String directory : candidates) {
-            if (reported.stream().noneMatch(entry -> entry.startsWith(directory))) {
-                visitZippedRun(zip, directory, path);
-                reported.add(directory);
+        if (ZipArchive.isZip(file) || archive.name().matches("(?is).*\\.zip")) {
+            try (ZipArchive zip = new ZipArchive(file)) {
+                return scanDirectory(zip.root(), path);
             }
         }
-        return reported;
+
+        if (COMPRESSED_FILE.matcher(RunNames.fileName(archive.name())).matches()) {
+            return Finding.file(path, Finding.Kind.OTHER_FILE, signatureOf(archive), List.of());
+        }
+        return Finding.rejected(path, Remark.missing("unsupported"), signatureOf(archive));
     }
 
-    private void visitZippedRun(SafeZipExtractor zip, String directory, List<String> zipPath) {
-        List<String> path = append(zipPath, directory.split("/"));
-        scanInTempDirectory(path, tempDirectory -> {
-            zip.extractDirectory(directory, tempDirectory);
-            visitor.onRun(path, tempDirectory);
-            return true;
-        });
-    }
-
-    private void visitNestedZip(SafeZipExtractor zip, String nestedZip, List<String> path) {
-        boolean isReported = scanInTempDirectory(path, tempDirectory -> {
-            Path extracted = tempDirectory.resolve("archive.zip");
-            zip.extractNestedZip(nestedZip, extracted);
-            return scanFile(extracted, path);
-        });
-        if (!isReported) {
-            rejectAsEmpty(path);
+    private void extract(SubmittedFile file, Path target, Limit limit) throws IOException {
+        try (InputStream in = new LimitedInput(new LimitedInput(file.open(), nestedLimit), limit)) {
+            Files.copy(in, target);
         }
     }
 
     /** Runs the scan with a temporary directory that only the current user can read, and then deletes it. */
-    private boolean scanInTempDirectory(List<String> path, TempDirectoryScan scan) {
-        return scanOrReject(path, () -> {
-            Path tempDirectory = Files.createTempDirectory("kraft-lab-grade");
-            try {
-                return scan.run(tempDirectory);
-            } finally {
-                OwnFiles.delete(tempDirectory);
-            }
-        });
-    }
-
-    /**
-     * A command-line argument with several submissions holds a class. Its remaining directories then belong to students
-     * who submitted something other than a run.
-     */
-    private void rejectStudentsWithoutRun(List<String> path, int submissionCount, Set<String> directoriesWithoutRun) {
-        boolean holdsClass = path.size() == 1 && submissionCount > 1;
-        if (holdsClass) {
-            directoriesWithoutRun.forEach(name -> rejectAsEmpty(append(path, name)));
+    private static Finding inTempDirectory(TempDirectoryScan scan) throws IOException {
+        Path tempDirectory = Files.createTempDirectory("kraft-lab-grade");
+        try {
+            return scan.run(tempDirectory);
+        } finally {
+            OwnFiles.delete(tempDirectory);
         }
-    }
-
-    private void rejectAsEmpty(List<String> path) {
-        visitor.onRejected(path, Remark.missing("no-run"));
-    }
-
-    private static boolean hasExtension(Path file, String extension) {
-        return file.toString().toLowerCase(Locale.ROOT).endsWith(extension);
-    }
-
-    private static boolean containsAny(Path directory, List<String> fileNames) {
-        return fileNames.stream().anyMatch(name -> RunFiles.isRegularFile(directory.resolve(name)));
-    }
-
-    private static List<String> append(List<String> path, String... segments) {
-        List<String> extended = new ArrayList<>(path);
-        Stream.of(segments).filter(segment -> !segment.isEmpty()).forEach(extended::add);
-        return extended;
     }
 }

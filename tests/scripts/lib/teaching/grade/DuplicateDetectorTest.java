@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.events.Event;
@@ -16,17 +18,32 @@ class DuplicateDetectorTest {
         Set<Long> fingerprints =
                 LongStream.range(firstFingerprint, endFingerprint).boxed().collect(Collectors.toSet());
         Event setup = new Event(Map.of("student", student));
-        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, List.of(), fingerprints);
+        RunContent content = new RunContent(RunFiles.ALL, FileSignature.NONE, fingerprints, "checksum of " + student);
+        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, List.of(), content);
+    }
+
+    /** Returns a run whose events no longer match the checksum that the unedited run recorded. */
+    private static GradedRun edited(GradedRun run, String student) {
+        Event setup = new Event(Map.of("student", student));
+        List<Remark> remarks = List.of(Remark.disagrees("changed", RunFiles.EVENTS));
+        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, remarks, run.content());
+    }
+
+    private static List<List<Remark>> detect(List<String> names, GradedRun... runs) {
+        List<Submitter> submitters = IntStream.range(0, names.size())
+                .mapToObj(i -> new Submitter(i, names.get(i), "", Optional.empty(), false))
+                .toList();
+        return DuplicateDetector.detect(names, submitters, List.of(runs));
     }
 
     private static List<List<String>> remarkKeys(List<String> names, GradedRun... runs) {
-        return DuplicateDetector.detect(names, List.of(runs)).stream()
+        return detect(names, runs).stream()
                 .map(remarks -> remarks.stream().map(Remark::key).toList())
                 .toList();
     }
 
     private static List<List<Remark.Kind>> remarkKinds(List<String> names, GradedRun... runs) {
-        return DuplicateDetector.detect(names, List.of(runs)).stream()
+        return detect(names, runs).stream()
                 .map(remarks -> remarks.stream().map(Remark::kind).toList())
                 .toList();
     }
@@ -64,11 +81,39 @@ class DuplicateDetectorTest {
     }
 
     @Test
+    void flagsExactCopyEvenIfAnEditedCopyComesFirst() {
+        GradedRun run = run("B Student", 0, 1000);
+
+        assertEquals(
+                List.of(List.of("copy-of", "renamed"), List.of("copied"), List.of("copy-of", "student")),
+                remarkKeys(List.of("studenta", "studentb", "studentc"), edited(run, "A Student"), run, run));
+    }
+
+    @Test
+    void namesNoSourceIfNoRunNamesItsSubmitter() {
+        GradedRun run = run("", 0, 1000);
+
+        assertEquals(
+                List.of(List.of("copy"), List.of("copy"), List.of("copy")),
+                remarkKeys(List.of("student-a", "student-b", "student-c"), edited(run, ""), run, run));
+    }
+
+    /** The author edited their own results, and the other student renamed an earlier copy and renewed its checksums. */
+    @Test
+    void doesNotTakeAnIntactCopyForTheSource() {
+        GradedRun author = edited(run("student-a", 0, 1000), "student-a");
+
+        assertEquals(
+                List.of(List.of("copy"), List.of("copy")),
+                remarkKeys(List.of("student-a", "student-b"), author, run("student-b", 0, 1000)));
+    }
+
+    @Test
     void identifiesCopyByOriginalStudentName() {
         List<String> names = List.of("Ann Lee", "Ben");
         GradedRun run = run("Ann Lee", 0, 1000);
 
-        assertEquals(List.of(List.of("copied"), List.of("copy", "student")), remarkKeys(names, run, run));
+        assertEquals(List.of(List.of("copied"), List.of("copy-of", "student")), remarkKeys(names, run, run));
 
         Remark.Kind disagrees = Remark.Kind.DISAGREES;
 

@@ -22,6 +22,7 @@ import scripts.Report;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.lab.PlantedSubmission;
 import scripts.lib.teaching.mystery.MysteryAnswers;
+import support.PlantedRun;
 import support.TestCluster;
 
 /** Tests the output destinations of the grade report, and its summary of answers. */
@@ -51,6 +52,7 @@ class GradePageTest {
             assertTrue(Files.readString(page).startsWith(FILE_HEADER));
         } finally {
             Files.deleteIfExists(page);
+            Files.deleteIfExists(GradeFiles.defaultCsv(page).orElseThrow());
         }
     }
 
@@ -110,6 +112,29 @@ class GradePageTest {
         verdict.put(
                 "answers", List.of(new MysteryAnswers.GradedAnswer(question, "this", isRight, "that", "").fields()));
         JSON.std.write(verdict, run.resolve("verdict.json").toFile());
+    }
+
+    @Test
+    void showsStallThatNeverEndedAsLowerBound() throws Exception {
+        Path stalled = Files.createDirectory(directory.resolve("student-b"));
+        new PlantedRun()
+                .producer(0, "start", "p1")
+                .ack(0, 0.99, 1)
+                .with("seq", 0, "producer", "p1")
+                .fault(2, 1, "kill")
+                .event(32, "resilient-producer", "send-error", "partition", 0, "seq", 1, "producer", "p1")
+                .with("topic", "critical_data", "latencyUs", 30_000_000, "outcome", "indeterminate")
+                .producer(32, "end", "p1")
+                .write(stalled);
+
+        Grades grades = Grades.read(List.of(stalled));
+        String table = new GradeTable(grades, Grades.messages("en")).format(Integer.MAX_VALUE);
+        String html = new GradePage(grades, Grades.messages("en")).html();
+
+        assertTrue(table.contains("at least 30.00 s"), table);
+        assertTrue(html.contains("<span class=\"of\">at least 30.00 s"), html);
+        assertTrue(html.contains("writes were still stalled when they ended: student-b."), html);
+        grades.emitTo(fields -> assertEquals(false, fields.asMap().get("stallsEnded")));
     }
 
     @Test

@@ -39,7 +39,7 @@ class GradeTest {
     private static final int STUDENTS = 30;
     /** Maps each student with an altered run to text that the remarks about it must contain. */
     private static final Map<String, String> EXPECTED_DISAGREEMENTS = new TreeMap<>(Map.of(
-            "Student03", "the same run as that of Student05",
+            "Student03", "a copy of Student05's run",
             "Student07", "notebook.md lacks a line that step 1 printed: Acknowledged",
             "Student11", "lost 40 / 0",
             "Student13", "Message 7 was acknowledged otherwise in ledger.jsonl",
@@ -163,8 +163,11 @@ class GradeTest {
         // Without checksums, the original can't be distinguished from its copy, so both are reported.
         String original = found.remove("Student05");
         assertTrue(original.contains("the same run as that of Student03"), original);
-        assertEquals(EXPECTED_DISAGREEMENTS.keySet(), found.keySet(), found.toString());
-        EXPECTED_DISAGREEMENTS.forEach(
+
+        Map<String, String> expectations = new TreeMap<>(EXPECTED_DISAGREEMENTS);
+        expectations.put("Student03", "the same run as that of Student05");
+        assertEquals(expectations.keySet(), found.keySet(), found.toString());
+        expectations.forEach(
                 (student, expected) -> assertTrue(found.get(student).contains(expected), found.get(student)));
     }
 
@@ -210,6 +213,7 @@ class GradeTest {
                 .exits(Cli.ANOMALY);
 
         assertTrue(run.out().contains("Runs: 30. Files agree: 24; do not agree: 6"), run.out());
+        assertTrue(run.out().matches("(?s)HANDED IN AS +STUDENT +VERDICT +ANSWERS +LONGEST OUTAGE +FILES AGREE\n.*"));
         assertTrue(run.out().contains("incomplete, step 1"), run.out());
         assertTrue(run.out().endsWith(page + "\n"), run.out());
 
@@ -219,6 +223,7 @@ class GradeTest {
 
         TestCluster.Run json = TestCluster.run(Grade::run, "" + submissions, "--json", "--out", "" + page);
         assertEquals(STUDENTS, json.events().size());
+        assertEquals("1001", json.events().get(0).get("submitterId"));
         for (Map<String, Object> event : json.events()) {
             EventSchema.validate(event);
         }

@@ -3,19 +3,17 @@ package scripts.lib.teaching.grade;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static scripts.lib.teaching.grade.TestArchives.bytes;
+import static scripts.lib.teaching.grade.TestArchives.zip;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
@@ -27,22 +25,6 @@ class SubmissionsTest {
 
     @TempDir
     Path directory;
-
-    private static byte[] zip(Map<String, byte[]> files, Charset nameCharset) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (ZipOutputStream zip = new ZipOutputStream(bytes, nameCharset)) {
-            for (Map.Entry<String, byte[]> file : new TreeMap<>(files).entrySet()) {
-                zip.putNextEntry(new ZipEntry(file.getKey()));
-                zip.write(file.getValue());
-                zip.closeEntry();
-            }
-        }
-        return bytes.toByteArray();
-    }
-
-    private static byte[] zip(Map<String, byte[]> files) throws IOException {
-        return zip(files, StandardCharsets.UTF_8);
-    }
 
     private Path writeFile(String name, byte[] bytes) throws IOException {
         return Files.write(directory.resolve(name), bytes);
@@ -145,28 +127,35 @@ class SubmissionsTest {
 
     @Test
     void continuesAfterExceptionInOneRun() throws Exception {
-        List<String> visited = new ArrayList<>();
-        List<String> rejected = new ArrayList<>();
-        Submissions.Visitor visitor = new Submissions.Visitor() {
-            @Override
-            public void onRun(List<String> path, Path run) {
-                if (path.contains("Ann")) {
-                    throw new IllegalStateException("a fault of ours");
-                }
-                visited.add(path.get(1));
+        Submissions.RunReader reader = run -> {
+            if (Files.exists(run.resolve("ledger.jsonl"))) {
+                throw new IllegalStateException("a bug");
             }
-
-            @Override
-            public void onRejected(List<String> path, Remark reason) {
-                rejected.add(path.get(1) + ": " + reason.describe(Grades.messages("en")));
-            }
+            return GradedRun.read(run);
         };
-        byte[] classZip = zip(Map.of("Ann/verdict.json", VERDICT, "Ben/verdict.json", VERDICT));
+        byte[] classZip = zip(Map.of("student-a/ledger.jsonl", VERDICT, "student-b/verdict.json", VERDICT));
 
-        new Submissions(visitor, ONE_MB).scan(writeFile("class.zip", classZip));
+        Grades grades = Grades.of(new Submissions(reader, ONE_MB).scan(List.of(writeFile("class.zip", classZip))));
 
-        assertEquals(List.of("Ben"), visited);
-        assertEquals(List.of("Ann: It cannot be read: a fault of ours."), rejected);
+        assertEquals(List.of("student-a", "student-b"), names(grades));
+        assertEquals(
+                "[[It cannot be read: a bug.], [events.jsonl is missing, so nothing can be compared with it.]]",
+                missingRemarks(grades));
+    }
+
+    /** Each of the inner archives is within the limit on its own. */
+    @Test
+    void limitsTheTotalSizeOfNestedArchives() throws Exception {
+        Map<String, byte[]> archives = new TreeMap<>();
+        for (int i = 0; i < 20; i++) {
+            archives.put(i + ".tgz", TestArchives.gzip(TestArchives.tar(Map.of("zeros", new byte[900 << 10]))));
+        }
+        byte[] classZip = zip(Map.of("student-a.zip", zip(archives), "student-b.zip", zip(Map.of("verdict.json", VERDICT))));
+
+        Grades grades = Grades.read(List.of(writeFile("class.zip", classZip)), ONE_MB);
+
+        assertTrue(missingRemarks(grades).contains("it unpacks to more than 16 MB"), missingRemarks(grades));
+        assertEquals("pass", grades.students.get(1).entries().get(0).run().verdict());
     }
 
     /** Students add reports to their zip files, and the report command writes comparisons to the working directory. */
@@ -202,14 +191,14 @@ class SubmissionsTest {
 
     @Test
     void continuesAfterCorruptOrUnsupportedArchive() throws Exception {
-        Path corrupt = writeFile("broken.zip", VERDICT);
-        Path rar = writeFile("run.rar", VERDICT);
+        Path corrupt = writeFile("broken.zip", bytes("damaged"));
+        Path rar = writeFile("run.rar", bytes("Rar!"));
         Path good = writeFile("good.zip", zip(Map.of("verdict.json", VERDICT)));
 
         Grades grades = Grades.read(List.of(corrupt, rar, good));
 
         assertEquals(List.of("broken", "good", "run.rar"), names(grades));
-        assertTrue(missingRemarks(grades).contains("It is not a zip file"), missingRemarks(grades));
+        assertTrue(missingRemarks(grades).contains("It isn't a zip, tar"), missingRemarks(grades));
         assertEquals(Cli.INCOMPLETE, grades.exitCode());
     }
 

@@ -1,0 +1,87 @@
+package scripts.lib.teaching.grade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static scripts.lib.teaching.grade.TestArchives.bytes;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import scripts.lib.experiments.lab.PlantedSubmission;
+import support.Repository;
+
+/** Fills in the lab's real notebooks, and checks that exactly the student's text is found. */
+class WrittenReasonsTest {
+    @TempDir
+    Path run;
+
+    private static String template(String name) throws IOException {
+        return Files.readString(Repository.ROOT.resolve("docs").resolve(name));
+    }
+
+    private static List<String> texts(String name, String content) throws IOException {
+        return WrittenReasons.read(name, new ByteArrayInputStream(bytes(content))).stream()
+                .map(WrittenReason::text)
+                .toList();
+    }
+
+    @Test
+    void separatesReasonsFromTheLabsExplanations() throws Exception {
+        String markdown = template("notebook.md");
+        String filled = markdown.replaceFirst("Your reason:\n", "Your reason: First line.\n> Second line.\n")
+                .replaceFirst("Your reason:\n", "Your reason:\n\nA paragraph.\n")
+                .replace("\n", "\r\n");
+
+        assertEquals(List.of("", ""), texts("reasons.md", markdown));
+        assertEquals(List.of("First line.\nSecond line.", "A paragraph."), texts("reasons.md", filled));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"lab.ipynb", "lab-ru.ipynb"})
+    void readsReasonsFromJupyter(String name) throws Exception {
+        String insertedCell = "{\"cell_type\":\"markdown\",\"id\":\"8f3a\",\"source\":\"Inserted.\"},";
+        String filled = template(name)
+                .replaceFirst("\\):\"", "): In the cell.\"")
+                .replaceFirst("\\{[^{}]*\"cell-20\"", insertedCell + "$0");
+
+        assertEquals(List.of("In the cell.", "Inserted.", "", ""), texts(name, filled));
+    }
+
+    @Test
+    void showsReasonsEscapedAndCountsThem() throws Exception {
+        new PlantedSubmission(1, "student-a", "en").write(run);
+        String reason = "Your reason: <script>alert(1)</script> & $STYLE";
+        Files.writeString(run.resolve("reasons.md"), template("notebook.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
+        Files.writeString(run.resolve("unused.ipynb"), template("lab.ipynb"));
+
+        String html = new GradePage(Grades.read(List.of(run)), Grades.messages("en")).html();
+
+        assertTrue(html.contains("<blockquote>&lt;script&gt;alert(1)&lt;/script&gt; &amp; $STYLE</blockquote>"), html);
+        assertTrue(html.contains("fine; 1 of 2 reasons written"), html);
+        assertFalse(html.contains("<script"), html);
+    }
+
+    @Test
+    void findsTextAddedToTheGeneratedNotebooks() throws Exception {
+        new PlantedSubmission(1, "student-a", "en").write(run);
+        Files.writeString(run.resolve("notebook.md"), "\nThe broker was fenced late.\n", StandardOpenOption.APPEND);
+        Path jupyter = run.resolve("notebook.ipynb");
+        String cell = "{\"cell_type\":\"markdown\",\"source\":\"No majority was left.\"},";
+        Files.writeString(jupyter, Files.readString(jupyter).replaceFirst("\\[", "[" + cell));
+
+        List<WrittenReason> reasons = Grades.read(List.of(run)).students.get(0).reasons();
+
+        assertEquals(
+                List.of("The broker was fenced late.", "No majority was left."),
+                reasons.stream().map(WrittenReason::text).toList());
+    }
+}

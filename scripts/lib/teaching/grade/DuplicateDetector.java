@@ -124,7 +124,8 @@ final class DuplicateDetector {
                 remarks.add(Remark.disagrees("renamed", studentIn(original.get()), studentIn(run)));
             }
         } else if (!others.isEmpty()) {
-            remarks.add(Remark.disagrees(content(run).fileNames().isEmpty() ? "same-files" : "copy", names(others, run)));
+            remarks.add(
+                    Remark.disagrees(content(run).fileNames().isEmpty() ? "same-files" : "copy", names(others, run)));
         }
 
         // A name alone is weak evidence. Two students may share one, or may spell it in another alphabet.

@@ -160,7 +160,8 @@ public final class Grades {
 
     private static List<Entry> compare(List<Row> rows) {
         List<String> names = RunNames.derive(rows.stream().map(Row::path).toList());
-        List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(names, 
+        List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(
+                names,
                 rows.stream().map(Row::submitter).toList(),
                 rows.stream().map(Row::run).toList());
 

@@ -88,7 +88,9 @@ final class Roster {
         boolean isNamedAsClass = CLASS_NAME.matcher(finding.name()).matches()
                 && finding.run().isEmpty()
                 && !finding.children().isEmpty();
-        return isNamedAsClass || childrenWithRun(finding).size() > 1 || wrappedClass(finding).isPresent();
+        return isNamedAsClass
+                || childrenWithRun(finding).size() > 1
+                || wrappedClass(finding).isPresent();
     }
 
     /** Archives often wrap the class in another directory. */

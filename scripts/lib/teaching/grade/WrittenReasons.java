@@ -149,7 +149,8 @@ final class WrittenReasons {
     private static WrittenReason added(String fileName, StoredText edited, StoredText original) {
         String prose = CODE_BLOCK.matcher(edited.text()).replaceAll("");
         String text = prose.lines()
-                .filter(line -> !original.containsLine("$ " + line) && !JUPYTER_ONLY.matcher(line).find())
+                .filter(line -> !original.containsLine("$ " + line)
+                        && !JUPYTER_ONLY.matcher(line).find())
                 .collect(Collectors.joining("\n"));
         return new WrittenReason(WrittenReason.Kind.ADDED, fileName, tidy(withoutLinesOf(original, text)));
     }

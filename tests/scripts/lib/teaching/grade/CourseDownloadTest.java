@@ -52,7 +52,11 @@ class CourseDownloadTest {
     }
 
     private static List<String> csv(Grades grades) {
-        return new Gradebook(grades, Grades.messages("en")).csv().substring(1).lines().toList();
+        return new Gradebook(grades, Grades.messages("en"))
+                .csv()
+                .substring(1)
+                .lines()
+                .toList();
     }
 
     private static List<String> results(Grades grades) {
@@ -82,20 +86,22 @@ class CourseDownloadTest {
         Grades grades = grade("submissions", files);
 
         assertEquals("""
-                8 students: 3 are fine, 5 need a look.
+            8 students: 3 are fine, 5 need a look.
 
-                STUDENT   ID    LAB      RESULT
-                studenta  4100  classic  fine
-                studentb  4101  classic  fine
-                studentc  4102  classic  fine
-                studentd  4103  classic  a copy of studenta's run, with the name and figures changed
-                studente  4104  classic  a copy of studenta's run (handed in late)
-                studentf  4105  classic  only events.jsonl, and it is from studenta's run
-                studentg  4106  -        no run, only report.pdf
-                studenth  4107  -        no run, only text.html
-                """, new StudentResults(grades, Grades.messages("en")).format(TERMINAL_COLUMNS));
+            STUDENT   ID    LAB      RESULT
+            studenta  4100  classic  fine
+            studentb  4101  classic  fine
+            studentc  4102  classic  fine
+            studentd  4103  classic  a copy of studenta's run, with the name and figures changed
+            studente  4104  classic  a copy of studenta's run (handed in late)
+            studentf  4105  classic  only events.jsonl, and it is from studenta's run
+            studentg  4106  -        no run, only report.pdf
+            studenth  4107  -        no run, only text.html
+            """, new StudentResults(grades, Grades.messages("en")).format(TERMINAL_COLUMNS));
         assertEquals(
-                List.of("Student,ID,SIS User ID,SIS Login ID,Section,Notes,kraft-lab", "\"studenta\",4100,,,,\"fine\","),
+                List.of(
+                        "Student,ID,SIS User ID,SIS Login ID,Section,Notes,kraft-lab",
+                        "\"studenta\",4100,,,,\"fine\","),
                 csv(grades).subList(0, 2));
         assertEquals("studenta_4100_990010_run", grades.entries.get(0).name());
         assertEquals(8, grades.entries.size());
@@ -109,7 +115,8 @@ class CourseDownloadTest {
     @Test
     void gradesMoodleDownloadWithAndWithoutFolders() throws Exception {
         for (String separator : List.of("/", "_/", "_")) {
-            Map<String, byte[]> files = new TreeMap<>(filesOf(runB, "B Student_5171_assignsubmission_file" + separator));
+            Map<String, byte[]> files =
+                    new TreeMap<>(filesOf(runB, "B Student_5171_assignsubmission_file" + separator));
             files.put("A Student_5170_assignsubmission_file" + separator + "run.zip", zip(filesOf(runA, "")));
             files.put("A Student_5170_assignsubmission_onlinetext" + separator + "onlinetext.html", bytes("Done"));
             files.put("A Student_5172_assignsubmission_file" + separator + "report.pdf", bytes("%PDF"));
@@ -228,6 +235,22 @@ class CourseDownloadTest {
 
         assertEquals(2, grades.countRunsWith(Remark.Kind.DISAGREES));
         assertTrue(results(grades).get(0).contains("student-y"), results(grades).get(0));
+    }
+
+    @Test
+    void countsTheGuessesOfALabByHand() throws Exception {
+        String guess = "{\"ts\":\"2026-11-23T12:00:00.000000Z\",\"source\":\"guess\",\"type\":\"guess\","
+                + "\"question\":\"lost\",\"guess\":\"10\"}\n";
+        String events = Files.readString(runA.resolve("events.jsonl")).replaceAll(".*\"type\":\"phase\".*\n", "");
+        Map<String, byte[]> files = Map.of(
+                "events.jsonl", bytes(guess + events),
+                "ledger.jsonl", Files.readAllBytes(runA.resolve("ledger.jsonl")));
+
+        Grades grades = grade("student-a", files);
+
+        assertEquals(
+                List.of("student-a", "-", "by hand", "fine; 1 guess made"),
+                new StudentResults(grades, Grades.messages("en")).cells(grades.students.get(0)));
     }
 
     @Test

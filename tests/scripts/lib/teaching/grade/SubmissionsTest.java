@@ -150,7 +150,8 @@ class SubmissionsTest {
         for (int i = 0; i < 20; i++) {
             archives.put(i + ".tgz", TestArchives.gzip(TestArchives.tar(Map.of("zeros", new byte[900 << 10]))));
         }
-        byte[] classZip = zip(Map.of("student-a.zip", zip(archives), "student-b.zip", zip(Map.of("verdict.json", VERDICT))));
+        byte[] classZip =
+                zip(Map.of("student-a.zip", zip(archives), "student-b.zip", zip(Map.of("verdict.json", VERDICT))));
 
         Grades grades = Grades.read(List.of(writeFile("class.zip", classZip)), ONE_MB);
 

@@ -60,7 +60,9 @@ class WrittenReasonsTest {
     void showsReasonsEscapedAndCountsThem() throws Exception {
         new PlantedSubmission(1, "student-a", "en").write(run);
         String reason = "Your reason: <script>alert(1)</script> & $STYLE";
-        Files.writeString(run.resolve("reasons.md"), template("notebook.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
+        Files.writeString(
+                run.resolve("reasons.md"),
+                template("notebook.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
         Files.writeString(run.resolve("unused.ipynb"), template("lab.ipynb"));
 
         String html = new GradePage(Grades.read(List.of(run)), Grades.messages("en")).html();

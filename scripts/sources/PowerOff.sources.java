@@ -28,6 +28,7 @@
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Jvm.java
+//SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/events/LinkEvent.java

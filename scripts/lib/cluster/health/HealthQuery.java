@@ -59,7 +59,8 @@ public final class HealthQuery {
     private ClusterHealth query(QuorumQuery quorumQuery) throws Exception {
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
-        int attempts = 1 + (int) firstProbes.stream().filter(BrokerStatus::delaysClients).count();
+        int attempts = 1
+                + (int) firstProbes.stream().filter(BrokerStatus::delaysClients).count();
         QuorumHealth quorum = quorumQuery.run(attempts);
         unchecked.addAll(quorumQuery.unchecked());
 

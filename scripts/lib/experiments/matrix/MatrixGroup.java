@@ -95,8 +95,7 @@ final class MatrixGroup implements AutoCloseable {
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, node);
         Config settings =
                 load.admin.describeConfigs(List.of(broker)).all().get().get(broker);
-        long minimum = Long.parseLong(
-                KafkaSettings.require(settings, "group.consumer.min.session.timeout.ms"));
+        long minimum = Long.parseLong(KafkaSettings.require(settings, "group.consumer.min.session.timeout.ms"));
         if (minimum > SESSION_MS) {
             cluster.say(
                     "   the brokers allow no session timeout of %d s: %d s applies", SESSION_MS / 1000, minimum / 1000);

@@ -105,10 +105,27 @@ class HealthEvidenceTest {
     }
 
     @Test
+    void doesNotTakeControllersBehindAFirewallForDead() throws Exception {
+        int port = OddCluster.freePorts(1).get(0);
+        brokers.isLeaderless = true;
+        brokers.settings.put("controller.quorum.voters", "11@localhost:%d,12@localhost:%<d,13@localhost:%<d".formatted(port));
+
+        assertOutput(Cli.INCOMPLETE, "node 12 doesn't respond, but it may still be running", health("--restart=12"));
+    }
+
+    @Test
+    void usesTheHighestDefaultMinIsrOfAllBrokers() {
+        brokers.minInSyncByBroker.put("3", 3);
+
+        assertOutput(Cli.REFUSED, "writes with acks=all stop in 3 partitions", health("--restart=1"));
+    }
+
+    /** A tenth of this timeout isn't enough to connect and describe the quorum, so the limit must grow. */
+    @Test
     void waitsForADistantCluster() {
         brokers.responseDelayMs = 400;
 
-        assertOutput(Cli.OK, "All is well", health("--timeout=2m"));
+        assertOutput(Cli.OK, "All is well", health("--timeout=12s"));
     }
 
     @Test

@@ -51,10 +51,9 @@ final class BrokerProbe {
 
     /** @param clusterId the ID of the broker's cluster, or an empty string if it is unknown */
     Response check(Node broker, String clusterId) throws InterruptedException {
-        try {
-            Endpoint.connect(broker, timeoutMs).close();
-        } catch (IOException e) {
-            return e instanceof ConnectException ? Response.CLOSED : Response.NO_ROUTE;
+        Response port = connect(broker);
+        if (port != Response.SILENT) {
+            return port;
         }
 
         try {
@@ -68,13 +67,13 @@ final class BrokerProbe {
         }
     }
 
-    /** Returns true if the node's port accepts a connection. */
-    boolean isOpen(Node node) {
+    /** Only opens a connection. No request is sent, so an open port is {@link Response#SILENT}. */
+    Response connect(Node node) {
         try {
             Endpoint.connect(node, timeoutMs).close();
-            return true;
+            return Response.SILENT;
         } catch (IOException e) {
-            return false;
+            return e instanceof ConnectException ? Response.CLOSED : Response.NO_ROUTE;
         }
     }
 

@@ -115,7 +115,8 @@ public final class HealthQuery {
             Optional<Node> endpoint = quorumQuery.endpointOf(id);
             endpoint.ifPresent(node -> {
                 String address = Utils.formatAddress(node.host(), node.port());
-                ports.put(id, new ControllerPort(address, connection.probe().isOpen(node)));
+                boolean isOpen = connection.probe().connect(node) == BrokerProbe.Response.SILENT;
+                ports.put(id, new ControllerPort(address, isOpen));
             });
         }
         return ports;
@@ -148,7 +149,8 @@ public final class HealthQuery {
                 partition -> cap != MinIsrCap.CAPPED
                         || partition.liveIsr(down).size() < partition.replicas().size()
                         || nodeToRestart.filter(partition.replicas()::contains).isPresent(),
-                cap);
+                cap,
+                nodeToRestart.isPresent() ? serving : List.of());
         unchecked.addAll(partitions.unchecked());
     }
 

@@ -16,8 +16,6 @@ import scripts.lib.core.cli.KafkaSettings;
 
 /** Checks whether the cluster has enough brokers for the internal topics that it hasn't created yet. */
 final class InternalTopicQuery {
-    private static final String NEEDS_DESCRIBE_CONFIGS = "the principal needs DESCRIBE_CONFIGS on the cluster";
-
     private final List<InternalTopic> missing;
     private final List<BlockedTopic> blocked = new ArrayList<>();
     private final List<Unchecked> unchecked = new ArrayList<>();
@@ -39,7 +37,7 @@ final class InternalTopicQuery {
         try {
             check(admin.describeConfigs(List.of(broker), options).all().get().get(broker), brokerCount);
         } catch (ExecutionException e) {
-            addUnchecked(missing, Unchecked.reasonFor(e, NEEDS_DESCRIBE_CONFIGS));
+            addUnchecked(missing, Unchecked.reasonFor(e, Unchecked.NEEDS_DESCRIBE_CONFIGS));
         }
     }
 

@@ -85,6 +85,13 @@ final class NodeDiagnosis {
             return;
         }
 
+        // An isolated broker responds to clients with its old metadata, in which it is still in sync.
+        Progress progress = progressOf(broker.id());
+        boolean isOutdated = progress == Progress.SILENT || progress == Progress.BEHIND;
+        if (broker.responds() && isOutdated && inSharedIsr.contains(broker.id())) {
+            unchecked.add(Unchecked.of("the current ISRs", "broker " + broker.id() + " may have sent outdated metadata"));
+        }
+
         Optional<Kind> kind;
         if (broker.node().isFenced()) {
             kind = Optional.of(diagnoseFenced(broker));
@@ -110,7 +117,7 @@ final class NodeDiagnosis {
         return isDrained(broker.id()) ? Kind.DRAINED_BROKER : Kind.DEAD_BROKER;
     }
 
-    /** An isolated broker responds to clients with its old metadata, in which it isn't fenced. */
+    /** An isolated broker doesn't know that it is fenced, and it may have supplied the list of brokers. */
     private Optional<Kind> diagnoseResponsive(BrokerStatus broker) {
         int id = broker.id();
         Progress progress = progressOf(id);
@@ -119,10 +126,6 @@ final class NodeDiagnosis {
         }
 
         uncertain.add(id);
-        if (inSharedIsr.contains(id)) {
-            unchecked.add(Unchecked.of("the current ISRs", "broker " + id + " may have sent outdated metadata"));
-        }
-
         if (progress == Progress.BEHIND) {
             return Optional.empty();
         }
@@ -142,12 +145,12 @@ final class NodeDiagnosis {
             return Kind.UNREACHABLE;
         }
 
-        boolean isProvablyDown =
-                progress == Progress.SILENT || evidence.quorum().absentVoters().contains(id);
-        if (!isProvablyDown && !evidence.quorum().isLost()) {
+        if (progress != Progress.SILENT && !evidence.quorum().downVoters().contains(id)) {
             uncertain.add(id);
         }
-        return isProvablyDown && !broker.isPortOpen() ? Kind.DEAD_BROKER : Kind.SILENT_BROKER;
+
+        boolean hasStoppedFetching = progress == Progress.SILENT || evidence.quorum().absentVoters().contains(id);
+        return hasStoppedFetching && !broker.isPortOpen() ? Kind.DEAD_BROKER : Kind.SILENT_BROKER;
     }
 
     /**

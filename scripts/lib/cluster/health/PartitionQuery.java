@@ -10,6 +10,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.PartitionReassignment;
@@ -24,6 +26,12 @@ import scripts.lib.core.cli.MinIsrCap;
 
 /** Fetches every partition that the principal is allowed to describe, with its reassignment and its min ISR. */
 final class PartitionQuery {
+    private static final String MIN_ISR = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
+
+    /** A value from one of these sources is the same on every broker. */
+    private static final Set<ConfigSource> SHARED_SOURCES =
+            Set.of(ConfigSource.DYNAMIC_TOPIC_CONFIG, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
+
     private final Admin admin;
     private final Set<String> topics = new TreeSet<>();
     private final List<PartitionReplicas> partitions = new ArrayList<>();
@@ -99,14 +107,18 @@ final class PartitionQuery {
         }
     }
 
-    /** Adds the min ISR to each topic that has a matching partition. */
-    void addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap) throws InterruptedException {
+    /**
+     * Adds the min ISR to each topic that has a matching partition.
+     *
+     * @param futureLeaders the brokers whose own defaults count too. The defaults differ during a rolling change.
+     */
+    void addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap, List<Integer> futureLeaders) throws InterruptedException {
         List<ConfigResource> selected = partitions.stream()
                 .filter(needsMinIsr)
                 .map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()))
                 .distinct()
                 .toList();
-        Map<String, Integer> minIsrs = selected.isEmpty() ? Map.of() : fetchMinIsrs(selected);
+        Map<String, Integer> minIsrs = selected.isEmpty() ? Map.of() : fetchMinIsrs(selected, futureLeaders);
 
         boolean dependsOnCap = partitions.stream()
                 .anyMatch(partition -> minIsrs.getOrDefault(partition.topic(), 0)
@@ -120,24 +132,52 @@ final class PartitionQuery {
                 partition.withMinIsr(minIsrs.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR), cap));
     }
 
-    private Map<String, Integer> fetchMinIsrs(List<ConfigResource> selected) throws InterruptedException {
+    private Map<String, Integer> fetchMinIsrs(List<ConfigResource> selected, List<Integer> futureLeaders) throws InterruptedException {
         Map<String, Integer> minIsrs = new TreeMap<>();
         Map<String, Integer> failuresByReason = new TreeMap<>();
+        Set<String> withBrokerDefault = new TreeSet<>();
 
         for (var response : admin.describeConfigs(selected).values().entrySet()) {
             try {
-                OptionalInt minIsr =
-                        KafkaSettings.findInt(response.getValue().get(), TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-                minIsr.ifPresentOrElse(
-                        value -> minIsrs.put(response.getKey().name(), value),
-                        () -> failuresByReason.merge("the broker doesn't report it", 1, Integer::sum));
+                Config settings = response.getValue().get();
+                OptionalInt minIsr = KafkaSettings.findInt(settings, MIN_ISR);
+                if (minIsr.isEmpty()) {
+                    failuresByReason.merge("the broker doesn't report it", 1, Integer::sum);
+                    continue;
+                }
+
+                minIsrs.put(response.getKey().name(), minIsr.getAsInt());
+                if (!SHARED_SOURCES.contains(settings.get(MIN_ISR).source())) {
+                    withBrokerDefault.add(response.getKey().name());
+                }
             } catch (ExecutionException e) {
                 countFailure(failuresByReason, e, "the principal needs DESCRIBE_CONFIGS on them");
             }
         }
 
         addUnchecked("the min ISR", failuresByReason);
+
+        if (!withBrokerDefault.isEmpty() && !futureLeaders.isEmpty()) {
+            int highest = fetchHighestDefault(futureLeaders);
+            withBrokerDefault.forEach(topic -> minIsrs.merge(topic, highest, Math::max));
+        }
         return minIsrs;
+    }
+
+    private int fetchHighestDefault(List<Integer> brokerIds) throws InterruptedException {
+        List<ConfigResource> brokers = brokerIds.stream()
+                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)))
+                .toList();
+        try {
+            return admin.describeConfigs(brokers).all().get().values().stream()
+                    .flatMapToInt(settings -> KafkaSettings.findInt(settings, MIN_ISR).stream())
+                    .max()
+                    .orElse(PartitionReplicas.UNKNOWN_MIN_ISR);
+        } catch (ExecutionException e) {
+            String reason = Unchecked.reasonFor(e, Unchecked.NEEDS_DESCRIBE_CONFIGS);
+            unchecked.add(Unchecked.of("the default min ISR of each broker", reason));
+            return PartitionReplicas.UNKNOWN_MIN_ISR;
+        }
     }
 
     /** A topic that was deleted in the meantime isn't a failure. */

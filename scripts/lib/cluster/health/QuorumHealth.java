@@ -1,6 +1,8 @@
 package scripts.lib.cluster.health;
 
 import java.util.List;
+import java.util.Map;
+import scripts.lib.cluster.health.BrokerProbe.Response;
 
 /**
  * The state of the metadata quorum.
@@ -8,13 +10,35 @@ import java.util.List;
  * @param controller the active controller's ID, or {@link #NO_CONTROLLER_ID}
  * @param voters the IDs of all voters
  * @param liveVoters the voters that are alive and caught up or, if the quorum is lost, the voters that respond
+ * @param downVoters the voters that are provably not voting
  * @param lossMessage a description of the lost quorum, or an empty string if the quorum is healthy or unknown
  */
-public record QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, String lossMessage) {
+public record QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, List<Integer> downVoters, String lossMessage) {
     static final int NO_CONTROLLER_ID = -1;
 
     /** The cluster uses ZooKeeper, or the quorum couldn't be checked. */
     static final QuorumHealth UNKNOWN = new QuorumHealth(NO_CONTROLLER_ID, List.of(), List.of(), "");
+
+    /** Describes a quorum in which every voter that isn't live is down. */
+    public QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, String lossMessage) {
+        this(controller, voters, liveVoters, voters.stream().filter(id -> !liveVoters.contains(id)).toList(), lossMessage);
+    }
+
+    /**
+     * Describes a quorum in which no active controller was found. Silence doesn't prove that a voter is down, because a
+     * firewall often hides the controller ports, and an election may be running. A refused connection proves it only if
+     * the controller port of another voter is open.
+     *
+     * @param controllerPorts the result of a connection attempt to each voter whose controller port is known
+     */
+    static QuorumHealth lost(
+            List<Integer> voters, List<Integer> responsive, Map<Integer, Response> controllerPorts, String message) {
+        boolean canReachControllers = controllerPorts.containsValue(Response.SILENT);
+        List<Integer> downVoters = voters.stream()
+                .filter(id -> canReachControllers && controllerPorts.get(id) == Response.CLOSED)
+                .toList();
+        return new QuorumHealth(NO_CONTROLLER_ID, voters, responsive, downVoters, message);
+    }
 
     boolean isLost() {
         return !lossMessage.isEmpty();

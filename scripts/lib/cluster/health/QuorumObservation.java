@@ -51,10 +51,12 @@ record QuorumObservation(QuorumSample first, QuorumSample last) {
 
     /** Only the voters that are provably alive and caught up count as live. */
     QuorumHealth toHealth() {
-        List<Integer> liveVoters = last.voters().stream()
-                .filter(id -> progressOf(id) == Progress.CAUGHT_UP)
-                .toList();
-        return new QuorumHealth(last.leader(), last.voters(), liveVoters, "");
+        return new QuorumHealth(
+                last.leader(), last.voters(), votersWith(Progress.CAUGHT_UP), votersWith(Progress.SILENT), "");
+    }
+
+    private List<Integer> votersWith(Progress progress) {
+        return last.voters().stream().filter(id -> progressOf(id) == progress).toList();
     }
 
     private boolean isSettled(int node) {

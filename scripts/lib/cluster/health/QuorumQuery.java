@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.Node;
@@ -29,6 +30,9 @@ final class QuorumQuery implements AutoCloseable {
 
     /** A single attempt of find-controller gets a quarter of its timeout, and opens several connections. */
     private static final int FIND_CONTROLLER_CONNECTIONS = 12;
+
+    /** A probe of find-controller doesn't authenticate, so it needs only a part of the time of a request. */
+    private static final int PROBES_PER_REQUEST = 3;
 
     private final HealthConnection connection;
 
@@ -148,6 +152,7 @@ final class QuorumQuery implements AutoCloseable {
         List<Map<String, Object>> events = new ArrayList<>();
         FindController script = new FindController();
         script.common.configure(script, common.err, events::add, options);
+        script.probeTimeoutMs = Math.max(script.probeTimeoutMs, connection.requestTimeoutMs() / PROBES_PER_REQUEST);
 
         try {
             Standalone.call(script::call);
@@ -155,7 +160,7 @@ final class QuorumQuery implements AutoCloseable {
             if (exit.code != Cli.NO_CONTROLLER) {
                 throw exit;
             }
-            return lostQuorum(events, exit.getMessage());
+            return lostQuorum(events, script.controllers, exit.getMessage());
         }
 
         latest = script.found;
@@ -164,11 +169,11 @@ final class QuorumQuery implements AutoCloseable {
 
     private static QuorumHealth fromOneSample(QuorumInfo quorum) {
         List<Integer> voters = QuorumSample.of(quorum).voters();
-        return new QuorumHealth(quorum.leaderId(), voters, List.copyOf(Voters.followers(quorum)), "");
+        return new QuorumHealth(quorum.leaderId(), voters, List.copyOf(Voters.followers(quorum)), List.of(), "");
     }
 
     /** Builds the result from the events and the error message of find-controller. */
-    private QuorumHealth lostQuorum(List<Map<String, Object>> events, String error) throws InterruptedException {
+    private QuorumHealth lostQuorum(List<Map<String, Object>> events, List<Node> controllers, String error) throws InterruptedException {
         List<Integer> responsive = collectIds(events, "answering");
         List<Integer> voters = new ArrayList<>(responsive);
         voters.addAll(collectIds(events, "silent"));
@@ -179,7 +184,12 @@ final class QuorumQuery implements AutoCloseable {
             message =
                     new ConfiguredControllers(admin, connection).describeLoss().orElse(message);
         }
-        return new QuorumHealth(QuorumHealth.NO_CONTROLLER_ID, voters, responsive, message);
+
+        Map<Integer, BrokerProbe.Response> controllerPorts = new TreeMap<>();
+        for (Node controller : controllers) {
+            controllerPorts.put(controller.id(), connection.probe().connect(controller));
+        }
+        return QuorumHealth.lost(voters, responsive, controllerPorts, message);
     }
 
     private static List<Integer> collectIds(List<Map<String, Object>> events, String field) {

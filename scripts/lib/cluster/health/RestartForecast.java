@@ -38,14 +38,22 @@ public record RestartForecast(
             return new RestartForecast(node, true, health, List.of(), List.of());
         }
 
+        if (health.quorum().isLost() && !isResponding(health, node)) {
+            var state = Unchecked.of("whether it is really down", "no active controller was found");
+            return new RestartForecast(node, false, health, List.of(), List.of(state));
+        }
+
         Set<Integer> down = new TreeSet<>(health.downBrokers());
         List<PartitionReplicas> unwritable = down.contains(node) ? List.of() : findUnwritable(health, node, down);
 
-        down.addAll(health.uncertainBrokers());
+        // The replicas on a failed disk stay in the ISR until the controller reacts.
+        Set<Integer> doubtful = health.nodesWithProblem(Kind.OFFLINE_DIRECTORY::equals);
+        doubtful.addAll(health.uncertainBrokers());
+        down.addAll(doubtful);
         if (unwritable.isEmpty()
                 && !isBrokerDown
                 && !findUnwritable(health, node, down).isEmpty()) {
-            String subject = "the state of " + HealthText.nodes("broker", health.uncertainBrokers());
+            String subject = "the state of " + HealthText.nodes("broker", doubtful);
             unchecked.add(Unchecked.of(subject, "writes with acks=all depend on it"));
         }
         return new RestartForecast(node, false, health, unwritable, unchecked);
@@ -57,6 +65,9 @@ public record RestartForecast(
         }
 
         // The node may be a dedicated controller.
+        if (!health.quorum().isKnown() && health.quorum().isLost()) {
+            throw new Cli.Exit(Cli.INCOMPLETE, "Node " + node + " wasn't found. " + health.quorum().lossMessage() + ".");
+        }
         if (!health.quorum().isKnown() && !unchecked.isEmpty()) {
             String message = "Node " + node + " wasn't found. Not checked: " + HealthText.list(unchecked) + ".";
             throw new Cli.Exit(Cli.INCOMPLETE, message);
@@ -69,12 +80,15 @@ public record RestartForecast(
     private static boolean isVoterDown(ClusterHealth health, int node) {
         QuorumHealth quorum = health.quorum();
         if (!quorum.isKnown()) {
-            // Any node could be a voter, unless the cluster has no quorum or uses ZooKeeper.
-            return quorum.isLost() || health.unchecked().stream().noneMatch(Unchecked::mattersForRestart);
+            // Any node could be a voter, unless the cluster uses ZooKeeper.
+            return !quorum.isLost() && health.unchecked().stream().noneMatch(Unchecked::mattersForRestart);
         }
+        return !quorum.voters().contains(node) || quorum.downVoters().contains(node);
+    }
 
-        boolean isLagging = health.nodesWithProblem(Kind.LAGGING_VOTER::equals).contains(node);
-        return !quorum.liveVoters().contains(node) && !isLagging;
+    private static boolean isResponding(ClusterHealth health, int node) {
+        boolean isServing = health.brokers().contains(node) && !health.downBrokers().contains(node);
+        return isServing || health.quorum().liveVoters().contains(node);
     }
 
     private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, Set<Integer> alreadyDown) {
@@ -94,10 +108,13 @@ public record RestartForecast(
 
     /** Returns true only if the evidence proves that the restart is harmless. */
     boolean isHarmless() {
-        return !isRefused() && unchecked.isEmpty();
+        return quorumHolds() && !isRefused() && unchecked.isEmpty();
     }
 
     private boolean isRefused() {
+        if (health.quorum().isLost()) {
+            return isResponding(health, node);
+        }
         return !unwritable.isEmpty() || !quorumHolds() || isStarting();
     }
 
@@ -137,7 +154,9 @@ public record RestartForecast(
             return "Yes, start node " + node + ": it is down, and " + reason;
         }
         if (quorum.isLost()) {
-            return "No, restart no node that is alive: without a quorum, it does not come back.";
+            return isRefused()
+                    ? "No, restart no node that is alive: without a quorum, it does not come back."
+                    : "Unknown: node " + node + " doesn't respond, but it may still be running. Start it only if it is down.";
         }
         if (isStarting() && quorumHolds()) {
             return "No: node " + node + " is still starting, and a restart would abort its log recovery.";

@@ -14,6 +14,7 @@ import scripts.lib.core.cli.Cli;
  */
 public record Unchecked(String subject, String reason, boolean mattersForRestart) {
     static final String NEEDS_DESCRIBE = "the principal needs DESCRIBE on the cluster";
+    static final String NEEDS_DESCRIBE_CONFIGS = "the principal needs DESCRIBE_CONFIGS on the cluster";
 
     static Unchecked of(String subject, String reason) {
         return new Unchecked(subject, reason, true);

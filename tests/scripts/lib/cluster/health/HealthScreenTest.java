@@ -136,6 +136,14 @@ class HealthScreenTest {
     }
 
     @Test
+    void doesNotRelyOnABrokerWithAFailedDisk() {
+        ClusterHealth health = cluster(List.of(problem(NodeProblem.Kind.OFFLINE_DIRECTORY, 2)), partition(0, 1, 2, 3));
+
+        assertEquals(Cli.INCOMPLETE, RestartForecast.of(health, 1).exitCode());
+        assertEquals(Cli.OK, RestartForecast.of(health, 2).exitCode());
+    }
+
+    @Test
     void capsMinIsrAtReplicaCount() {
         PartitionReplicas twoReplicas =
                 partition("small", 0, List.of(1, 2), List.of(1, 2)).withMinIsr(3, MinIsrCap.CAPPED);

@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import scripts.lib.cluster.health.SimulatedCluster.State;
+import scripts.lib.cluster.health.SimulatedCluster.View;
 import scripts.lib.core.cli.Cli;
 
 /** Compares the answer of health --restart with the simulated effect of the restart, on seeded random clusters. */
@@ -20,21 +23,23 @@ class RestartModelTest {
     private static final Set<State> UNAMBIGUOUS =
             EnumSet.of(State.HEALTHY, State.LONG_DEAD, State.JUST_DIED, State.JUST_PAUSED);
 
-    @Test
-    void neverApprovesAHarmfulRestart() {
+    @ParameterizedTest
+    @EnumSource
+    void neverApprovesAHarmfulRestart(View view) {
         Map<Integer, Integer> countsByExitCode = new TreeMap<>();
         for (int seed = 0; seed < TRIALS; seed++) {
             SimulatedCluster cluster = new SimulatedCluster(seed);
-            ClusterHealth health = cluster.check();
+            ClusterHealth health = cluster.check(view);
 
-            for (int node : cluster.states.keySet()) {
+            for (int node : health.nodes()) {
                 int exitCode = RestartForecast.of(health, node).exitCode();
                 countsByExitCode.merge(exitCode, 1, Integer::sum);
                 assertTrue(exitCode != Cli.OK || !isHarmful(cluster, node), describe(seed, node, cluster));
             }
         }
 
-        assertEquals(Set.of(Cli.OK, Cli.REFUSED, Cli.INCOMPLETE), countsByExitCode.keySet());
+        assertTrue(countsByExitCode.keySet().containsAll(Set.of(Cli.REFUSED, Cli.INCOMPLETE)), "" + countsByExitCode);
+        assertEquals(view != View.QUORUM_HIDDEN, countsByExitCode.containsKey(Cli.OK), "" + countsByExitCode);
     }
 
     @Test
@@ -46,7 +51,7 @@ class RestartModelTest {
                 continue;
             }
 
-            ClusterHealth health = cluster.check();
+            ClusterHealth health = cluster.check(View.FULL);
             for (int node : cluster.states.keySet()) {
                 boolean isSafe = cluster.states.get(node) != State.HEALTHY || worksWithout(cluster, node);
                 int expected = isSafe ? Cli.OK : Cli.REFUSED;

@@ -8,6 +8,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -40,6 +41,17 @@ final class SimulatedCluster {
             this.isListedAsFenced = isListedAsFenced;
             this.response = response;
         }
+    }
+
+    /** How much of the cluster a client can see. */
+    enum View {
+        FULL,
+        /** Kafka lists fenced brokers only since version 4.0. */
+        WITHOUT_FENCED_BROKERS,
+        QUORUM_HIDDEN,
+        /** The brokers don't reach the active controller, whether or not there is one. */
+        NO_CONTROLLER,
+        NO_CONTROLLER_BEHIND_FIREWALL
     }
 
     private static final long START_MS = 1_000_000;
@@ -83,28 +95,55 @@ final class SimulatedCluster {
     }
 
     /** Returns the same result as a health check of this cluster. */
-    ClusterHealth check() {
+    ClusterHealth check(View view) {
+        QuorumObservation seen = observe();
+        QuorumHealth quorum =
+                switch (view) {
+                    case FULL, WITHOUT_FENCED_BROKERS -> seen.toHealth();
+                    case QUORUM_HIDDEN -> QuorumHealth.UNKNOWN;
+                    case NO_CONTROLLER, NO_CONTROLLER_BEHIND_FIREWALL -> withoutController(view);
+                };
+        boolean isObserved = quorum.isKnown() && !quorum.isLost();
+        IntFunction<Progress> progress = id -> isObserved ? seen.progressOf(id) : Progress.UNKNOWN;
+
+        List<BrokerStatus> statuses = brokers.stream()
+                .map(id -> new BrokerStatus(
+                        new Node(id, "host", id, null, states.get(id).isListedAsFenced), states.get(id).response))
+                .filter(broker -> view != View.WITHOUT_FENCED_BROKERS || !broker.node().isFenced())
+                .toList();
+        var nodes = new NodeDiagnosis(new NodeDiagnosis.Evidence(quorum, progress, statuses, Map.of(), partitions, true));
+
+        List<Unchecked> unchecked = new ArrayList<>(nodes.unchecked());
+        if (view == View.QUORUM_HIDDEN) {
+            unchecked.add(Unchecked.of("the quorum", Unchecked.NEEDS_DESCRIBE));
+        }
+        return new ClusterHealth(
+                quorum, nodes.brokers(), nodes.problems(), nodes.uncertainBrokers(), partitions, List.of(), unchecked);
+    }
+
+    private QuorumObservation observe() {
         QuorumSample first = sampleAt(START_MS);
         QuorumObservation seen = new QuorumObservation(first, first);
         for (long nowMs = START_MS; !seen.isComplete(); nowMs += SAMPLE_INTERVAL_MS) {
             seen = new QuorumObservation(first, sampleAt(nowMs));
         }
+        return seen;
+    }
 
-        List<BrokerStatus> statuses = brokers.stream()
-                .map(id -> new BrokerStatus(
-                        new Node(id, "host", id, null, states.get(id).isListedAsFenced), states.get(id).response))
-                .toList();
-        QuorumHealth quorum = seen.toHealth();
-        var nodes = new NodeDiagnosis(
-                new NodeDiagnosis.Evidence(quorum, seen::progressOf, statuses, Map.of(), partitions, true));
-        return new ClusterHealth(
-                quorum,
-                nodes.brokers(),
-                nodes.problems(),
-                nodes.uncertainBrokers(),
-                partitions,
-                List.of(),
-                nodes.unchecked());
+    /** Like find-controller, this probes a combined node on its broker port. */
+    private QuorumHealth withoutController(View view) {
+        Map<Integer, Response> controllerPorts = new TreeMap<>();
+        List<Integer> responsive = new ArrayList<>();
+        for (int id : voters) {
+            State state = states.get(id);
+            boolean isOpen = view == View.NO_CONTROLLER && state != State.LONG_DEAD && state != State.JUST_DIED;
+            controllerPorts.put(id, isOpen ? Response.SILENT : Response.CLOSED);
+
+            if (brokers.contains(id) ? state.response == Response.RESPONDS : isOpen && state != State.JUST_PAUSED) {
+                responsive.add(id);
+            }
+        }
+        return QuorumHealth.lost(voters, responsive, controllerPorts, "No active controller");
     }
 
     boolean hasQuorumWithout(Set<Integer> stopped) {

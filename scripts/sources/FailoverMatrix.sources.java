@@ -32,6 +32,7 @@
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
+//SOURCES ../lib/checks/log/EndOffsets.java
 //SOURCES ../lib/checks/log/LogCheck.java
 //SOURCES ../lib/checks/log/LogConsumer.java
 //SOURCES ../lib/checks/log/LogEnds.java

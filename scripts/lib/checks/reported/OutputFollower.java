@@ -28,7 +28,6 @@ public final class OutputFollower {
     private final List<Reader> readers = new ArrayList<>();
     private volatile boolean hasProgramExited;
     private volatile boolean hasSeveralWriters;
-    private volatile boolean wasLogTruncated;
 
     public OutputFollower(List<ReportedRecords> collectors) {
         this.collectors = collectors;
@@ -71,7 +70,6 @@ public final class OutputFollower {
             }
 
             log.finish();
-            wasLogTruncated = log.wasTruncated();
         }
     }
 
@@ -130,9 +128,6 @@ public final class OutputFollower {
     public String whyLinesMayBeLost() {
         if (hasSeveralWriters) {
             return "several processes print: lines of one that was killed may be lost";
-        }
-        if (wasLogTruncated) {
-            return "the log was copied and then truncated, which loses the lines that are written in between";
         }
         return readers.stream().allMatch(reader -> reader.output.isUnbuffered())
                 ? null

@@ -120,6 +120,10 @@ public final class ProgramOutput {
         collectors.forEach(collector -> collector.markPartlyRead(reason));
     }
 
+    void markLinesDestroyed(String reason) {
+        collectors.forEach(collector -> collector.markLinesDestroyed(reason));
+    }
+
     void markStopped(String cause) {
         markPartlyRead(name + " was not read to its end: " + cause);
     }

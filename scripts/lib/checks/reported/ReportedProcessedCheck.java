@@ -39,6 +39,8 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     private ReportedProcessedCheck(CommittedOffsets commits, TopicMatches matches) {
         super(commits.topic(), matches);
         this.commits = commits;
+        this.topicId = commits.topicId();
+        doubts.addAll(commits.incomplete());
     }
 
     private static Findings<ReportedAnomaly> newFindings() {
@@ -125,8 +127,10 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
             doubts.add(describeMixedEncodings());
         }
 
-        if (unreportedRecords > 0 && whyLinesMayBeLost != null) {
-            incomplete.add(whyLinesMayBeLost);
+        // If every committed record has a line, further lines can't change the result.
+        if (unreportedRecords > 0) {
+            incomplete.addAll(matches.reported.destroyedLineReasons());
+            Optional.ofNullable(whyLinesMayBeLost).ifPresent(incomplete::add);
         }
         if (matches.hasMatches() && canRecordsWithoutIdBeReported()) {
             incomplete.add(describeRecordsWithoutId());

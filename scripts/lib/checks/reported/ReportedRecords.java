@@ -45,6 +45,7 @@ public final class ReportedRecords {
     private final Map<String, ReportedRecord> recordsById = new LinkedHashMap<>();
     private final List<ReportedRecord> possiblyCutOff = new ArrayList<>();
     private final Set<String> partlyReadReasons = new LinkedHashSet<>();
+    private final Set<String> destroyedLineReasons = new LinkedHashSet<>();
     private boolean isCollecting = true;
     private long lineCount;
     private String lastNonBlankLine = "";
@@ -122,6 +123,15 @@ public final class ReportedRecords {
 
     synchronized List<String> partlyReadReasons() {
         return List.copyOf(partlyReadReasons);
+    }
+
+    /** Records that lines may have been destroyed before they could be read, without leaving a trace. */
+    synchronized void markLinesDestroyed(String reason) {
+        destroyedLineReasons.add(reason);
+    }
+
+    synchronized List<String> destroyedLineReasons() {
+        return List.copyOf(destroyedLineReasons);
     }
 
     /** Returns the IDs at the very end of an input without a final line break. They may be the start of a longer ID. */

@@ -108,7 +108,7 @@ public final class ReportedRecordsOptions {
         List<ReportedVerdict> verdicts = new ArrayList<>();
         if (stored != null) {
             Set<String> topics = topicsToSearch(common, writtenTopics, filter);
-            verdicts.add(ReportedStoredCheck.run(common, stored, recordId, topics, endOffsetsAtStart.offsets()));
+            verdicts.add(ReportedStoredCheck.run(common, stored, recordId, topics, endOffsetsAtStart));
         }
 
         if (processed != null) {

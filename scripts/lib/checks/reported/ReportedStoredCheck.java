@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.TolerantTopicReader;
 import scripts.lib.checks.log.TopicQuery;
@@ -36,7 +37,7 @@ public final class ReportedStoredCheck {
 
     private final ReportedRecords reported;
     private final RecordId recordId;
-    private final Map<TopicPartition, Long> startOffsets;
+    private final EndOffsets startOffsets;
     private final ReportedRecordsCheck.Reader reader;
 
     /** Is null if the caller doesn't need the IDs. */
@@ -56,17 +57,14 @@ public final class ReportedStoredCheck {
     private boolean isInterrupted;
 
     ReportedStoredCheck(
-            ReportedRecords reported,
-            RecordId recordId,
-            Map<TopicPartition, Long> startOffsets,
-            ReportedRecordsCheck.Reader reader) {
+            ReportedRecords reported, RecordId recordId, EndOffsets startOffsets, ReportedRecordsCheck.Reader reader) {
         this(reported, recordId, startOffsets, reader, null);
     }
 
     ReportedStoredCheck(
             ReportedRecords reported,
             RecordId recordId,
-            Map<TopicPartition, Long> startOffsets,
+            EndOffsets startOffsets,
             ReportedRecordsCheck.Reader reader,
             RecordIdListener listener) {
         this.reported = reported;
@@ -76,17 +74,24 @@ public final class ReportedStoredCheck {
         this.listener = listener;
     }
 
-    /**
-     * Emits a single verdict for all topics, because the program's output doesn't name each record's topic.
-     *
-     * @param startOffsets the end offsets before the program started; other partitions are read from the beginning
-     */
+    /** Emits the verdict for topics that can't have been recreated since the start offsets were fetched. */
     public static ReportedVerdict run(
             Cli.Common common,
             ReportedRecords reported,
             RecordId recordId,
             Set<String> topics,
             Map<TopicPartition, Long> startOffsets)
+            throws Exception {
+        return run(common, reported, recordId, topics, new EndOffsets(startOffsets, Map.of()));
+    }
+
+    /**
+     * Emits a single verdict for all topics, because the program's output doesn't name each record's topic.
+     *
+     * @param startOffsets the end offsets before the program started; other partitions are read from the beginning
+     */
+    public static ReportedVerdict run(
+            Cli.Common common, ReportedRecords reported, RecordId recordId, Set<String> topics, EndOffsets startOffsets)
             throws Exception {
         ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
         ReportedVerdict verdict = new ReportedStoredCheck(reported, recordId, startOffsets, reader).check(topics);
@@ -99,11 +104,13 @@ public final class ReportedStoredCheck {
             Cli.Common common, ReportedRecords reported, RecordId recordId, String topic, RecordIdListener listener)
             throws Exception {
         ReportedRecordsCheck.Reader reader = check -> TolerantTopicReader.read(common, check);
-        return new ReportedStoredCheck(reported, recordId, Map.of(), reader, listener).check(Set.of(topic));
+        EndOffsets emptyTopic = new EndOffsets(Map.of(), Map.of());
+        return new ReportedStoredCheck(reported, recordId, emptyTopic, reader, listener).check(Set.of(topic));
     }
 
     ReportedVerdict check(Set<String> topics) throws Exception {
         incompleteReasons.addAll(reported.partlyReadReasons());
+        incompleteReasons.addAll(reported.destroyedLineReasons());
         if (reported.count() == 0) {
             incompleteReasons.add(reported.describeNoMatches());
             return verdict(topics);
@@ -260,6 +267,7 @@ public final class ReportedStoredCheck {
 
         TopicScan(String name, TopicMatches matches) {
             super(name, matches);
+            topicId = startOffsets.requiredTopicId(name);
         }
 
         @Override
@@ -269,6 +277,10 @@ public final class ReportedStoredCheck {
 
         @Override
         void onRecord(int partition, RecordContent content) {
+            if (startOffsets.isUnknown(new TopicPartition(topic, partition))) {
+                doubts.add("partition " + partition + " of " + topic + " was unavailable when the program started, so"
+                        + " older records may hide a loss");
+            }
             if (listener != null) {
                 recordsForListener.add(new ReadRecord(partition, recordId.readings(content)));
             }
@@ -285,7 +297,7 @@ public final class ReportedStoredCheck {
 
         @Override
         public long startOf(int partition) {
-            return startOffsets.getOrDefault(new TopicPartition(topic, partition), 0L);
+            return startOffsets.firstNewOffset(new TopicPartition(topic, partition));
         }
 
         @Override

@@ -63,8 +63,13 @@ final class RotatingLog implements Closeable {
     /** The read errors by file key. A file that is still being compressed is read again by the next scan. */
     private final Map<Object, String> unreadableFiles = new HashMap<>();
 
+    /** The parts that were removed from their file by truncation. A later scan may find more lines in a copy. */
+    private final Set<LogPart> truncatedParts = new HashSet<>();
+
+    /** Whether the log's path still refers to the file that existed before the program started. */
+    private boolean isOriginalFile;
+
     private boolean isScanDue;
-    private boolean wasTruncated;
 
     /** Remembers the current content of the log and its rotated files, which is ignored. The log need not exist. */
     RotatingLog(Path log, ProgramOutput output) throws IOException {
@@ -82,6 +87,7 @@ final class RotatingLog implements Closeable {
         openIfReplaced();
         if (current != null) {
             current.part.skipExistingContent(current.channel);
+            isOriginalFile = true;
         }
     }
 
@@ -118,17 +124,17 @@ final class RotatingLog implements Closeable {
                     + " so lines may be missing: keep the rotated files next to the log");
         }
 
+        if (truncatedParts.stream().anyMatch(LogPart::hasNewContent)) {
+            output.markLinesDestroyed(log + " was truncated while the program wrote to it, which destroys the lines"
+                    + " that weren't copied yet: rotate the log by renaming it");
+        }
+
         for (LogPart part : parts) {
             if (part.endsInsideLine() && (current == null || part != current.part)) {
                 output.markPartlyRead(log + " was rotated in the middle of a line");
             }
             part.finish();
         }
-    }
-
-    /** Returns true if the log was truncated while in use. That destroys the lines written since it was copied. */
-    boolean wasTruncated() {
-        return wasTruncated;
     }
 
     private void readOpenFiles() throws IOException {
@@ -146,7 +152,7 @@ final class RotatingLog implements Closeable {
             return;
         }
 
-        wasTruncated |= file.part.hasNewContent();
+        truncatedParts.add(file.part);
         close(file);
         if (file.equals(current)) {
             leaveCurrentFile();
@@ -171,6 +177,7 @@ final class RotatingLog implements Closeable {
     private boolean openIfReplaced() throws IOException {
         Object fileKey = currentFileKey();
         if (current != null && !current.fileKey.equals(fileKey)) {
+            isOriginalFile = false;
             leaveCurrentFile();
         }
         if (current != null || fileKey == null) {
@@ -325,6 +332,11 @@ final class RotatingLog implements Closeable {
         try (InputStream in = entry.open()) {
             requireUnchanged(entry);
             LogPart part = newPart();
+            if (isOriginalFile) {
+                // The log wasn't renamed, so it was filled, copied and truncated between two polls.
+                truncatedParts.add(part);
+            }
+
             part.readRest(in);
             partsByFile.put(entry.version(), part);
         } catch (IOException e) {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.checks.log.TopicReader;
@@ -62,7 +63,8 @@ final class BinaryTopic implements TopicSource {
     }
 
     ReportedVerdict checkStored(ReportedRecords reported, RecordId id) throws Exception {
-        return new ReportedStoredCheck(reported, id, Map.of(), check -> TopicReader.read(this, check))
+        return new ReportedStoredCheck(
+                        reported, id, new EndOffsets(Map.of(), Map.of()), check -> TopicReader.read(this, check))
                 .check(Set.of(NAME));
     }
 

@@ -93,6 +93,16 @@ class ReportedProcessedCheckTest {
     }
 
     @Test
+    void ignoresDestroyedLinesUnlessRecordIsUnreported() throws Exception {
+        BinaryTopic topic = BinaryTopic.withKeys("a", "b");
+        ReportedRecords reported = BinaryTopic.reports(List.of("a"));
+        reported.markLinesDestroyed("the log was truncated");
+
+        assertResult(Result.PASS, "committed no others", check(topic, commits(0, 0), reported));
+        assertResult(Result.INCOMPLETE, "the log was truncated", check(topic, commits(0, 1), reported));
+    }
+
+    @Test
     void doesNotFailIfOutputWasPartlyRead() throws Exception {
         ReportedRecords reported = BinaryTopic.reports(List.of("a"));
         reported.markPartlyRead("a file is missing");

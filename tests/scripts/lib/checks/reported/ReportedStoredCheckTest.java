@@ -10,13 +10,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.checks.log.LogCheck;
 import scripts.lib.checks.log.ModelledTopic;
 import scripts.lib.checks.log.ModelledTopic.Log;
@@ -64,7 +67,8 @@ class ReportedStoredCheckTest {
             ModelledTopic topic = new ModelledTopic(check.topic, "id", List.of(topics.get(check.topic)));
             TopicReader.read(new TopicWithPolicy(topic, cleanupPolicy), check);
         };
-        return new ReportedStoredCheck(collectReports(STORED_PATTERN, output), id, starts, reader)
+        return new ReportedStoredCheck(
+                        collectReports(STORED_PATTERN, output), id, new EndOffsets(starts, Map.of()), reader)
                 .check(new TreeSet<>(topics.keySet()));
     }
 
@@ -165,6 +169,43 @@ class ReportedStoredCheckTest {
 
         assertEquals(1, verdict.count(ReportedAnomaly.NOT_STORED), verdict.sentence());
         assertEquals(Verdict.Result.FAIL, verdict.outcome().result());
+    }
+
+    @Test
+    void doesNotCountOlderRecordWithRepeatedId() throws Exception {
+        Map<TopicPartition, Long> starts = Map.of(new TopicPartition("orders", 0), 1L);
+        Map<String, Log> topics = Map.of("orders", log(0, "a=old", "a=1"));
+        ReportedVerdict verdict = check("order a stored\n".repeat(2), null, topics, "delete", starts);
+
+        assertEquals(Verdict.Result.INCOMPLETE, verdict.outcome().result());
+        assertEquals(1, verdict.count(ReportedAnomaly.FEWER_STORED));
+    }
+
+    @Test
+    void doesNotPassIfStartOfRunIsUnknown() throws Exception {
+        Map<TopicPartition, Long> starts = Map.of(new TopicPartition("orders", 0), EndOffsets.UNKNOWN);
+        Map<String, Log> topics = Map.of("orders", log(0, "a=old", "a=1"));
+        ReportedVerdict equalCounts = check("order a stored\n".repeat(2), null, topics, "delete", starts);
+        ReportedVerdict missing = check("order a stored\norder b stored\n", null, topics, "delete", starts);
+
+        assertEquals(Verdict.Result.INCOMPLETE, equalCounts.outcome().result());
+        assertTrue(equalCounts.sentence().contains("unavailable when the program started"), equalCounts.sentence());
+        assertEquals(Verdict.Result.FAIL, missing.outcome().result());
+    }
+
+    /** The topic reader refuses a topic with another ID, whose first records the start offsets would skip. */
+    @Test
+    void requiresSameTopicUnlessItWasEmptyAtStart() throws Exception {
+        EndOffsets starts = new EndOffsets(
+                Map.of(new TopicPartition("used", 0), 5L, new TopicPartition("empty", 0), 0L),
+                Map.of("used", "id 1", "empty", "id 2"));
+        Map<String, String> requiredIds = new HashMap<>();
+        ReportedRecordsCheck.Reader reader = check -> requiredIds.put(check.topic, String.valueOf(check.topicId));
+
+        new ReportedStoredCheck(BinaryTopic.reports(List.of("a")), BinaryTopic.KEY, starts, reader)
+                .check(Set.of("used", "empty"));
+
+        assertEquals(Map.of("used", "id 1", "empty", "null"), requiredIds);
     }
 
     @Test

@@ -19,7 +19,9 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import scripts.lib.checks.verdict.Verdict.Result;
 
 /** Rotates a log between polls. Each line must be read exactly once, or the log must count as partly read. */
 class RotatingLogTest {
@@ -147,6 +149,10 @@ class RotatingLogTest {
                 }
             }
             assertReadsEachLineOnce("seed " + seed);
+
+            boolean truncates =
+                    rotation == Rotation.COPY_AND_TRUNCATE || rotation == Rotation.COPY_TRUNCATE_AND_COMPRESS;
+            assertEquals(truncates, !reported.destroyedLineReasons().isEmpty(), "seed " + seed);
         }
     }
 
@@ -166,7 +172,29 @@ class RotatingLogTest {
         write(log(), 50);
 
         assertReadsEachLineOnce("");
-        assertFalse(follower.wasTruncated());
+        assertEquals(List.of(), reported.destroyedLineReasons());
+    }
+
+    /** The second record is lost, and so is its line, which the program wrote between the copy and the truncation. */
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false", "false, false"})
+    void storedCheckIsIncompleteAfterCopyAndTruncate(boolean hasOldContent, boolean pollsBeforeCopy) throws Exception {
+        Files.writeString(log(), hasOldContent ? "an earlier run\n" : "");
+        start();
+        write(log(), 1);
+        if (pollsBeforeCopy) {
+            follower.poll();
+        }
+
+        Files.copy(log(), rotated("1"));
+        write(log(), 1);
+        Files.writeString(log(), "");
+        write(log(), 1);
+        finish();
+
+        ReportedVerdict verdict = BinaryTopic.withKeys("0", "2").checkStored(reported, BinaryTopic.KEY);
+        assertEquals(Result.INCOMPLETE, verdict.outcome().result(), verdict.sentence());
+        assertTrue(verdict.sentence().contains("was truncated while the program wrote to it"), verdict.sentence());
     }
 
     @Test
@@ -229,7 +257,7 @@ class RotatingLogTest {
         Files.writeString(log(), "");
 
         assertTrue(finish().toString().contains("lines may be missing"));
-        assertTrue(follower.wasTruncated());
+        assertFalse(reported.destroyedLineReasons().isEmpty());
     }
 
     @Test

@@ -310,12 +310,12 @@ public class Lab implements Callable<Integer> {
         LabChecks checks = new LabChecks(cluster, faults, journal, folder, verdict, word, processed);
 
         runScenario(run);
-        if (stepFailure != null) {
+        if (stepFailure == null) {
+            check(checks, survivor);
+        } else {
             recoverAndCheck(run, checks, survivor);
-            return;
         }
 
-        check(checks, survivor);
         if (mystery != null) {
             mystery.gradeAnswers(verdict, run().command());
         }

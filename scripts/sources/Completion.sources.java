@@ -79,6 +79,7 @@
 //SOURCES ../lib/analysis/report/ReportPage.java
 //SOURCES ../lib/analysis/report/ReportRun.java
 //SOURCES ../lib/analysis/report/ReportTranslator.java
+//SOURCES ../lib/analysis/report/RunAdvice.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/analysis/report/RunModel.java
 //SOURCES ../lib/analysis/report/RunProgress.java
@@ -514,6 +515,7 @@
 //SOURCES ../lib/teaching/grade/SubmittedFile.java
 //SOURCES ../lib/teaching/grade/Submitter.java
 //SOURCES ../lib/teaching/grade/TarArchive.java
+//SOURCES ../lib/teaching/grade/TemplateText.java
 //SOURCES ../lib/teaching/grade/VerdictConsistencyCheck.java
 //SOURCES ../lib/teaching/grade/WrittenReason.java
 //SOURCES ../lib/teaching/grade/WrittenReasons.java
@@ -547,8 +549,8 @@
 //FILES grade-messages.properties=../lib/teaching/grade/grade-messages.properties
 //FILES grade-messages_ru.properties=../lib/teaching/grade/grade-messages_ru.properties
 //FILES grade/grade.css=../lib/teaching/grade/grade.css
-//FILES grade/notebook.md=../../docs/notebook.md
 //FILES grade/page.html=../lib/teaching/grade/page.html
+//FILES grade/template-checksums.txt=../lib/teaching/grade/template-checksums.txt
 //FILES jbang-catalog.json=../../jbang-catalog.json
 //FILES lab-messages.properties=../lib/experiments/lab/lab-messages.properties
 //FILES lab-messages_ru.properties=../lib/experiments/lab/lab-messages_ru.properties

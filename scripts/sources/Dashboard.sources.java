@@ -54,6 +54,7 @@
 //SOURCES ../lib/analysis/report/ReportPage.java
 //SOURCES ../lib/analysis/report/ReportRun.java
 //SOURCES ../lib/analysis/report/ReportTranslator.java
+//SOURCES ../lib/analysis/report/RunAdvice.java
 //SOURCES ../lib/analysis/report/RunInputs.java
 //SOURCES ../lib/analysis/report/RunModel.java
 //SOURCES ../lib/analysis/report/RunProgress.java

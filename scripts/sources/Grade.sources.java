@@ -73,6 +73,7 @@
 //SOURCES ../lib/teaching/grade/SubmittedFile.java
 //SOURCES ../lib/teaching/grade/Submitter.java
 //SOURCES ../lib/teaching/grade/TarArchive.java
+//SOURCES ../lib/teaching/grade/TemplateText.java
 //SOURCES ../lib/teaching/grade/VerdictConsistencyCheck.java
 //SOURCES ../lib/teaching/grade/WrittenReason.java
 //SOURCES ../lib/teaching/grade/WrittenReasons.java
@@ -88,8 +89,8 @@
 //FILES grade-messages.properties=../lib/teaching/grade/grade-messages.properties
 //FILES grade-messages_ru.properties=../lib/teaching/grade/grade-messages_ru.properties
 //FILES grade/grade.css=../lib/teaching/grade/grade.css
-//FILES grade/notebook.md=../../docs/notebook.md
 //FILES grade/page.html=../lib/teaching/grade/page.html
+//FILES grade/template-checksums.txt=../lib/teaching/grade/template-checksums.txt
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties

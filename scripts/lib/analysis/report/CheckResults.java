@@ -103,9 +103,11 @@ final class CheckResults {
 
         Messages messages = Messages.of(translator.language, Diagnosis.MESSAGES);
         List<String> explanations = new ArrayList<>();
-        for (Diagnosis diagnosis : Diagnosis.sum(diagnoses)) {
+        RunAdvice advice = new RunAdvice(Diagnosis.sum(diagnoses));
+        for (Diagnosis diagnosis : advice.runDiagnoses()) {
             boolean explainsAll = diagnosis.records() == lostRecords();
-            explanations.add(explainsAll ? diagnosis.describeWithoutCount(messages) : diagnosis.describe(messages));
+            explanations.add(
+                    explainsAll ? diagnosis.describeWithoutCount(messages) : advice.describe(diagnosis, messages));
         }
         return explanations;
     }

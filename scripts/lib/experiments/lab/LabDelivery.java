@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.ResilientProducer;
+import scripts.lib.analysis.report.RunAdvice;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryVerdict;
-import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 
@@ -58,14 +58,20 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
                 .toList();
     }
 
+    RunAdvice advice() {
+        return new RunAdvice(
+                verdicts.stream().flatMap(verdict -> verdict.reasons().stream()).toList());
+    }
+
     /** Explains why records were lost or duplicated, with advice. Returns an empty string if no cause is known. */
     String describeCauses(Messages messages) {
-        return joinSentences(verdict -> verdict.reasons().stream().map(reason -> reason.describe(messages)));
+        return joinSentences(verdict -> verdict.reasons().stream().map(reason -> advice().describe(reason, messages)));
     }
 
     /** Explains only the anomalies that failed the check. */
     String describeFailureCauses(Messages messages) {
-        return joinSentences(verdict -> verdict.reasonsOfFailure().stream().map(reason -> reason.describe(messages)));
+        return joinSentences(
+                verdict -> verdict.reasonsOfFailure().stream().map(reason -> advice().describe(reason, messages)));
     }
 
     /** Describes risks that don't fail the check. Returns an empty string if the check found none. */
@@ -150,10 +156,10 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
         json.with("topics", topics);
     }
 
-    private static EventFields topicFields(DeliveryVerdict verdict, String builtInAcks, Messages messages) {
+    private EventFields topicFields(DeliveryVerdict verdict, String builtInAcks, Messages messages) {
         EventFields fields = new EventFields().with("verdict", verdict.verdict());
         return addCounts(fields, verdict, builtInAcks)
-                .with("reasons", Diagnosis.fields(verdict.reasons(), messages))
+                .with("reasons", advice().fields(verdict.reasons(), messages))
                 .with("incomplete", verdict.incomplete());
     }
 

@@ -59,6 +59,7 @@ public class LabJournal implements Closeable {
 
     private final List<String> hiddenEvents = new ArrayList<>();
     private boolean isHidden;
+    private boolean isStdoutReserved;
 
     /** @param failed gets why an event could not be written: what is computed from the events would lack it */
     public LabJournal(Cli.Common common, Messages words, Writer events, Consumer<IOException> failed) {
@@ -101,10 +102,23 @@ public class LabJournal implements Closeable {
         hiddenEvents.clear();
     }
 
+    /** Sends all further lines to stderr, because the verdict must be the last line on stdout. */
+    synchronized void reserveStdout() {
+        isStdoutReserved = true;
+    }
+
     private synchronized void print(String lines) {
-        if (common.json) return;
-        if (isHidden) hiddenLines.add(lines);
-        else common.out.println(lines);
+        if (common.json) {
+            return;
+        }
+
+        if (isHidden) {
+            hiddenLines.add(lines);
+        } else if (isStdoutReserved) {
+            common.say("%s", lines.strip());
+        } else {
+            common.out.println(lines);
+        }
     }
 
     // ---- Steps ----

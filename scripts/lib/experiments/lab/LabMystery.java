@@ -31,6 +31,7 @@ public final class LabMystery {
     private final MysteryFacts facts;
     private final MysteryAnswers answers;
     private Supplier<Backlog> backlog = () -> Backlog.NONE;
+    private boolean hasAskedQuestions;
 
     public LabMystery(MysteryFault fault, LabJournal journal, Cli.Common common) {
         this.journal = journal;
@@ -90,6 +91,7 @@ public final class LabMystery {
         CommandLine commandLine = common.spec.commandLine();
         PrintWriter prompts = common.json ? commandLine.getErr() : commandLine.getOut();
         answers.ask(new MysteryConsole(answerInput, out(), prompts), nodeIds);
+        hasAskedQuestions = true;
     }
 
     void printResultSoFar() {
@@ -122,11 +124,17 @@ public final class LabMystery {
 
     /** Runs the lab step that grades the answers, and stores the graded answers in the verdict. */
     public void gradeAnswers(LabVerdict verdict, String command) {
+        // If a step failed before the questions, the fault may never have been injected, so there is no solution.
+        if (!hasAskedQuestions) {
+            keepAnswers(verdict);
+            return;
+        }
+
         journal.begin(journal.text("mystery.answers"), command);
         journal.ask("mystery.question");
 
         storeAnswers(verdict);
-        journal.end(journal.text("mystery.means", countRight(verdict.answers), verdict.answers.size()));
+        journal.end(journal.text("mystery.means", countRight(verdict.answers), verdict.gradedAnswers()));
     }
 
     /** Stores the answers of a run that was interrupted or aborted before the grading step. */

@@ -44,6 +44,7 @@ public final class LabReport {
         account.outages().emitTo(journal::emit);
         LabNotebook.Head head = new LabNotebook.Head(run, end.text(), time);
         writeNotebooks(head);
+        journal.reserveStdout();
         print(verdict, end.text(), time);
     }
 

@@ -5,11 +5,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.ResilientProducer;
+import scripts.lib.analysis.report.RunAdvice;
 import scripts.lib.checks.delivery.Anomaly;
-import scripts.lib.checks.delivery.AnomalyCause;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.DeliveryVerdict;
@@ -93,6 +92,10 @@ public final class LabVerdict {
         return answers.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
     }
 
+    long gradedAnswers() {
+        return answers.stream().filter(MysteryAnswers.GradedAnswer::isGraded).count();
+    }
+
     /** Returns whether a check has come to its end. */
     public boolean hasAnswer() {
         return !verdicts().isEmpty();
@@ -146,7 +149,7 @@ public final class LabVerdict {
         if (exitCode() == 0) return words.text("verdict.pass", counts);
         if (isMostlyOfLoad() || delivery != null && delivery.hasFailed()) {
             Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
-            String solved = answers.isEmpty() ? "" : " " + words.text("mystery.means", rightAnswers(), answers.size());
+            String solved = answers.isEmpty() ? "" : " " + words.text("mystery.means", rightAnswers(), gradedAnswers());
             return (words.text("verdict.fail", found(words), counts, ledger) + " " + reasons(words)).strip() + solved;
         }
         if (word != null && word.exitCode() == Cli.ANOMALY)
@@ -167,7 +170,7 @@ public final class LabVerdict {
         List<Diagnosis> ofLoad = load == null ? List.of() : load.reasons();
         if (delivery == null) return Diagnosis.describe(ofLoad, words);
         if (delivery.verdicts().size() > 1) {
-            String reasons = ofLoad.isEmpty() ? "" : " " + loadTopic + ": " + Diagnosis.describe(ofLoad, words);
+            String reasons = ofLoad.isEmpty() ? "" : " " + loadTopic + ": " + describeCauses(ofLoad, words);
             return delivery.describeFailureCauses(words) + reasons;
         }
         Stream<Diagnosis> ofProducer = delivery.worst().reasonsOfFailure().stream();
@@ -176,15 +179,12 @@ public final class LabVerdict {
 
     /** Describes causes with their advice, but doesn't recommend acks=all if this run lost records despite it. */
     String describeCauses(List<Diagnosis> causes, Messages words) {
-        boolean isLostDespiteAcksAll = delivery != null
-                && delivery.worst().reasonsOfFailure().stream()
-                        .anyMatch(diagnosis -> diagnosis.cause() == AnomalyCause.NOT_THE_CLIENT);
+        return advice().describe(causes, words);
+    }
 
-        return causes.stream()
-                .map(diagnosis -> isLostDespiteAcksAll && diagnosis.cause() == AnomalyCause.LEADER_ONLY_ACKS
-                        ? diagnosis.explanation(words)
-                        : diagnosis.describe(words))
-                .collect(Collectors.joining(" "));
+    /** The load test uses acks=1, so only the producer's losses can contradict advice. */
+    private RunAdvice advice() {
+        return delivery == null ? new RunAdvice(List.of()) : delivery.advice();
     }
 
     /** Returns whether the load lost more than the producer; what a program of the user's own lost comes first. */
@@ -350,7 +350,7 @@ public final class LabVerdict {
         load.outcome().findings().counts().forEach((anomaly, n) -> {
             if (n > 0 || anomaly == Anomaly.LOST) fields.with(anomaly.field(), n);
         });
-        return fields.with("reasons", Diagnosis.fields(load.reasons(), words)).asMap();
+        return fields.with("reasons", advice().fields(load.reasons(), words)).asMap();
     }
 
     private static Map<String, Object> fields(LabJournal.Step step) {

@@ -189,30 +189,32 @@ public final class GradePage {
         return String.format(Locale.ROOT, "%.4f", total == 0 ? 0 : part / total);
     }
 
-    /** Lists each question with the number of correct answers, followed by the wrong answers. */
+    /** Lists each question with the number of correct answers, followed by the wrong and the ungraded answers. */
     private Html answerSection() {
-        Map<String, Integer> answerCounts = new LinkedHashMap<>();
-        Map<String, List<String>> wrongAnswersByQuestion = new LinkedHashMap<>();
+        Map<String, List<MysteryAnswers.GradedAnswer>> answersByQuestion = new LinkedHashMap<>();
+        Map<String, Html> listsByQuestion = new LinkedHashMap<>();
         for (Grades.Entry entry : grades.entries) {
             for (MysteryAnswers.GradedAnswer answer : entry.run().answers()) {
                 String question = answer.translateQuestion(messages);
-                answerCounts.merge(question, 1, Integer::sum);
-                List<String> wrongAnswers = wrongAnswersByQuestion.computeIfAbsent(question, key -> new ArrayList<>());
+                answersByQuestion
+                        .computeIfAbsent(question, key -> new ArrayList<>())
+                        .add(answer);
+                Html list = listsByQuestion.computeIfAbsent(question, key -> Html.of("ul"));
                 if (!answer.isRight()) {
-                    wrongAnswers.add(entry.submitter().name() + ": " + answer.describe(messages));
+                    list.add(Html.of("li", entry.submitter().name() + ": " + answer.describe(messages)));
                 }
             }
         }
 
         Html section = Html.of("section").add(Html.of("h2", messages.text("grade.questions")));
-        answerCounts.forEach((question, answerCount) -> {
-            List<String> wrongAnswers = wrongAnswersByQuestion.get(question);
-            int correctCount = answerCount - wrongAnswers.size();
-            section.add(Html.of("h3", question + " " + messages.text("grade.right", correctCount, answerCount)));
-
-            Html list = Html.of("ul");
-            wrongAnswers.forEach(line -> list.add(Html.of("li", line)));
-            section.add(list);
+        answersByQuestion.forEach((question, answers) -> {
+            List<MysteryAnswers.GradedAnswer> graded = answers.stream()
+                    .filter(MysteryAnswers.GradedAnswer::isGraded)
+                    .toList();
+            long correctCount =
+                    graded.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
+            String score = graded.isEmpty() ? "" : " " + messages.text("grade.right", correctCount, graded.size());
+            section.add(Html.of("h3", question + score)).add(listsByQuestion.get(question));
         });
         return section;
     }

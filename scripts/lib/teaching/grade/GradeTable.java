@@ -91,8 +91,7 @@ public final class GradeTable {
         if (run.answers().isEmpty()) {
             return EMPTY_CELL;
         }
-        return messages.text(
-                "grade.right", run.correctAnswerCount(), run.answers().size());
+        return messages.text("grade.right", run.correctAnswerCount(), run.gradedAnswerCount());
     }
 
     private String consistencyCell(Grades.Entry entry) {

@@ -117,7 +117,14 @@ record GradedRun(
     }
 
     long correctAnswerCount() {
-        return answers.stream().filter(GradedAnswer::isRight).count();
+        return answers.stream()
+                .filter(answer -> answer.isGraded() && answer.isRight())
+                .count();
+    }
+
+    /** If a mystery ended before its checks, some answers are neither right nor wrong. */
+    long gradedAnswerCount() {
+        return answers.stream().filter(GradedAnswer::isGraded).count();
     }
 
     /** Returns the longest write stall that a fault caused on any partition, or 0 if writes never stalled. */

@@ -30,7 +30,7 @@ final class StoredText {
     private final Set<String> lines;
     private final String normalizedText;
 
-    StoredText(String text) {
+    private StoredText(String text) {
         this.text = text;
         lines = text.lines().map(String::stripTrailing).collect(Collectors.toSet());
         normalizedText = normalize(text);
@@ -90,7 +90,7 @@ final class StoredText {
     }
 
     /** Keeps only letters and digits, because each file format wraps and marks up the same text differently. */
-    private static String normalize(String text) {
+    static String normalize(String text) {
         return text.replaceAll("[^\\p{L}\\p{N}]+", "");
     }
 }

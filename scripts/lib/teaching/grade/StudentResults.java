@@ -181,7 +181,7 @@ public final class StudentResults {
                 continue;
             }
 
-            int total = run.answers().size();
+            long total = run.gradedAnswerCount();
             boolean areGuesses = entry.find("by-hand").isPresent();
             parts.add(
                     areGuesses

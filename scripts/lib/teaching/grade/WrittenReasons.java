@@ -1,5 +1,4 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//RESOURCES grade/=../../../../docs/notebook.md
 
 package scripts.lib.teaching.grade;
 
@@ -22,11 +21,12 @@ final class WrittenReasons {
     private static final int MAX_FILE_BYTES = 20 << 20;
     private static final int MAX_TEXT_LENGTH = 20_000;
     private static final int MAX_REASONS_PER_FILE = 100;
+    private static final int MAX_LINES_PER_REASON = 2_000;
 
     /** A shorter line, such as "the ISR", can occur in the lab's own text by chance. */
     private static final int MIN_QUOTED_LENGTH = 30;
 
-    /** Matches the English and the Russian prompt of docs/notebook.md and of the Jupyter notebooks. */
+    /** Matches the English and the Russian prompt of the Markdown template and of the Jupyter notebooks. */
     private static final Pattern PROMPT = Pattern.compile("(?:\\*\\*)?(?:Your reason|\u0412\u0430\u0448\u0435 "
             + "\u043e\u0431\u044a\u044f\u0441\u043d\u0435\u043d\u0438\u0435)(?:\\*\\*)?(?: \\([^)]*\\))?:(?:\\*\\*)?");
 
@@ -53,7 +53,7 @@ final class WrittenReasons {
     }
 
     /** The lab's own explanation follows each prompt, so a reason consists of the lines that the student added. */
-    private static List<WrittenReason> readMarkdown(String markdown) throws IOException {
+    private static List<WrittenReason> readMarkdown(String markdown) {
         List<WrittenReason> reasons = new ArrayList<>();
         Matcher prompt = PROMPT.matcher(markdown);
         while (reasons.size() < MAX_REASONS_PER_FILE && prompt.find()) {
@@ -61,16 +61,27 @@ final class WrittenReasons {
 
             Matcher heading = HEADING.matcher(markdown);
             int end = heading.find(prompt.end()) ? heading.start() : markdown.length();
-            String section = PROMPT.split(markdown.substring(prompt.end(), end), 2)[0];
-            reasons.add(prompted(unquote(question), withoutLinesOf(template(), section)));
+            List<String> lines = beforeNextQuestion(markdown.substring(prompt.end(), end))
+                    .lines()
+                    .limit(MAX_LINES_PER_REASON)
+                    .toList();
+            String text = TemplateText.removeFrom(lines).stream()
+                    .map(WrittenReasons::unquote)
+                    .collect(Collectors.joining("\n"));
+            reasons.add(prompted(unquote(question), text));
         }
         return reasons;
     }
 
-    private static StoredText template() throws IOException {
-        try (InputStream in = WrittenReasons.class.getClassLoader().getResourceAsStream("grade/notebook.md")) {
-            return new StoredText(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+    /** A question stands on the same line as its prompt. */
+    private static String beforeNextQuestion(String section) {
+        Matcher next = PROMPT.matcher(section);
+        if (!next.find()) {
+            return section;
         }
+
+        int lineBreak = section.lastIndexOf('\n', next.start());
+        return section.substring(0, lineBreak < 0 ? next.start() : lineBreak);
     }
 
     private static List<WrittenReason> readJupyter(String json) throws IOException {

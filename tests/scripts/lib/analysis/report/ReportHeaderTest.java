@@ -356,10 +356,12 @@ class ReportHeaderTest {
                 directory.resolve("run/verdict.json"),
                 "{\"verdict\":\"fail\",\"text\":\"\",\"acks\":\"all\",\"load\":{\"acks\":\"1\"}}");
 
+        String header = headerText(new PlantedRun().delivery("fail", 982, 160).load("fail", 1_000, 20));
         assertContainsInOrder(
-                headerText(new PlantedRun().delivery("fail", 982, 160).load("fail", 1_000, 20)),
-                "Acknowledged with acks=1, when only the leader had to have them, and lost: 20. Set acks=all.",
+                header,
+                "Acknowledged with acks=1, when only the leader had to have them, and lost: 20.",
                 "Acknowledged with acks=all, and lost: 160. No setting of the client explains that.");
+        assertFalse(header.contains("Set acks=all"), header);
     }
 
     /** With min.insync.replicas=2, acks=all protects against a power cut of one node, but not of two. */

@@ -129,6 +129,26 @@ class LabMysteryAnswersTest {
         assertEquals(List.of("Right", "Right", "Right", "Right", "Right"), storedOutcomes());
     }
 
+    @Test
+    void showsSolutionIfTheRecoveryFailsAfterTheQuestions() throws Exception {
+        answer("2\n1\n12:00:00\nno\n1\n");
+        verdict.scenarioFailure = Optional.of(new ScenarioFailure(1, "Restore", "It timed out."));
+
+        mystery.gradeAnswers(verdict, "lab");
+
+        assertEquals(List.of("Right", "Wrong", "Right", "Not graded", "Not graded"), storedOutcomes());
+        assertTrue(screen.toString().contains("1. It is: 3."), screen.toString());
+        assertEquals("2 of 3 answers are right.", journal.steps.get(1).meaning);
+    }
+
+    @Test
+    void gradesNothingIfAStepFailsBeforeTheQuestions() {
+        mystery.gradeAnswers(verdict, "lab");
+
+        assertEquals(List.of(), verdict.answers);
+        assertEquals(1, journal.steps.size());
+    }
+
     /** The grade command reports any difference between the stored and the regraded answers as a manipulation. */
     @Test
     void regradingConfirmsAnswersOfInterruptedRun() throws Exception {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
@@ -290,6 +293,41 @@ class LabVerdictTest {
 
         assertTrue(finalLine().contains("Acknowledged with acks=1"), finalLine());
         assertFalse(finalLine().contains("Set acks=all"), finalLine());
+    }
+
+    @Test
+    void noOutputRecommendsAcksAllIfAnotherTopicLostRecordsDespiteIt() throws Exception {
+        verdict.delivery = new LabDelivery(List.of(
+                PlantedVerdicts.witnessed("audit", Map.of("1", 7L)),
+                PlantedVerdicts.witnessed("critical_data", Map.of("all", 5L))));
+        verdict.load = PlantedVerdicts.load("test_topic", 20, 100);
+
+        for (String output : List.of(finalLine(), checks.meaning(verdict.delivery), "" + verdictJson("classic"))) {
+            assertTrue(output.contains("Acknowledged with acks=1"), output);
+            assertTrue(output.contains("Look at the topic's min.insync.replicas"), output);
+            assertFalse(output.contains("Set acks=all"), output);
+        }
+        assertEquals(
+                "", firstReason((Map<?, ?>) verdictJson("classic").get("load")).get("advice"));
+    }
+
+    /** With --keep, the lab starts the stopped nodes after it has printed the verdict. */
+    @Test
+    void verdictRemainsTheLastLineOfStdout() throws Exception {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        common.out = new PrintWriter(out, true);
+        common.err = new PrintWriter(err, true);
+        Files.writeString(directory.resolve("events.jsonl"), "");
+        String lastLine = EN.text("ended.interrupted", 1);
+        LabNotebook.Run run = new LabNotebook.Run("A run", "lab", false, 3);
+
+        new LabReport(common, journal, new LabFolder(directory), run, TerminalWidth.NO_LIMIT)
+                .write(verdict, new LabVerdict.End("classic", lastLine, Duration.ZERO));
+        journal.say("done.start", "kafka02");
+
+        assertTrue(out.toString().strip().endsWith(lastLine), out.toString());
+        assertTrue(err.toString().contains("Started kafka02."), err.toString());
     }
 
     /** CI servers compare the test cases of consecutive builds. */

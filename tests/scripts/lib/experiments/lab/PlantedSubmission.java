@@ -71,6 +71,11 @@ public final class PlantedSubmission {
         return directory;
     }
 
+    /** Records the current checksums, as if the lab had written the files that a test has changed. */
+    public static void updateChecksums(Path directory) throws IOException {
+        new LabFolder(directory).writeSums();
+    }
+
     private PlantedRun generateEvents() {
         boolean usesDefaultTimeouts = variant % 2 == 0;
         PlantedRun run = new PlantedRun(START.plusSeconds(1000L * variant).plusNanos(variant * 7_000L), language);

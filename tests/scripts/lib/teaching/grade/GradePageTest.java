@@ -105,6 +105,31 @@ class GradePageTest {
         assertTrue(html.matches("(?s).*<h3>[^<]+\\? 1 \\S+ 2</h3>.*"), html);
     }
 
+    @Test
+    void leavesUngradedAnswersOutOfTheTotals() throws Exception {
+        Path verdictFile = run.resolve("verdict.json");
+        Map<String, Object> verdict = JSON.std.mapFrom(verdictFile.toFile());
+        verdict.put(
+                "answers",
+                List.of(
+                        new MysteryAnswers.GradedAnswer("Which node?", "2", true, "2", "").fields(),
+                        new MysteryAnswers.GradedAnswer("When?", "12:00:00", false, "12:05:00", "").fields(),
+                        new MysteryAnswers.GradedAnswer("Lost?", "No", false, "", "").fields()));
+        JSON.std.write(verdict, verdictFile.toFile());
+        PlantedSubmission.updateChecksums(run);
+
+        Grades grades = Grades.read(List.of(run));
+        String table = new GradeTable(grades, Grades.messages("en")).format(Integer.MAX_VALUE);
+        String csv = new Gradebook(grades, Grades.messages("en")).csv();
+        String html = new GradePage(grades, Grades.messages("en")).html();
+
+        assertTrue(table.contains("1 of 2"), table);
+        assertTrue(csv.contains("1 of 2 answers right"), csv);
+        assertTrue(html.contains("<h3>When? 0 of 1</h3>"), html);
+        assertTrue(html.contains("<h3>Lost?</h3>"), html);
+        assertTrue(html.contains("Not graded: Lost? No."), html);
+    }
+
     private static void addAnswer(Path run, String language, boolean isRight) throws Exception {
         String question = Grades.messages(language).text("ask.what");
         Map<String, Object> verdict =

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,47 @@ class WrittenReasonsTest {
 
         assertEquals(List.of("", ""), texts("reasons.md", markdown));
         assertEquals(List.of("First line.\nSecond line.", "A paragraph."), texts("reasons.md", filled));
+    }
+
+    @Test
+    void knowsEveryPageThatAsksForReasons() throws Exception {
+        List<Path> pages;
+        try (Stream<Path> files = Files.walk(Repository.ROOT.resolve("docs"))) {
+            pages = files.filter(file -> file.toString().endsWith(".md")).toList();
+        }
+
+        int templates = 0;
+        for (Path page : pages) {
+            String markdown = Files.readString(page);
+            if (texts("reasons.md", markdown).isEmpty()) {
+                continue;
+            }
+
+            templates++;
+            List<String> missing = TemplateText.missingChecksums(markdown);
+            assertTrue(
+                    missing.isEmpty(),
+                    page + " has changed, so grade would take its text for a student's. Append these checksums to"
+                            + " scripts/lib/teaching/grade/" + TemplateText.RESOURCE_NAME + ":\n"
+                            + String.join(" ", missing));
+        }
+        assertTrue(templates > 0, "No page in docs has a prompt that WrittenReasons recognizes.");
+    }
+
+    @Test
+    void recognizesExplanationOfEarlierRelease() throws Exception {
+        String filled = """
+            > Why is nothing written now, though a broker lives? Your reason:
+            There is no majority.
+            One voter of three is no majority. `find-controller` exits with 11 and names the missing voters.
+            What the survivor still reports about the cluster is *frozen* metadata: it shows the dead in the ISR,
+            since nobody is left who may remove them. Nothing is written with `acks=all`, and that is what keeps
+            the data safe. Without `--force`, `kill-node` would have refused (exit 12).
+
+            > Is this another question? Your reason: Yes.
+            """;
+
+        assertEquals(List.of("There is no majority.", "Yes."), texts("reasons.md", filled));
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ public final class PageData {
         }
         page.put("cluster", source.cluster());
         page.put("summed", summedUp.stream().map(words::translate).toList());
-        RunSummary summary = RunSummary.of(source, run, words);
+        RunSummary summary = RunSummary.of(source.name(), run, source.end(), source.progress(), words);
         page.put("pending", summary.isRunning() ? pending(summary) : null);
         page.put("brokeOff", summary.aborted());
         page.put("deeds", TimelineMarkers.of(run, summary.incidents(), words));

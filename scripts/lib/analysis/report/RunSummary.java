@@ -28,21 +28,25 @@ record RunSummary(
         List<GivenAnswer> answers) {
     private static final int LENGTH_UP_TO_MINUTES = "yyyy-MM-ddTHH:mm".length();
 
-    static RunSummary of(PageData.Source source, RunModel run, ReportTranslator translator) {
-        Optional<VerdictFile> verdictFile = source.end();
-        boolean isRunning = source.progress() == RunProgress.RUNNING;
+    static RunSummary of(
+            String name,
+            RunModel run,
+            Optional<VerdictFile> verdictFile,
+            RunProgress progress,
+            ReportTranslator translator) {
+        boolean isRunning = progress == RunProgress.RUNNING;
         Headline headline = isRunning ? Headline.pending(run, translator) : Headline.of(run, verdictFile, translator);
-        List<Incident> incidents = Incidents.of(run, source.progress(), translator);
+        List<Incident> incidents = Incidents.of(run, progress, translator);
         List<KeyFigure> figures = KeyFigure.of(run, translator);
         List<String> impact = new ImpactSummary(incidents, translator).sentences();
         List<StatusLine> extraLines = extraStatusLines(run, figures, translator);
         boolean hasUnfinishedStep = run.steps.stream().anyMatch(step -> step.to() == null);
 
         return new RunSummary(
-                source.name(),
+                name,
                 describeTime(run, verdictFile, translator),
                 describeOrigin(new Event(run.setup), translator),
-                source.progress(),
+                progress,
                 isRunning ? describeCurrentStep(run, translator) : "",
                 verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep && !isRunning),
                 RunSetting.of(run, verdictFile, translator),

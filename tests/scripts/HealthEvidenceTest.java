@@ -108,7 +108,8 @@ class HealthEvidenceTest {
     void doesNotTakeControllersBehindAFirewallForDead() throws Exception {
         int port = OddCluster.freePorts(1).get(0);
         brokers.isLeaderless = true;
-        brokers.settings.put("controller.quorum.voters", "11@localhost:%d,12@localhost:%<d,13@localhost:%<d".formatted(port));
+        brokers.settings.put(
+                "controller.quorum.voters", "11@localhost:%d,12@localhost:%<d,13@localhost:%<d".formatted(port));
 
         assertOutput(Cli.INCOMPLETE, "node 12 doesn't respond, but it may still be running", health("--restart=12"));
     }

@@ -129,7 +129,7 @@ public final class ReportedStoredCheck {
             for (TopicScan scan : scans) {
                 scan.describeIdMismatch(this::read).ifPresent(incompleteReasons::add);
             }
-        } else {
+        } else if (!isEveryTopicUnreadable()) {
             readTailsIfRecordsAreMissing();
             compareCounts();
         }
@@ -138,6 +138,12 @@ public final class ReportedStoredCheck {
             scans.forEach(TopicScan::notifyListener);
         }
         return verdict(topics);
+    }
+
+    /** If no topic could be read, for example because of a typo in its name, no record counts as missing. */
+    private boolean isEveryTopicUnreadable() {
+        return !scans.isEmpty()
+                && scans.stream().allMatch(scan -> !scan.incomplete.isEmpty() && !scan.matches.hasMatches());
     }
 
     private void read(LogCheck scan) throws Exception {

@@ -89,7 +89,8 @@ final class NodeDiagnosis {
         Progress progress = progressOf(broker.id());
         boolean isOutdated = progress == Progress.SILENT || progress == Progress.BEHIND;
         if (broker.responds() && isOutdated && inSharedIsr.contains(broker.id())) {
-            unchecked.add(Unchecked.of("the current ISRs", "broker " + broker.id() + " may have sent outdated metadata"));
+            unchecked.add(
+                    Unchecked.of("the current ISRs", "broker " + broker.id() + " may have sent outdated metadata"));
         }
 
         Optional<Kind> kind;
@@ -149,7 +150,8 @@ final class NodeDiagnosis {
             uncertain.add(id);
         }
 
-        boolean hasStoppedFetching = progress == Progress.SILENT || evidence.quorum().absentVoters().contains(id);
+        boolean hasStoppedFetching =
+                progress == Progress.SILENT || evidence.quorum().absentVoters().contains(id);
         return hasStoppedFetching && !broker.isPortOpen() ? Kind.DEAD_BROKER : Kind.SILENT_BROKER;
     }
 

@@ -112,7 +112,8 @@ final class PartitionQuery {
      *
      * @param futureLeaders the brokers whose own defaults count too. The defaults differ during a rolling change.
      */
-    void addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap, List<Integer> futureLeaders) throws InterruptedException {
+    void addMinIsrs(Predicate<PartitionReplicas> needsMinIsr, MinIsrCap cap, List<Integer> futureLeaders)
+            throws InterruptedException {
         List<ConfigResource> selected = partitions.stream()
                 .filter(needsMinIsr)
                 .map(partition -> new ConfigResource(ConfigResource.Type.TOPIC, partition.topic()))
@@ -132,7 +133,8 @@ final class PartitionQuery {
                 partition.withMinIsr(minIsrs.getOrDefault(partition.topic(), PartitionReplicas.UNKNOWN_MIN_ISR), cap));
     }
 
-    private Map<String, Integer> fetchMinIsrs(List<ConfigResource> selected, List<Integer> futureLeaders) throws InterruptedException {
+    private Map<String, Integer> fetchMinIsrs(List<ConfigResource> selected, List<Integer> futureLeaders)
+            throws InterruptedException {
         Map<String, Integer> minIsrs = new TreeMap<>();
         Map<String, Integer> failuresByReason = new TreeMap<>();
         Set<String> withBrokerDefault = new TreeSet<>();

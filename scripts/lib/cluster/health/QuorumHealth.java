@@ -13,7 +13,8 @@ import scripts.lib.cluster.health.BrokerProbe.Response;
  * @param downVoters the voters that are provably not voting
  * @param lossMessage a description of the lost quorum, or an empty string if the quorum is healthy or unknown
  */
-public record QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, List<Integer> downVoters, String lossMessage) {
+public record QuorumHealth(
+        int controller, List<Integer> voters, List<Integer> liveVoters, List<Integer> downVoters, String lossMessage) {
     static final int NO_CONTROLLER_ID = -1;
 
     /** The cluster uses ZooKeeper, or the quorum couldn't be checked. */
@@ -21,7 +22,12 @@ public record QuorumHealth(int controller, List<Integer> voters, List<Integer> l
 
     /** Describes a quorum in which every voter that isn't live is down. */
     public QuorumHealth(int controller, List<Integer> voters, List<Integer> liveVoters, String lossMessage) {
-        this(controller, voters, liveVoters, voters.stream().filter(id -> !liveVoters.contains(id)).toList(), lossMessage);
+        this(
+                controller,
+                voters,
+                liveVoters,
+                voters.stream().filter(id -> !liveVoters.contains(id)).toList(),
+                lossMessage);
     }
 
     /**

@@ -173,7 +173,8 @@ final class QuorumQuery implements AutoCloseable {
     }
 
     /** Builds the result from the events and the error message of find-controller. */
-    private QuorumHealth lostQuorum(List<Map<String, Object>> events, List<Node> controllers, String error) throws InterruptedException {
+    private QuorumHealth lostQuorum(List<Map<String, Object>> events, List<Node> controllers, String error)
+            throws InterruptedException {
         List<Integer> responsive = collectIds(events, "answering");
         List<Integer> voters = new ArrayList<>(responsive);
         voters.addAll(collectIds(events, "silent"));

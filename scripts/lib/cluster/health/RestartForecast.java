@@ -66,7 +66,9 @@ public record RestartForecast(
 
         // The node may be a dedicated controller.
         if (!health.quorum().isKnown() && health.quorum().isLost()) {
-            throw new Cli.Exit(Cli.INCOMPLETE, "Node " + node + " wasn't found. " + health.quorum().lossMessage() + ".");
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "Node " + node + " wasn't found. " + health.quorum().lossMessage() + ".");
         }
         if (!health.quorum().isKnown() && !unchecked.isEmpty()) {
             String message = "Node " + node + " wasn't found. Not checked: " + HealthText.list(unchecked) + ".";
@@ -87,7 +89,8 @@ public record RestartForecast(
     }
 
     private static boolean isResponding(ClusterHealth health, int node) {
-        boolean isServing = health.brokers().contains(node) && !health.downBrokers().contains(node);
+        boolean isServing =
+                health.brokers().contains(node) && !health.downBrokers().contains(node);
         return isServing || health.quorum().liveVoters().contains(node);
     }
 
@@ -156,7 +159,8 @@ public record RestartForecast(
         if (quorum.isLost()) {
             return isRefused()
                     ? "No, restart no node that is alive: without a quorum, it does not come back."
-                    : "Unknown: node " + node + " doesn't respond, but it may still be running. Start it only if it is down.";
+                    : "Unknown: node " + node
+                            + " doesn't respond, but it may still be running. Start it only if it is down.";
         }
         if (isStarting() && quorumHolds()) {
             return "No: node " + node + " is still starting, and a restart would abort its log recovery.";

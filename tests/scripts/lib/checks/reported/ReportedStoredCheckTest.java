@@ -95,6 +95,18 @@ class ReportedStoredCheckTest {
     }
 
     @Test
+    void countsNoMissingRecordsIfTheTopicCannotBeRead() throws Exception {
+        ReportedVerdict verdict = new ReportedStoredCheck(
+                        collectReports(STORED_PATTERN, "order a stored\n"),
+                        new RecordId(null, null),
+                        new EndOffsets(Map.of(), Map.of()),
+                        check -> check.incomplete.add("topic typo does not exist"))
+                .check(new TreeSet<>(List.of("typo")));
+
+        assertEquals("INCOMPLETE: records said to be stored: 1; topic typo does not exist", summarize(verdict));
+    }
+
+    @Test
     void reportsIdAndLineOfMissingRecord() throws Exception {
         ReportedVerdict verdict = check(
                 "order a stored\nretrying\norder b stored\norder c stored\n",

@@ -97,21 +97,22 @@ final class SimulatedCluster {
     /** Returns the same result as a health check of this cluster. */
     ClusterHealth check(View view) {
         QuorumObservation seen = observe();
-        QuorumHealth quorum =
-                switch (view) {
-                    case FULL, WITHOUT_FENCED_BROKERS -> seen.toHealth();
-                    case QUORUM_HIDDEN -> QuorumHealth.UNKNOWN;
-                    case NO_CONTROLLER, NO_CONTROLLER_BEHIND_FIREWALL -> withoutController(view);
-                };
+        QuorumHealth quorum = switch (view) {
+            case FULL, WITHOUT_FENCED_BROKERS -> seen.toHealth();
+            case QUORUM_HIDDEN -> QuorumHealth.UNKNOWN;
+            case NO_CONTROLLER, NO_CONTROLLER_BEHIND_FIREWALL -> withoutController(view);
+        };
         boolean isObserved = quorum.isKnown() && !quorum.isLost();
         IntFunction<Progress> progress = id -> isObserved ? seen.progressOf(id) : Progress.UNKNOWN;
 
         List<BrokerStatus> statuses = brokers.stream()
                 .map(id -> new BrokerStatus(
                         new Node(id, "host", id, null, states.get(id).isListedAsFenced), states.get(id).response))
-                .filter(broker -> view != View.WITHOUT_FENCED_BROKERS || !broker.node().isFenced())
+                .filter(broker ->
+                        view != View.WITHOUT_FENCED_BROKERS || !broker.node().isFenced())
                 .toList();
-        var nodes = new NodeDiagnosis(new NodeDiagnosis.Evidence(quorum, progress, statuses, Map.of(), partitions, true));
+        var nodes =
+                new NodeDiagnosis(new NodeDiagnosis.Evidence(quorum, progress, statuses, Map.of(), partitions, true));
 
         List<Unchecked> unchecked = new ArrayList<>(nodes.unchecked());
         if (view == View.QUORUM_HIDDEN) {

@@ -104,13 +104,17 @@ final class NodeDiagnosis {
 
     /** Fencing doesn't prove that a broker is dead. It may be starting, paused, or isolated from the controller. */
     private Kind diagnoseFenced(BrokerStatus broker) {
-        if (progressOf(broker.id()).provesAlive()) {
+        Progress progress = progressOf(broker.id());
+        if (progress.provesAlive() || (broker.responds() && progress == Progress.UNKNOWN)) {
             // The broker may have been unfenced since it was listed.
             uncertain.add(broker.id());
-            return broker.responds() ? Kind.FENCED_BROKER : Kind.STARTING_BROKER;
         }
+
         if (broker.responds()) {
             return Kind.FENCED_BROKER;
+        }
+        if (progress.provesAlive()) {
+            return Kind.STARTING_BROKER;
         }
         if (broker.isPortOpen()) {
             return Kind.SILENT_BROKER;

@@ -1,6 +1,6 @@
 # The lab's cluster in Docker with dedicated controllers: the brokers kafka01 to kafka03 of compose.yaml, and kafka11 to
 # kafka13, which have no client port. Names, ids and ports are those of "./jbang cluster up --brokers 3 --controllers 3"
-# (docs/clusters.md). It is the same project as compose.yaml: end one before you start the other.
+# (docs/guides/local-clusters.md). It is the same project as compose.yaml: end one before you start the other.
 #
 #   docker compose -f compose/compose.dedicated.yaml up -d --wait
 #   ./jbang lab --runtime docker

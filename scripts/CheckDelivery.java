@@ -8,7 +8,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Compares the ledger with the log: records lost, duplicated or reordered
+//DESCRIPTION Compares a ledger with the topic to find lost, duplicated or reordered records
 
 package scripts;
 
@@ -39,7 +39,8 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
 
 /**
- * Reads a topic and compares it with the ledgers of the producers that wrote it; docs/verifier.md defines the words.
+ * Reads a topic and compares it with the ledgers of the producers that wrote it; docs/reference/checks.md defines the
+ * words.
  *
  * <p>A fresh client without a group reads each partition from where the run began until it has passed the highest
  * acknowledged offset and the end that the partition had when the check began. What it could not reach is lost where

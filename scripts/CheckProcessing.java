@@ -8,7 +8,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Checks what a consumer group skipped, or processed twice
+//DESCRIPTION Finds the records that a consumer group skipped or processed twice
 
 package scripts;
 
@@ -27,7 +27,7 @@ import scripts.lib.core.cli.Terminal;
 
 /**
  * Compares the ledger of a consumer group with its topic, its committed offsets and its output topic;
- * docs/consumers.md defines the words, and says which anomalies fail which mode.
+ * docs/reference/checks.md defines the words, and says which anomalies fail which mode.
  *
  * <pre>resilient-consumer --until-caught-up --ledger consumers.jsonl &amp;&amp; check-processing consumers.jsonl</pre>
  */

@@ -8,7 +8,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Checks a topic without a ledger: order, gaps and duplicates by key
+//DESCRIPTION Checks a topic for gaps, duplicates and reordered records, without a ledger
 
 package scripts;
 

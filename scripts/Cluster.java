@@ -7,7 +7,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/Cluster.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Starts, stops and changes a real cluster on this machine, without Docker
+//DESCRIPTION Starts, stops and changes a Kafka cluster on this machine, without Docker
 
 package scripts;
 
@@ -36,7 +36,7 @@ import scripts.lib.core.cli.Cli;
  * contract with kill-node. {@code .kraft-lab} marks the folder as ours; without it nothing there is touched.
  *
  * <p>Nodes start fast because of a CDS archive of the broker's classes, C1 and the serial collector (figures in
- * bench/README.md).
+ * docs/results/benchmarks.md).
  *
  * <pre>cluster up --timeouts fast
  * cluster status

@@ -6,7 +6,7 @@
 //RESOURCES ../jbang-catalog.json
 //RESOURCES lib/core/cli/completion/*
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Prints the completion for bash, zsh and fish
+//DESCRIPTION Prints the completion script for bash, zsh or fish
 
 package scripts;
 

@@ -4,7 +4,7 @@
 //DEPS info.picocli:picocli:4.7.7
 //SOURCES sources/Dashboard.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Serves the page of the running cluster live, also while the quorum is lost
+//DESCRIPTION Serves a live dashboard of the running cluster, even without a quorum
 
 package scripts;
 

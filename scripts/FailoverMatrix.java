@@ -5,7 +5,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/FailoverMatrix.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Measures what each combination of acks, min ISR and fault costs
+//DESCRIPTION Measures downtime and data loss for combinations of acks, min ISR and fault
 
 package scripts;
 
@@ -64,7 +64,7 @@ import scripts.lib.experiments.matrix.ProgramMatrix;
  * <pre>failover-matrix --repeat 5
  * failover-matrix --acks 1,all --min-isr 1,2 --fault pause-leader --repeat 10 --out runs/pause
  * failover-matrix --consumers at-least-once --protocol classic,consumer --fault kill-member
- * failover-matrix --programs docs/clients/programs --stored 'stored (\\S+)' --repeat 3</pre>
+ * failover-matrix --programs examples/clients/programs --stored 'stored (\\S+)' --repeat 3</pre>
  */
 @Command(
         name = "failover-matrix",

@@ -6,7 +6,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/Grade.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Compares the runs that a class has handed in, and names what does not agree
+//DESCRIPTION Checks the students' submissions and writes a file for the gradebook
 
 package scripts;
 

@@ -6,7 +6,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/Guess.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Notes what you expect of a run, and says afterwards what was right
+//DESCRIPTION Saves your prediction for a run, so that you can compare it with the result
 
 package scripts;
 

@@ -6,7 +6,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/Health.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Shows what is wrong, what cannot be written, and whether a node may restart
+//DESCRIPTION Lists a cluster's problems and checks whether a node can restart safely
 
 package scripts;
 

@@ -7,7 +7,7 @@
 //DEPS com.github.docker-java:docker-java-transport-zerodep:3.7.1
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Breaks a node: kills, stops, pauses or disconnects it; start-node undoes it
+//DESCRIPTION Kills, stops, pauses or disconnects a node
 
 package scripts;
 

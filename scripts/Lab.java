@@ -64,7 +64,7 @@ import scripts.lib.teaching.mystery.MysteryFault;
  * Runs the KRaft lab from beginning to end: three nodes, the topics, the load test; then, under a running producer, a
  * scenario; and it compares what was acknowledged with what is in the log. In the classic scenario the active
  * controller is killed, and the next one, so that the quorum is lost, and the nodes are started again until every
- * replica is in sync. Others, or one of your own: docs/scenarios.md.
+ * replica is in sync. Others, or one of your own: docs/guides/scenarios.md.
  *
  * <p>It runs the step scripts in one JVM, and awaits conditions, never a fixed time unless a scenario asks for one.
  */

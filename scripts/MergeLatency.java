@@ -7,7 +7,7 @@
 //DEPS org.hdrhistogram:HdrHistogram:2.2.2
 //SOURCES sources/MergeLatency.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Merges the latency logs of several machines into exact joint percentiles
+//DESCRIPTION Merges the latency logs of several load tests into one set of percentiles
 
 package scripts;
 

@@ -6,7 +6,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/Outages.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Splits each outage into phases: election, leaders, first acknowledgement, ISR
+//DESCRIPTION Splits each outage into phases, such as the controller election
 
 package scripts;
 

@@ -8,7 +8,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Measures throughput and latency, with the flags of kafka-producer-perf-test
+//DESCRIPTION Measures throughput and latency, with the options of kafka-producer-perf-test
 
 package scripts;
 
@@ -651,8 +651,9 @@ public class PerfTest implements Callable<Integer> {
     // ---- What was acknowledged ----
 
     /**
-     * The ledger that check-delivery reads (docs/ledgers.md): for each partition, the ranges of acknowledged offsets.
-     * It does not know which record is at which offset, and so costs a record little more than a comparison.
+     * The ledger that check-delivery reads (docs/reference/file-formats.md): for each partition, the ranges of
+     * acknowledged offsets. It does not know which record is at which offset, and so costs a record little more than a
+     * comparison.
      */
     public static final class Ledger {
         public static final String BEGINNING = "{\"ranges\":";

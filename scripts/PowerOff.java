@@ -6,7 +6,7 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/PowerOff.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Cuts the power of nodes: kills them, and removes what was not flushed to disk
+//DESCRIPTION Simulates a power cut: kills nodes and discards their unflushed data
 
 package scripts;
 

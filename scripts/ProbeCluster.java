@@ -8,7 +8,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Shows what still works with the nodes and the quorum that are left
+//DESCRIPTION Tests which Kafka operations still work
 
 package scripts;
 

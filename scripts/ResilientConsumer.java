@@ -8,7 +8,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Processes a topic with a consumer group through failures and keeps a ledger
+//DESCRIPTION Consumes a topic through failures and logs each record that it processes
 
 package scripts;
 

@@ -7,7 +7,7 @@
 // Compression is native code, of which newer JVMs warn.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Sends numbered messages through failures and keeps a ledger of their outcomes
+//DESCRIPTION Sends numbered records through failures and logs the outcome of each one
 
 package scripts;
 
@@ -429,7 +429,7 @@ public class ResilientProducer implements Callable<Integer> {
         AFTER_RETRY
     }
 
-    /** How an attempt ended, in the ledger's words; docs/verifier.md defines them. */
+    /** How an attempt ended, in the ledger's words; docs/reference/checks.md defines them. */
     enum Outcome {
         acknowledged,
         failed,

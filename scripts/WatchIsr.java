@@ -5,7 +5,7 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Shows in-sync replicas and offline partitions; waits for a condition
+//DESCRIPTION Shows in-sync replicas and offline partitions, or waits for a condition
 
 package scripts;
 

@@ -8,7 +8,7 @@
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //SOURCES sources/Witness.sources.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
-//DESCRIPTION Runs your own client and checks that what it was promised is in the log
+//DESCRIPTION Runs your own client behind a proxy and checks that it loses no records
 
 package scripts;
 
@@ -101,7 +101,7 @@ public class Witness implements Callable<Integer> {
             names = "--fault",
             paramLabel = "FAULT",
             description = "Hurt what passes, as in 'swallow produce each 10th' or 'delay fetch by 200ms for 30s'"
-                    + " (docs/your-client.md); repeatable. One that hits nothing turns exit 0 into 14.")
+                    + " (docs/guides/test-your-client.md); repeatable. One that hits nothing turns exit 0 into 14.")
     List<String> faults = List.of();
 
     @Mixin

@@ -10,8 +10,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Generates the tables of commands in docs/scripts.md from jbang-catalog.json. The table of a group is the first table
- * below the heading that has the group's name. The rest of the page is written by hand.
+ * Generates the tables of commands in docs/reference/commands.md from jbang-catalog.json. The table of a group is the
+ * first table below the heading that has the group's name. The rest of the page is written by hand.
  */
 final class CommandDocs {
     static final Path PAGE = Path.of("docs", "scripts.md");

@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Formats the Java sources with palantir-java-format, copies the common code from scripts/lib/core/cli into the
- * standalone scripts, and regenerates the source lists in scripts/sources and the tables in docs/scripts.md.
+ * standalone scripts, and regenerates the source lists in scripts/sources and the tables in docs/reference/commands.md.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
  * ones, and JBang would read neither.
@@ -187,7 +187,7 @@ class Format implements Callable<Integer> {
             String end = "    // ---- End of what is common. ----";
             String source = format(Files.readString(master));
             String classes = "";
-            for (String type : List.of("InputParser", "Endpoint", "EventRecords")) {
+            for (String type : List.of("InputParser", "Endpoint", "EventRecords", "HelpLayout")) {
                 String other = format(Files.readString(CLI.resolve(type + ".java")));
                 source = imports(other) + source;
                 classes += "\n" + asNested(other);

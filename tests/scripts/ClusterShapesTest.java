@@ -165,7 +165,10 @@ class ClusterShapesTest {
         stopProducer();
     }
 
-    /** By the bounds of docs/clusters.md; a busy machine is not what is measured, so a slow kill is repeated. */
+    /**
+     * By the bounds of docs/guides/local-clusters.md; a busy machine is not what is measured, so a slow kill is
+     * repeated.
+     */
     @Tag("soak") // Repeats the kill ten times.
     @Test
     void tenDeathsOfDedicatedControllersCostNothing() throws Exception {

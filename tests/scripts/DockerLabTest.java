@@ -15,7 +15,7 @@ import toolkit.NotebookTest;
 
 /**
  * Runs the whole experiment on containers: by lab, by lab with hooks on a cluster that it did not start, and by hand
- * after docs/notebook.md.
+ * after docs/guides/tutorial.md.
  */
 @Tag("docker")
 @Order(99)

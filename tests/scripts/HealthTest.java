@@ -28,12 +28,13 @@ import support.TestCluster;
 
 /**
  * Injects faults into a cluster with dedicated controllers and SASL authentication, and compares the first line that
- * health prints with the table in docs/your-cluster.md. The tests share the cluster and depend on their order.
+ * health prints with the table in docs/guides/external-clusters.md. The tests share the cluster and depend on their
+ * order.
  */
 @Tag("shapes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HealthTest {
-    private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/your-cluster.md");
+    private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/guides/external-clusters.md");
     private static final String ADDRESS_REGEX = "[\\w.]+:\\d+";
 
     private final Path dataDir = TestCluster.HOME.resolve("healthy");

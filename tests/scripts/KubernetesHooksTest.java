@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import support.Repository;
 import toolkit.DocumentsTest;
 
-/** Runs the commands of docs/kubernetes.md as kill-node does, with a stand-in for kubectl that records its calls. */
+/**
+ * Runs the commands of docs/guides/external-clusters.md as kill-node does, with a stand-in for kubectl that records its
+ * calls.
+ */
 class KubernetesHooksTest {
     /** Names in which an id is easily mistaken: 11 ends with 1, and one pool ends with a number itself. */
     private static final List<String> PODS = List.of(
@@ -35,7 +38,7 @@ class KubernetesHooksTest {
 
     @BeforeEach
     void setUp() throws Exception {
-        guide = Files.readString(Repository.ROOT.resolve("docs/kubernetes.md"));
+        guide = Files.readString(Repository.ROOT.resolve("docs/guides/external-clusters.md"));
         Files.write(temp.resolve("pods"), PODS.stream().map("pod/"::concat).toList());
         Files.createFile(temp.resolve("calls"));
         Path kubectl = Files.writeString(temp.resolve("kubectl"), """

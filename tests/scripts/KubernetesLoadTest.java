@@ -29,8 +29,9 @@ import support.TestRun;
 import toolkit.ManifestsTest;
 
 /**
- * Runs the commands from docs/kubernetes.md that load a topic from four pods. {@code tests/kubectl} simulates each pod
- * as a process in its own network namespace. A bridge connects the pods to a broker in another namespace.
+ * Runs the commands from docs/guides/external-clusters.md that load a topic from four pods. {@code tests/kubectl}
+ * simulates each pod as a process in its own network namespace. A bridge connects the pods to a broker in another
+ * namespace.
  */
 @Tag("processes")
 @Tag("slow")
@@ -127,7 +128,7 @@ class KubernetesLoadTest {
 
     /** Returns the guide's commands, with a shorter delay before the pods start. */
     private static String guideCommands() throws IOException {
-        String guide = Files.readString(Repository.ROOT.resolve("docs/kubernetes.md"));
+        String guide = Files.readString(Repository.ROOT.resolve("docs/guides/external-clusters.md"));
         String section = guide.substring(guide.indexOf("\n## Load from many machines"));
         Matcher block = Pattern.compile("(?ms)^```bash\n(.*?)^```").matcher(section);
         assertTrue(block.find(), section);

@@ -18,7 +18,10 @@ import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.core.events.Event;
 import support.TestCluster;
 
-/** Solves a mystery by following docs/mystery.md. It uses only the lab's output and the commands a student can run. */
+/**
+ * Solves a mystery by following docs/guides/teaching.md. It uses only the lab's output and the commands a student can
+ * run.
+ */
 final class MysterySolver {
     /** The choices of the first question, in the order in which the lab lists them. */
     private enum Fault {

@@ -133,7 +133,7 @@ public abstract class PlantedEvents<T extends PlantedEvents<T>> {
         return with("ms", Math.round((to - from) / unitsPerSecond * 1000));
     }
 
-    /** Fails if an event violates the schema in docs/events.md. */
+    /** Fails if an event violates the schema in docs/reference/events.md. */
     public T validate() throws Exception {
         for (Map<String, Object> event : events) {
             EventSchema.validate(event);

@@ -160,7 +160,7 @@ public class TestCluster {
             return this;
         }
 
-        /** Returns the events on stdout, each line checked against docs/events.md. */
+        /** Returns the events on stdout, each line checked against docs/reference/events.md. */
         public List<Map<String, Object>> events() throws Exception {
             return TestCluster.events(out.lines().toList());
         }

@@ -27,7 +27,7 @@ public class DocumentsTest {
             Stream<String> inDocs = docs.map(d -> "docs/" + d.getFileName())
                     .filter(d -> d.endsWith(".md"))
                     .sorted();
-            return Stream.concat(Stream.of("README.md", "bench/README.md"), inDocs)
+            return Stream.concat(Stream.of("README.md", "docs/results/benchmarks.md"), inDocs)
                     .toList();
         }
     }
@@ -44,9 +44,9 @@ public class DocumentsTest {
         List<List<String>> commands = commands(withoutOutput(read(name)));
         int least = switch (name) {
             case "README.md" -> 3;
-            case "docs/notebook.md", "docs/scripts.md" -> 20;
-            case "docs/docker.md", "docs/pipelines.md", "docs/terminal.md", "docs/your-cluster.md" -> 4;
-            case "docs/ci.md" -> 2;
+            case "docs/guides/tutorial.md", "docs/reference/commands.md" -> 20;
+            case "docs/guides/local-clusters.md", "docs/reference/cli.md", "docs/reference/cli.md", "docs/guides/external-clusters.md" -> 4;
+            case "docs/guides/test-your-client.md" -> 2;
             default -> 0;
         };
         assertTrue(commands.size() >= least, name + " shows only " + commands);
@@ -61,13 +61,13 @@ public class DocumentsTest {
 
     @Test
     void everyAliasIsNamed() throws Exception {
-        String scripts = read("docs/scripts.md");
+        String scripts = read("docs/reference/commands.md");
         for (ContractTest.Alias a : ContractTest.aliases())
             assertTrue(
                     Pattern.compile("(?:jbang |`)" + a + "(?![\\w-])")
                             .matcher(scripts)
                             .find(),
-                    "docs/scripts.md does not show " + a);
+                    "docs/reference/commands.md does not show " + a);
     }
 
     @Test
@@ -77,17 +77,17 @@ public class DocumentsTest {
         List<String> listed = new ArrayList<>();
         LauncherTest.groups().values().forEach(listed::addAll);
         List<String> shown = new ArrayList<>();
-        for (Matcher row = ROW.matcher(read("docs/scripts.md")); row.find(); ) {
+        for (Matcher row = ROW.matcher(read("docs/reference/commands.md")); row.find(); ) {
             shown.add(row.group(1));
             if (row.group(2) != null) shown.add(row.group(2));
             assertEquals(
                     descriptions.get(row.group(1)),
                     row.group(3),
-                    "what docs/scripts.md and the catalog say of " + row.group(1));
+                    "what docs/reference/commands.md and the catalog say of " + row.group(1));
         }
         listed.removeAll(LauncherTest.groups().get("Develop"));
-        assertEquals(listed, shown, "the order of ./jbang, and of docs/scripts.md");
-        String scripts = read("docs/scripts.md");
+        assertEquals(listed, shown, "the order of ./jbang, and of docs/reference/commands.md");
+        String scripts = read("docs/reference/commands.md");
         for (String group : LauncherTest.groups().keySet())
             if (!group.equals("Develop")) assertTrue(scripts.contains("\n## " + group + "\n"), group);
     }
@@ -95,7 +95,7 @@ public class DocumentsTest {
     @Test
     void everyScriptHasAnExample() throws Exception {
         Set<String> shown = new HashSet<>();
-        for (List<String> command : commands(read("docs/scripts.md"))) shown.add(command.get(0));
+        for (List<String> command : commands(read("docs/reference/commands.md"))) shown.add(command.get(0));
         for (ContractTest.Alias a : ContractTest.scripts())
             assertTrue(shown.contains(a.name()) || a.name().equals("perf-test"), a + " has none");
     }
@@ -164,7 +164,7 @@ public class DocumentsTest {
             if (name.startsWith("docs/") && !name.equals("docs/README.md"))
                 assertTrue(index.contains("(" + name.substring(5) + ")"), name);
         }
-        assertTrue(index.contains("(../bench/README.md)"));
+        assertTrue(index.contains("(../docs/results/benchmarks.md)"));
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import support.Repository;
 
-/** Validates events against the tables in docs/events.md and docs/event-results.md. */
+/** Validates events against the tables in docs/reference/events.md. */
 public final class EventSchema {
     /** One documented field. If {@code values} is empty, any value of the right type is allowed. */
     private record Field(String name, List<String> types, boolean optional, List<String> values) {}
@@ -36,8 +36,7 @@ public final class EventSchema {
     /** Returns the documented fields of each event type. */
     static synchronized Map<String, List<Field>> types() throws IOException {
         if (fieldsByType == null) {
-            fieldsByType = parseTables(Files.readString(Repository.ROOT.resolve("docs/events.md"))
-                    + Files.readString(Repository.ROOT.resolve("docs/event-results.md")));
+            fieldsByType = parseTables(Files.readString(Repository.ROOT.resolve("docs/reference/events.md")));
         }
         return fieldsByType;
     }

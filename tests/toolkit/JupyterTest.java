@@ -29,10 +29,10 @@ import support.TestCluster;
 @Order(96)
 @Tag("shell")
 class JupyterTest {
-    private static final String ENGLISH = "docs/lab.ipynb";
-    private static final String RUSSIAN = "docs/lab-ru.ipynb";
-    private static final String MYSTERY = "docs/mystery.ipynb";
-    private static final String MYSTERY_RUSSIAN = "docs/mystery-ru.ipynb";
+    private static final String ENGLISH = "examples/lab.ipynb";
+    private static final String RUSSIAN = "examples/lab-ru.ipynb";
+    private static final String MYSTERY = "examples/mystery.ipynb";
+    private static final String MYSTERY_RUSSIAN = "examples/mystery-ru.ipynb";
 
     @TempDir
     Path directory;
@@ -88,7 +88,7 @@ class JupyterTest {
         for (String linkName : List.of("jbang", "jbang-catalog.json", "scripts", "compose")) {
             Files.createSymbolicLink(directory.resolve(linkName), Repository.ROOT.resolve(linkName));
         }
-        Files.createDirectory(directory.resolve("docs"));
+        Files.createDirectory(directory.resolve("examples"));
         Path notebook = Files.writeString(directory.resolve(name), text);
 
         ProcessBuilder nbconvert = new ProcessBuilder(
@@ -155,7 +155,7 @@ class JupyterTest {
 
         assertFalse(links.isEmpty(), text);
         for (String link : links) {
-            assertTrue(Files.exists(Repository.ROOT.resolve("docs/" + link)), link);
+            assertTrue(Files.exists(Repository.ROOT.resolve("examples/" + link)), link);
         }
     }
 

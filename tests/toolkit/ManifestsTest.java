@@ -34,7 +34,7 @@ import support.Repository;
 
 /** Validates the Kubernetes manifests in docs/ and compose/ against a complete model of the Kubernetes API. */
 public class ManifestsTest {
-    private static final String GUIDE = "docs/kubernetes.md";
+    private static final String GUIDE = "docs/guides/external-clusters.md";
     private static final Map<String, String> MODEL_CLASS_BY_KIND =
             Map.of("Job", "io.fabric8.kubernetes.api.model.batch.v1.Job");
     /** These fields hold maps with user-defined keys, so the model accepts any key in them. */
@@ -123,7 +123,7 @@ public class ManifestsTest {
     /** Returns all manifests, keyed by the path of the file within the repository. */
     private static Map<String, List<JsonNode>> manifestsByFile() throws IOException {
         Map<String, List<JsonNode>> manifests = new TreeMap<>();
-        for (String directory : List.of("docs", "compose")) {
+        for (String directory : List.of("docs", "examples", "compose")) {
             try (Stream<Path> files = Files.walk(Repository.ROOT.resolve(directory))) {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     List<JsonNode> found = parseManifests(file);

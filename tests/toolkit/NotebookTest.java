@@ -16,7 +16,10 @@ import scripts.Cluster;
 import support.Repository;
 import support.TestCluster;
 
-/** Follows docs/notebook.md by hand: runs all its commands in order in one bash, which stops at the first failure. */
+/**
+ * Follows docs/guides/tutorial.md by hand: runs all its commands in order in one bash, which stops at the first
+ * failure.
+ */
 @Order(95)
 @Tag("shell")
 public class NotebookTest {
@@ -71,7 +74,7 @@ public class NotebookTest {
      * @param expected what has to be printed
      */
     public static void run(Path folder, UnaryOperator<String> change, List<String> expected) throws Exception {
-        String text = Files.readString(Repository.ROOT.resolve("docs/notebook.md"));
+        String text = Files.readString(Repository.ROOT.resolve("docs/guides/tutorial.md"));
         StringBuilder commands = new StringBuilder();
         for (Matcher block = Pattern.compile("(?ms)^```bash\n(.*?)^```").matcher(text); block.find(); )
             commands.append(shortened(block.group(1)));

@@ -24,13 +24,13 @@ import support.TestCluster;
 
 /**
  * Runs each script that asks a cluster on older brokers, and compares what comes of it with the table in
- * docs/your-cluster.md. {@link support.SoakDownloads} fetches the brokers. Set OLDER_KAFKA=3.7.2 to test only that
- * version.
+ * docs/guides/external-clusters.md. {@link support.SoakDownloads} fetches the brokers. Set OLDER_KAFKA=3.7.2 to test
+ * only that version.
  */
 @Tag("soak") // Repeats every script on four older Kafka setups.
 @Tag("shapes")
 class OlderKafkaTest {
-    private static final Path PAGE = Repository.ROOT.resolve("docs/your-cluster.md");
+    private static final Path PAGE = Repository.ROOT.resolve("docs/guides/external-clusters.md");
     private static final String WORKS = "works";
     private static final String ZOOKEEPER = "3.9.1 with ZooKeeper";
 

@@ -11,7 +11,7 @@ import scripts.lib.cluster.embedded.NodeSpec;
 import support.Repository;
 import support.TestCluster;
 
-/** Runs the pipelines of docs/pipelines.md through bash and the launcher, from a folder outside the repository. */
+/** Runs the pipelines of docs/reference/cli.md through bash and the launcher, from a folder outside the repository. */
 @Order(75)
 @Tag("screen")
 class PipelineTest {

@@ -2,7 +2,7 @@ package scripts.lib.checks.delivery;
 
 import scripts.lib.checks.verdict.Findings;
 
-/** What can be wrong with a record, in the order in which it is printed; docs/verifier.md defines each kind. */
+/** What can be wrong with a record, in the order in which it is printed; docs/reference/checks.md defines each kind. */
 public enum Anomaly implements Findings.Kind {
     LOST("lost", "lost", Severity.FAILS),
     UNSEEN("unseen", "unseen", Severity.PROVES_NOTHING),

@@ -2,7 +2,10 @@ package scripts.lib.checks.delivery;
 
 import scripts.lib.checks.verdict.Findings;
 
-/** Mismatches between a group's commits and its deliveries, in output order. See docs/consumers.md for definitions. */
+/**
+ * Mismatches between a group's commits and its deliveries, in output order. See docs/reference/checks.md for
+ * definitions.
+ */
 public enum ConsumerAnomaly implements Findings.Kind {
     SKIPPED("skipped", "skipped", true),
     AHEAD("ahead", "ahead of the log", true),

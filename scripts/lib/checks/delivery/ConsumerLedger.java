@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import scripts.lib.core.util.OffsetRanges;
 import scripts.lib.core.util.OffsetRanges.Range;
 
-/** Reads the deliveries and offset commits from witness ledgers. See docs/ledgers.md for the format. */
+/** Reads the deliveries and offset commits from witness ledgers. See docs/reference/file-formats.md for the format. */
 final class ConsumerLedger {
     /** The group name that the ledger uses for fetches without a group. */
     private static final String NO_GROUP = "";

@@ -13,7 +13,7 @@ import scripts.lib.checks.log.TopicQuery;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Checksum;
 
-/** Compares the log of a topic with the ledgers of its producers, by the definitions of docs/verifier.md. */
+/** Compares the log of a topic with the ledgers of its producers, by the definitions of docs/reference/checks.md. */
 public final class DeliveryChecker extends LogCheck {
     /** The faults that anomalies are set beside, by their beginning. */
     final List<FaultWindow> faults = new ArrayList<>();

@@ -17,8 +17,8 @@ import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TextFile;
 
 /**
- * Reads the ledgers of the producers that share a file, in the form that docs/ledgers.md describes. A file that lacks
- * its last line, or has damaged lines, is truncated: what it lacks is unknown, what it says holds.
+ * Reads the ledgers of the producers that share a file, in the form that docs/reference/file-formats.md describes. A
+ * file that lacks its last line, or has damaged lines, is truncated: what it lacks is unknown, what it says holds.
  */
 public final class LedgerReader {
     private final String name;

@@ -5,7 +5,10 @@ import java.util.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 
-/** Reads a ledger of perf: the offsets that were acknowledged, as ranges. docs/ledgers.md describes its form. */
+/**
+ * Reads a ledger of perf: the offsets that were acknowledged, as ranges. docs/reference/file-formats.md describes its
+ * form.
+ */
 public final class LoadLedger {
     private final String name;
     private final Map<String, LoadChecker> topics = new LinkedHashMap<>();

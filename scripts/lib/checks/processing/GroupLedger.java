@@ -5,7 +5,10 @@ import java.util.*;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 
-/** What the members of a group noted, in the form that docs/ledgers.md describes; {@link MemberLedger} writes it. */
+/**
+ * What the members of a group noted, in the form that docs/reference/file-formats.md describes; {@link MemberLedger}
+ * writes it.
+ */
 public final class GroupLedger {
     /** What a group does; the first head counts, but where the group begins is the least of all. */
     public record Head(

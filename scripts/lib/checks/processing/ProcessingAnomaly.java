@@ -5,7 +5,7 @@ import scripts.lib.checks.verdict.Findings;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.events.EventFields;
 
-/** What can be wrong with the processing of a record, in the order in which it is printed; docs/consumers.md. */
+/** What can be wrong with the processing of a record, in the order in which it is printed; docs/reference/checks.md. */
 public enum ProcessingAnomaly implements Findings.Kind {
     SKIPPED("skipped", "skipped", Set.of(ProcessingMode.AT_MOST_ONCE, ProcessingMode.AUTO_COMMIT)),
     TWICE(

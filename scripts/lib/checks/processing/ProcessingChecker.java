@@ -15,7 +15,7 @@ import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 
-/** Compares a topic with what a group processed and committed of it, by the definitions of docs/consumers.md. */
+/** Compares a topic with what a group processed and committed of it, by the definitions of docs/reference/checks.md. */
 public final class ProcessingChecker extends LogCheck {
     private final GroupLedger ledger;
     private final Map<TopicPartition, Long> committed;

@@ -2,7 +2,7 @@ package scripts.lib.checks.reported;
 
 import scripts.lib.checks.verdict.Findings;
 
-/** Mismatches between the records that a program reports and the log. See docs/verifier.md for definitions. */
+/** Mismatches between the records that a program reports and the log. See docs/reference/checks.md for definitions. */
 public enum ReportedAnomaly implements Findings.Kind {
     NOT_STORED("saidNotStored", "said to be stored, but not in the log"),
     MORE_OFTEN("storedMoreOften", "more in the log than it says"),

@@ -12,7 +12,7 @@ public final class StoredOptions {
             paramLabel = "REGEX",
             converter = RegexConverter.class,
             description = "Lines in which the program says that a record is stored, with a group for the record's id,"
-                    + " as in 'order (\\S+) stored': each has to be in the log (docs/your-client.md).")
+                    + " as in 'order (\\S+) stored': each has to be in the log (docs/guides/test-your-client.md).")
     public Pattern stored;
 
     @Option(

@@ -32,7 +32,7 @@ public record TopicVerdict(
                 .toList();
     }
 
-    /** What check-topic finds, in the order in which it is printed; docs/verifier.md defines each kind. */
+    /** What check-topic finds, in the order in which it is printed; docs/reference/checks.md defines each kind. */
     enum Finding implements Findings.Kind {
         DUPLICATE("duplicates", "an identity a second time", Weight.PROVED),
         REORDERED("reordered", "a number after a later one", Weight.PROVED),

@@ -8,7 +8,7 @@ import scripts.lib.core.events.EventFields;
 
 /** Collects what a check finds: counts by kind, in all and by partition, and the first examples of each kind. */
 public final class Findings<K extends Enum<K> & Findings.Kind> {
-    /** A kind of what a check can find; docs/verifier.md defines them. */
+    /** A kind of what a check can find; docs/reference/checks.md defines them. */
     public interface Kind {
         Name named();
 

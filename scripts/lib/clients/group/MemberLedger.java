@@ -18,8 +18,8 @@ import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
 
 /**
- * What a member notes, in the form that docs/ledgers.md describes. It stands for the application's database: a record
- * is processed when its line is in the file, which is why a member flushes before it commits.
+ * What a member notes, in the form that docs/reference/file-formats.md describes. It stands for the application's
+ * database: a record is processed when its line is in the file, which is why a member flushes before it commits.
  *
  * <p>Consecutive records of a partition share a line. The members of a group share the file, also as processes: what is
  * appended by one write is not mixed with others' lines. Each line begins with its line break, since a member that is

@@ -2,7 +2,7 @@ package scripts.lib.clients.group;
 
 import java.util.Locale;
 
-/** In which order a member processes and commits; docs/consumers.md says what each mode promises. */
+/** In which order a member processes and commits; docs/reference/checks.md says what each mode promises. */
 public enum ProcessingMode {
     AT_LEAST_ONCE,
     AT_MOST_ONCE,

@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  * @param baseOffset the offset of the first record, or -1 if the batch wasn't acknowledged
  */
 record Outcome(Kind kind, Errors error, long baseOffset) {
-    /** These terms are defined in docs/verifier.md. */
+    /** These terms are defined in docs/reference/checks.md. */
     enum Kind {
         ACKNOWLEDGED,
         FAILED,

@@ -25,7 +25,7 @@ import scripts.lib.core.events.SendErrorEvent;
 
 /**
  * Writes the ledger that check-delivery later compares with the log. Producer lines use the same format as the ledger
- * of resilient-producer, which docs/ledgers.md describes. All connection threads share one instance.
+ * of resilient-producer, which docs/reference/file-formats.md describes. All connection threads share one instance.
  *
  * <p>A transactional record counts as acknowledged only after the broker has confirmed the transaction's commit.
  */

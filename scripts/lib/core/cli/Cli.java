@@ -82,6 +82,7 @@ public class Cli {
                 System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
                 "cluster/client.properties");
 
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(names = "--json", description = "Print one JSON object per line.")
         public boolean json;
 
@@ -161,6 +162,7 @@ public class Cli {
             this.err = err;
             CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
             Numbers.registerConverters(line);
+            HelpLayout.install(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)

@@ -48,7 +48,7 @@ public final class LabOptions {
             description = "Faults to inject: classic, rolling-restart, flapping, pause-leader, lost-majority,"
                 + " slow-follower, coordinator-lost, rebalance-storm, zombie, replace-controller, rolling-upgrade,"
                 + " power-cut-one, power-cut-all, power-cut-rack, torn-write, isolated-leader, half-open, slow-link,"
-                + " or a file (docs/scenarios.md; default: ${DEFAULT-VALUE}).")
+                + " or a file (docs/guides/scenarios.md; default: ${DEFAULT-VALUE}).")
     public String scenarioName;
 
     @Mixin
@@ -100,7 +100,7 @@ public final class LabOptions {
             names = "--producer-command",
             paramLabel = "COMMAND",
             description = "Your own producer in place of the lab's: {topic} and {bootstrap} are replaced, the latter is"
-                    + " in $$KAFKA_BOOTSTRAP as well (docs/your-client.md).")
+                    + " in $$KAFKA_BOOTSTRAP as well (docs/guides/test-your-client.md).")
     public String producerCommand;
 
     @Mixin

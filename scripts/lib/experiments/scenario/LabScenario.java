@@ -17,7 +17,7 @@ import scripts.lib.faults.node.Faults;
 
 /**
  * What is done to the cluster under the running producer, read from a small text, one action a line
- * (docs/scenarios.md). The built-in ones are such texts in scenarios/; {@link ScenarioRun} carries them out.
+ * (docs/guides/scenarios.md). The built-in ones are such texts in scenarios/; {@link ScenarioRun} carries them out.
  */
 public final class LabScenario {
     public static final List<String> BUILT_IN = List.of(

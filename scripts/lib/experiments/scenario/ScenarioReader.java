@@ -138,7 +138,7 @@ final class ScenarioReader {
         }
 
         if (actions.stream().noneMatch(ScenarioAction::startsStep)) {
-            throw new Cli.Exit(Cli.USAGE, file + ": the scenario has no action; see docs/scenarios.md.");
+            throw new Cli.Exit(Cli.USAGE, file + ": the scenario has no action; see docs/guides/scenarios.md.");
         }
     }
 

@@ -15,7 +15,7 @@ public final class MysteryOptions {
 
     @Option(
             names = "--mystery",
-            description = "Break something without saying what, and ask about it (docs/mystery.md).")
+            description = "Break something without saying what, and ask about it (docs/guides/teaching.md).")
     public boolean isEnabled;
 
     @Option(names = "--seed", paramLabel = "N", description = "Draw the same mystery again (default: a new one).")

@@ -10,7 +10,7 @@ import scripts.lib.core.events.EventFields;
 
 /**
  * Renders a notebook in Jupyter's nbformat 4.5. Each command becomes a code cell with its output, and each chart
- * becomes a PNG attachment. The result documents a finished run, unlike the executable {@code docs/lab.ipynb}.
+ * becomes a PNG attachment. The result documents a finished run, unlike the executable {@code examples/lab.ipynb}.
  */
 public final class JupyterNotebook {
     private static final int NBFORMAT_MAJOR = 4;

@@ -6,8 +6,8 @@ import java.util.*;
 import org.junit.jupiter.api.*;
 
 /**
- * Checks the delivery check without a cluster: each anomaly of docs/verifier.md is planted and found, each legal case
- * passes.
+ * Checks the delivery check without a cluster: each anomaly of docs/reference/checks.md is planted and found, each
+ * legal case passes.
  */
 @Order(10)
 class CheckerTest extends CheckerFixture {

@@ -20,7 +20,10 @@ import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import support.Repository;
 
-/** Tests the check of what a group processed, without a cluster: each anomaly of docs/consumers.md alone is found. */
+/**
+ * Tests the check of what a group processed, without a cluster: each anomaly of docs/reference/checks.md alone is
+ * found.
+ */
 public class ProcessingCheckTest {
     /** Does one thing wrong with the records 10 to 14; what comes before and after them is as it should be. */
     private static final Map<ProcessingAnomaly, Consumer<PlantedGroup>> PLANTED = Map.ofEntries(
@@ -100,11 +103,11 @@ public class ProcessingCheckTest {
     @TempDir
     Path folder;
 
-    // ---- The table of docs/consumers.md ----
+    // ---- The table of docs/reference/checks.md ----
 
     /** Returns each cell of the table mode x anomaly that says something. */
     static Stream<Arguments> promises() throws IOException {
-        List<String> lines = Files.readAllLines(Repository.ROOT.resolve("docs/consumers.md"));
+        List<String> lines = Files.readAllLines(Repository.ROOT.resolve("docs/reference/checks.md"));
         int head = lines.indexOf("| | at-least-once | at-most-once | exactly-once | copy | auto-commit |");
         List<String> modes = cells(lines.get(head));
         List<Arguments> promises = new ArrayList<>();

@@ -358,13 +358,13 @@ class ScenarioTest {
                 LabScenario.BUILT_IN.contains(name) && LabScenario.BUILT_IN.size() == 18,
                 LabScenario.BUILT_IN.toString());
         assertTrue(
-                Files.readString(Repository.ROOT.resolve("docs/scenarios.md")).contains("| `" + name + "` |"),
-                "docs/scenarios.md");
+                Files.readString(Repository.ROOT.resolve("docs/guides/scenarios.md")).contains("| `" + name + "` |"),
+                "docs/guides/scenarios.md");
     }
 
     @Test
     void theScenarioOfTheDocumentIsReadAndEveryStepIsInIt() throws Exception {
-        String document = Files.readString(Repository.ROOT.resolve("docs/scenarios.md"));
+        String document = Files.readString(Repository.ROOT.resolve("docs/guides/scenarios.md"));
         Matcher block = Pattern.compile("(?ms)^```\n(# .*?)^```").matcher(document);
         assertTrue(block.find());
         assertEquals(
@@ -373,7 +373,7 @@ class ScenarioTest {
         String verbs =
                 assertThrows(Cli.Exit.class, () -> read("what")).getMessage().replaceFirst(".* use (.*)\\.", "$1");
         for (String verb : verbs.split(", "))
-            assertTrue(document.contains("`" + verb), verb + " is not in docs/scenarios.md");
+            assertTrue(document.contains("`" + verb), verb + " is not in docs/guides/scenarios.md");
     }
 
     @Test

@@ -64,10 +64,9 @@ class ProgramTableTest {
 
     @Test
     void documentedTablesMatchStoredResults() throws Exception {
-        String docs = Files.readString(Repository.ROOT.resolve("docs/clients.md"))
-                + Files.readString(Repository.ROOT.resolve("docs/clients/more-faults.md"));
+        String docs = Files.readString(Repository.ROOT.resolve("docs/results/clients.md"));
         List<ProgramResult> runs = new ArrayList<>();
-        for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/clients/runs.jsonl"))) {
+        for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/results/data/clients.jsonl"))) {
             runs.add(ProgramResult.parse(JSON.std.mapFrom(line)));
         }
 

@@ -1,4 +1,4 @@
-# Fetches and builds the clients that need it: make -C docs/clients
+# Fetches and builds the clients that need it: make -C examples/clients
 # JBang fetches those for Java. Those for Python are Debian's python3-confluent-kafka and python3-kafka.
 
 # Debian 12 has an older version; this package has the sources of 2.16.0.

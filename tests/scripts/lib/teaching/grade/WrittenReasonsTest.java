@@ -26,7 +26,7 @@ class WrittenReasonsTest {
     Path run;
 
     private static String template(String name) throws IOException {
-        return Files.readString(Repository.ROOT.resolve("docs").resolve(name));
+        return Files.readString(Repository.ROOT.resolve(name.endsWith(".md") ? "docs/guides" : "examples").resolve(name));
     }
 
     private static List<String> texts(String name, String content) throws IOException {
@@ -37,7 +37,7 @@ class WrittenReasonsTest {
 
     @Test
     void separatesReasonsFromTheLabsExplanations() throws Exception {
-        String markdown = template("notebook.md");
+        String markdown = template("tutorial.md");
         String filled = markdown.replaceFirst("Your reason:\n", "Your reason: First line.\n> Second line.\n")
                 .replaceFirst("Your reason:\n", "Your reason:\n\nA paragraph.\n")
                 .replace("\n", "\r\n");
@@ -104,7 +104,7 @@ class WrittenReasonsTest {
         String reason = "Your reason: <script>alert(1)</script> & $STYLE";
         Files.writeString(
                 run.resolve("reasons.md"),
-                template("notebook.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
+                template("tutorial.md").replaceFirst("Your reason:", Matcher.quoteReplacement(reason)));
         Files.writeString(run.resolve("unused.ipynb"), template("lab.ipynb"));
 
         String html = new GradePage(Grades.read(List.of(run)), Grades.messages("en")).html();

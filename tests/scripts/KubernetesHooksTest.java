@@ -38,7 +38,8 @@ class KubernetesHooksTest {
 
     @BeforeEach
     void setUp() throws Exception {
-        guide = Files.readString(Repository.ROOT.resolve("docs/guides/external-clusters.md"));
+        String page = Files.readString(Repository.ROOT.resolve("docs/guides/external-clusters.md"));
+        guide = page.substring(page.indexOf("\n## Kubernetes\n"));
         Files.write(temp.resolve("pods"), PODS.stream().map("pod/"::concat).toList());
         Files.createFile(temp.resolve("calls"));
         Path kubectl = Files.writeString(temp.resolve("kubectl"), """

@@ -69,6 +69,7 @@
 //SOURCES ../lib/analysis/report/LinkTimelines.java
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
+//SOURCES ../lib/analysis/report/LoadTestResults.java
 //SOURCES ../lib/analysis/report/LoadWindows.java
 //SOURCES ../lib/analysis/report/LongestGaps.java
 //SOURCES ../lib/analysis/report/LostRecords.java
@@ -338,6 +339,7 @@
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/FormerOptions.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Jvm.java

@@ -47,6 +47,7 @@
 //SOURCES ../lib/analysis/report/LinkTimelines.java
 //SOURCES ../lib/analysis/report/LiveCluster.java
 //SOURCES ../lib/analysis/report/LivePage.java
+//SOURCES ../lib/analysis/report/LoadTestResults.java
 //SOURCES ../lib/analysis/report/LoadWindows.java
 //SOURCES ../lib/analysis/report/LongestGaps.java
 //SOURCES ../lib/analysis/report/LostRecords.java
@@ -275,6 +276,7 @@
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Jvm.java

@@ -123,6 +123,11 @@ public final class ReportTranslator {
         return String.format(locale, "%,d", value);
     }
 
+    /** Formats a number with the language's separators and a fixed number of decimal places. */
+    String decimal(double value, int decimalPlaces) {
+        return String.format(locale, "%,." + decimalPlaces + "f", value);
+    }
+
     /** Formats a duration in suitable units, such as "0.59 s", "25.7 s" or "1 min 29 s". */
     String duration(double seconds) {
         if (seconds < ROUNDS_TO_ONE_SECOND) {

@@ -77,6 +77,7 @@ record RunSummary(
         }
 
         new FaultSummary(run, translator).statusLine().ifPresent(lines::add);
+        lines.addAll(new LoadTestResults(run, translator).statusLines());
 
         if (run.busyMs > 0) {
             String duration = translator.duration(run.busyMs / 1000);

@@ -1,0 +1,67 @@
+package scripts.lib.analysis.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import scripts.lib.core.events.Event;
+
+/**
+ * Describes the throughput and latency of a run's load tests. The figures come from the {@code perf-summary} events
+ * rather than the latency histograms, so they match the summary that {@code perf} printed.
+ */
+final class LoadTestResults {
+    /** One event file can hold many load tests, which would push the rest of the header off the screen. */
+    private static final int MAX_LISTED_TESTS = 3;
+
+    private static final List<String> REQUIRED_FIELDS =
+            List.of("records", "recordsPerSec", "mbPerSec", "avgMs", "p99Ms", "failed");
+
+    private final List<Event> summaries;
+    private final ReportTranslator translator;
+
+    LoadTestResults(RunModel run, ReportTranslator translator) {
+        this.translator = translator;
+
+        // A load test with a warm-up emits a second summary, which covers only a part of the same test.
+        summaries = run.loadSummaries.stream()
+                .map(Event::new)
+                .filter(summary -> !Boolean.TRUE.equals(summary.value("steady")))
+                .filter(LoadTestResults::hasRequiredFields)
+                .toList();
+    }
+
+    /** Returns one line for each load test, in the order of their events. */
+    List<StatusLine> statusLines() {
+        List<String> lines = new ArrayList<>();
+        for (int i = 0; i < Math.min(summaries.size(), MAX_LISTED_TESTS); i++) {
+            String name = summaries.size() == 1
+                    ? translator.translate("Load test")
+                    : translator.translate("Load test {0}", i + 1);
+            lines.add(name + ": " + describe(summaries.get(i)));
+        }
+
+        if (summaries.size() > MAX_LISTED_TESTS) {
+            lines.add(translator.translate("Only the first {0} load tests are listed", MAX_LISTED_TESTS));
+        }
+        return lines.stream().map(line -> new StatusLine(Severity.NONE, line)).toList();
+    }
+
+    private static boolean hasRequiredFields(Event summary) {
+        return REQUIRED_FIELDS.stream().allMatch(field -> summary.value(field) instanceof Number);
+    }
+
+    private String describe(Event summary) {
+        if (summary.number("records") == 0) {
+            return translator.translate("no records were acknowledged");
+        }
+
+        String figures = translator.translate(
+                "{0} records/s ({1} MB/s), average latency {2} ms, 99th percentile {3} ms",
+                translator.decimal(summary.number("recordsPerSec"), 0),
+                translator.decimal(summary.number("mbPerSec"), 2),
+                translator.decimal(summary.number("avgMs"), 2),
+                translator.decimal(summary.number("p99Ms"), 0));
+
+        long failed = Math.round(summary.number("failed"));
+        return failed == 0 ? figures : figures + "; " + translator.translate("{0} {0|send|sends} failed", failed);
+    }
+}

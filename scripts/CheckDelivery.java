@@ -57,25 +57,37 @@ import scripts.lib.core.cli.Terminal;
  */
 @Command(
         name = "check-delivery",
-        description = "Compares a topic with the ledgers of its producers. Exit 0: every acknowledged record is there;"
-                + " 13: one is lost, or another anomaly fails the check; 14: not everything could be read, or nothing"
-                + " was acknowledged.")
+        header = {
+            "./jbang check-delivery ledger.jsonl",
+            "./jbang check-delivery app.log --topic orders --stored 'order (\\S+) stored'"
+        },
+        description = {
+            "Compares a topic with its producers' ledgers to find lost, duplicated and reordered records. A ledger is"
+                    + " a file that lists the outcome of every send.",
+            "",
+            "The exit code is 0 if the topic contains every acknowledged record, and 13 if a record was lost or"
+                    + " another anomaly fails the check. It is 14 if some data couldn't be read or no record was"
+                    + " acknowledged."
+        })
 public class CheckDelivery implements Callable<Integer> {
     @Parameters(
             paramLabel = "LEDGER",
             arity = "0..*",
-            description =
-                    "The ledgers of the run's producers, written by resilient-producer, perf or witness with --ledger;"
-                            + " with --stored, the program's log.")
+            description = "Read these ledgers, which resilient-producer, perf and witness write with --ledger. With"
+                    + " --stored, name your program's log files instead.")
     List<File> files = new ArrayList<>();
 
-    @Option(names = "--ledger", paramLabel = "FILE", description = "A ledger, as an option.")
+    @Option(
+            names = "--ledger",
+            paramLabel = "FILE",
+            description = "Read this ledger. This is an alternative to the LEDGER argument.")
     List<File> ledgerFiles = new ArrayList<>();
 
     @Option(
             names = "--events-from",
             paramLabel = "FILE",
-            description = "The run's events: show during which fault each anomaly occurred.")
+            description = "Read the run's events from this file, and show which fault was active when each anomaly"
+                    + " occurred.")
     File eventsFrom;
 
     @Mixin

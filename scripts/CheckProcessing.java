@@ -33,14 +33,20 @@ import scripts.lib.core.cli.Terminal;
  */
 @Command(
         name = "check-processing",
-        description = "Checks whether a consumer group processed every record that it committed, and how often. Exit 0:"
-                + " as its mode promises; 13: a record was skipped, or another anomaly that the mode excludes; 14: the"
-                + " group has not caught up, or not everything could be checked.")
+        header = "./jbang check-processing consumers.jsonl",
+        description = {
+            "Finds the records that a consumer group skipped or processed twice. It compares the group's ledger, which"
+                    + " lists the processed records, with the topic and the committed offsets.",
+            "",
+            "The exit code is 0 if the group met the guarantee of its mode, such as at-least-once, and 13 if it"
+                    + " didn't. It is 14 if the group hasn't caught up or some records couldn't be checked."
+        })
 public class CheckProcessing implements Callable<Integer> {
     @Parameters(
             paramLabel = "LEDGER",
             arity = "1..*",
-            description = "The ledgers of a group, or of several, written by resilient-consumer --ledger.")
+            description = "Read these ledgers, which resilient-consumer writes with --ledger. They can belong to"
+                    + " several groups.")
     List<File> files;
 
     @Mixin

@@ -36,16 +36,22 @@ import scripts.lib.core.cli.Terminal;
  */
 @Command(
         name = "check-replicas",
-        description = "Compares the replicas of each partition, byte for byte: on the disks of the lab's own nodes,"
-                + " else as each node serves its own. Exit 0: all are the same; 13: one differs; 14: not all could be"
-                + " compared.")
+        header = {"./jbang check-replicas", "./jbang check-replicas --topic critical_data"},
+        description = {
+            "Compares the replicas of each partition byte for byte, up to the high watermark. For a cluster that"
+                    + " 'cluster up' started, it reads the log files on disk. For any other cluster, it fetches each"
+                    + " replica from its broker.",
+            "",
+            "The exit code is 0 if all replicas match, 13 if a replica differs, and 14 if some replicas couldn't be"
+                    + " compared."
+        })
 public class CheckReplicas implements Callable<Integer> {
     @Option(
             names = "--topic",
             split = " *, *",
             hideParamSyntax = true, // it would repeat the label
             paramLabel = "TOPIC,...",
-            description = "Only these topics; may be repeated (default: all).")
+            description = "Check only these topics (default: all). You can repeat this option.")
     Set<String> topics = new TreeSet<>();
 
     @Mixin

@@ -44,9 +44,17 @@ import scripts.lib.core.cli.Terminal;
  */
 @Command(
         name = "check-topic",
-        description = "Checks order, gaps and duplicates by key in a topic, without a ledger. Exit 0: nothing found;"
-                + " 13: a violation is proved; 14: inconclusive, or not everything"
-                + " could be read.")
+        header = {
+            "./jbang check-topic --topic critical_data",
+            "./jbang check-topic --topic orders --identity '(.*)-(\\d+)'"
+        },
+        description = {
+            "Reads a topic and uses the record keys to find gaps, duplicates and reordered records. It doesn't need a"
+                    + " ledger, but only check-delivery can tell whether an acknowledged record was lost.",
+            "",
+            "The exit code is 0 if the check passes and 13 if it proves a violation. It is 14 if the result is"
+                    + " inconclusive or some records couldn't be read."
+        })
 public class CheckTopic implements Callable<Integer> {
     @Option(
             names = "--topic",
@@ -54,21 +62,22 @@ public class CheckTopic implements Callable<Integer> {
             hideParamSyntax = true, // it would repeat the label
             paramLabel = "TOPIC,...",
             required = true,
-            description = "The topics to read; may be repeated.")
+            description = "Check these topics. You can repeat this option.")
     Set<String> topics = new LinkedHashSet<>();
 
     @Option(
             names = "--identity",
             paramLabel = "REGEX",
             converter = RegexConverter.class,
-            description = "Keys that number their records, with groups for producer and number" + " (default: "
-                    + TopicContents.IDENTITY + ", the keys of resilient-producer).")
+            description = "Parse each key with this regular expression. Its first group captures the producer, and its"
+                    + " second group captures the sequence number. The default matches the keys of resilient-producer:"
+                    + " " + TopicContents.IDENTITY)
     Pattern identity;
 
     @Option(
             names = "--unique-keys",
-            description = "Treat every key as an identity: a second record with the same key is a duplicate, not an"
-                    + " update.")
+            description = "Expect every key to occur only once. A second record with the same key counts as a"
+                    + " duplicate instead of an update.")
     boolean uniqueKeys;
 
     @Mixin

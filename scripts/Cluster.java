@@ -27,6 +27,7 @@ import scripts.lib.cluster.embedded.NodeLog;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 
 /**
  * The embedded cluster: JVMs of the stock broker on loopback, by default three combined broker and controller nodes
@@ -44,18 +45,36 @@ import scripts.lib.core.cli.Cli;
  */
 @Command(
         name = "cluster",
-        description = "A real Kafka cluster on this machine, without Docker: three nodes, or as many as you like.")
+        header = {"./jbang cluster up --timeouts fast", "./jbang cluster logs kafka02 --explain"},
+        description = {
+            "Starts, stops and changes a real Kafka cluster on this machine, without Docker. By default, the cluster"
+                    + " has three nodes, and each one is both a broker and a controller.",
+            "",
+            "Actions:",
+            "  up                       Start the cluster.",
+            "  down                     Stop the cluster and keep its data.",
+            "  delete                   Stop the cluster and delete its data.",
+            "  status                   Show the state of each node.",
+            "  logs NODE                Print the end of a node's server log.",
+            "  add-controller           Add a dedicated controller to the quorum.",
+            "  remove-controller NODE   Remove a voter from the quorum.",
+            "  replace-controller NODE  Delete a voter's data and replace the voter.",
+            "  upgrade NODE             Restart a node with kraft-lab's Kafka version.",
+            "  upgrade-features         Raise the feature levels. You can't undo this."
+        })
 public class Cluster implements Callable<Integer> {
     @Parameters(
             index = "0",
             paramLabel = "ACTION",
             converter = ClusterAction.Converter.class,
-            description = "up, down, delete (down, and the data goes), status, logs NODE; voters: add-controller,"
-                    + " remove-controller NODE, replace-controller NODE (its disk is lost); versions: upgrade"
-                    + " NODE, upgrade-features.")
+            description = "Choose one of the actions above.")
     ClusterAction action;
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "NODE", description = "1 or kafka01.")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "NODE",
+            description = "Select a node by ID or name, such as 1 or kafka01.")
     String node;
 
     @Mixin
@@ -64,21 +83,23 @@ public class Cluster implements Callable<Integer> {
     @Mixin
     NodesFolder home = new NodesFolder();
 
+    @HelpLayout.Group("Options for logs")
     @Option(
             names = {"-n", "--lines"},
+            paramLabel = "N",
             defaultValue = "50",
-            description = "logs: number of lines (default: ${DEFAULT-VALUE}).")
+            description = "Print this many lines (default: ${DEFAULT-VALUE}).")
     int lines;
 
     @Option(
             names = {"-f", "--follow"},
-            description = "logs: follow the log until Ctrl-C.")
+            description = "Keep printing new lines until you press Ctrl-C.")
     boolean follow;
 
     @Option(
             names = "--explain",
-            description = "logs: print in sentences what it says of elections, fencing, leaders and replicas; NODE may"
-                    + " be - for standard input.")
+            description = "Summarize the elections, fencing, leader changes and replica changes in plain sentences."
+                    + " Use - as the NODE to read a server log from stdin.")
     boolean explain;
 
     @Mixin

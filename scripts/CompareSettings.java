@@ -22,6 +22,7 @@ import org.apache.commons.statistics.distribution.TDistribution;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Spread;
 
@@ -39,21 +40,29 @@ import scripts.lib.core.util.Spread;
  */
 @Command(
         name = "compare-settings",
-        usageHelpWidth = 100,
-        customSynopsis = "compare-settings --topic TOPIC --setting 'NAME=VALUE ...' --setting 'NAME=VALUE ...'...%n"
-                + "            (--record-size BYTES | --payload-file FILE | --payload-monotonic) [OPTION...]",
-        description = "Compares producer settings: the ratios of throughput and latency to the first one, A,"
-                + " with 95%% confidence intervals.")
+        header = {
+            "./jbang compare-settings --topic test_topic --record-size 1000 \\",
+            "    --setting acks=1 --setting 'acks=all linger.ms=5'"
+        },
+        customSynopsis = {
+            "compare-settings --topic TOPIC --setting 'NAME=VALUE ...'...",
+            "       (--record-size BYTES | --payload-file FILE | --payload-monotonic)",
+            "       [OPTION...]"
+        },
+        description = "Runs the same load test with several producer settings, and compares their throughput and"
+                + " latency. The settings are labeled A, B, C and so on. Each result is a ratio to A, with a 95%%"
+                + " confidence interval.")
 public class CompareSettings implements Callable<Integer> {
     private static final String FIRST = "A";
     private static final int MOST_SETTINGS = 26;
 
+    @HelpLayout.Group("Comparison options")
     @Option(
             names = "--setting",
             paramLabel = "'NAME=VALUE ...'",
-            description =
-                    "Producer properties to compare, also topic=TOPIC; '' for none. Repeat it for each setting: A, B,"
-                            + " C, ...")
+            description = "Add a setting, which is a space-separated list of producer properties. Give 2 to 26"
+                    + " settings. Use '' for a setting that changes no properties, or topic=TOPIC to send to a"
+                    + " different topic.")
     List<String> settings = List.of();
 
     /** The options of an earlier version, in place of --setting: each names the letter of its setting. */
@@ -79,21 +88,22 @@ public class CompareSettings implements Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "6",
-            description = "Runs of each setting, rounded up until their order is balanced (default: ${DEFAULT-VALUE}).")
+            description = "Run each setting this many times (default: ${DEFAULT-VALUE}). The number is rounded up so"
+                    + " that every setting runs equally often in each position.")
     int rounds;
 
     @Option(
             names = "--duration",
             paramLabel = "DURATION",
             defaultValue = "5s",
-            description = "Duration of each run (default: ${DEFAULT-VALUE}).")
+            description = "Send records for this long in each run (default: ${DEFAULT-VALUE}).")
     Duration duration;
 
     @Option(
             names = "--throughput",
             paramLabel = "RATE",
             defaultValue = "-1",
-            description = "Records per second; -1 for no limit (default: ${DEFAULT-VALUE}).")
+            description = "Send this many records per second, or use -1 for no limit (default: ${DEFAULT-VALUE}).")
     double throughput;
 
     @Mixin

@@ -40,6 +40,7 @@ import scripts.lib.clients.perf.Consumption;
 import scripts.lib.clients.perf.TopicRun;
 import scripts.lib.core.cli.ByteSize;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.events.EventFields;
@@ -57,25 +58,32 @@ import scripts.lib.core.events.EventFields;
  */
 @Command(
         name = "consumer-perf",
-        usageHelpWidth = 100,
-        customSynopsis = "consumer-perf (--topic TOPIC | --include REGEX) --num-records N [OPTION...]",
-        description = "Reads records as a member of a group; prints throughput as kafka-consumer-perf-test does."
-                + " A --timeout without a unit is in milliseconds, as there. Exit 13: a record is corrupt or out of"
-                + " order; 14: fewer records came; 15: an objective was missed.")
+        header = {
+            "./jbang consumer-perf --topic test_topic --num-records 100000",
+            "./jbang consumer-perf --include 'orders.*' --num-records 1M --slo mb=50"
+        },
+        customSynopsis = {"consumer-perf (--topic TOPIC | --include REGEX) --num-records N", "       [OPTION...]"},
+        description = {
+            "Measures how fast a consumer reads records. It accepts the options of kafka-consumer-perf-test and prints"
+                    + " the same output. As in that tool, a --timeout without a unit is in milliseconds.",
+            "",
+            "The exit code is 13 if a record is corrupt or out of order, 14 if fewer records arrive than you"
+                    + " requested, and 15 if an SLO is missed."
+        })
 class ConsumerPerf implements Callable<Integer> {
     private static final Duration CLOSE = Duration.ofSeconds(5);
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "The topic to read.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Read this topic.")
     String topic;
 
     @Option(
             names = "--include",
             converter = RegexConverter.class,
             paramLabel = "REGEX",
-            description = "Or read all topics whose names match.")
+            description = "Read all topics whose names match this regular expression.")
     Pattern include;
 
-    @Option(names = "--num-records", paramLabel = "N", description = "Number of records to read.")
+    @Option(names = "--num-records", paramLabel = "N", description = "Stop after this many records.")
     Long numRecords;
 
     @Option(
@@ -83,69 +91,86 @@ class ConsumerPerf implements Callable<Integer> {
             split = ",",
             paramLabel = "OBJECTIVE",
             converter = PerfTest.Objective.Reader.class,
-            description = "Exit 15 if missed: throughput=9000, mb=9, p99=50ms, avg, max (timestamp to poll).")
+            description = "Exit with 15 if one of these comma-separated SLOs is missed. Set a minimum rate with"
+                    + " throughput=9000 (records/s) or mb=9 (MB/s). Set a maximum latency with p99=50ms, avg=10ms or"
+                    + " max=1s. Latency is the time from a record's timestamp to its poll, and covers only records"
+                    + " written during the run.")
     List<PerfTest.Objective> objectives = List.of();
 
     @Mixin
     PerfTest.Common common = new PerfTest.Common();
 
-    @ArgGroup(validate = false, order = 10, heading = "%nConsumer options:%n")
+    @ArgGroup(validate = false)
     ConsumerOptions options = new ConsumerOptions();
 
-    @ArgGroup(validate = false, order = 20, heading = "%nOutput options:%n")
+    @ArgGroup(validate = false)
     OutputOptions output = new OutputOptions();
 
     static class ConsumerOptions {
-        @Option(names = "--group", paramLabel = "GROUP", description = "Consumer group (default: a new one).")
+        @HelpLayout.Group("Consumer options")
+        @Option(
+                names = "--group",
+                paramLabel = "GROUP",
+                description = "Join this consumer group (default: a new group).")
         String group;
 
         @Option(
                 names = "--from-latest",
-                description = "Without committed offsets, start at the end and not at the beginning.")
+                description = "Start at the end of the topic instead of the beginning, if the group has no committed"
+                        + " offsets.")
         boolean fromLatest;
 
         @Option(
                 names = "--command-property",
                 arity = "1..*",
                 paramLabel = "NAME=VALUE",
-                description = "Consumer properties; they override --command-config.")
+                description = "Set consumer properties. They override the properties in --command-config.")
         List<String> commandProperties = List.of();
 
         @Option(
                 names = "--fetch-size",
                 paramLabel = "BYTES",
                 converter = ByteSize.class,
-                description = "Most bytes to fetch from a partition at once (default: 1048576).")
+                description = "Fetch at most this many bytes per partition in each request (default: 1048576).")
         Integer fetchSize;
 
         @Option(
                 names = "--socket-buffer-size",
                 paramLabel = "BYTES",
                 converter = ByteSize.class,
-                description = "TCP receive buffer (default: 2097152).")
+                description = "Set the size of the TCP receive buffer (default: 2097152).")
         Integer socketBufferSize;
 
-        @Option(names = "--messages", paramLabel = "N", description = "Deprecated: use --num-records.")
+        @Option(names = "--messages", paramLabel = "N", description = "This option is deprecated. Use --num-records.")
         Long messages;
 
-        @Option(names = "--consumer.config", paramLabel = "FILE", description = "Deprecated: use --command-config.")
+        @Option(
+                names = "--consumer.config",
+                paramLabel = "FILE",
+                description = "This option is deprecated. Use --command-config.")
         Path consumerConfig;
     }
 
     static class OutputOptions {
-        @Option(names = "--show-detailed-stats", description = "Print a line for each interval, not for the run.")
+        @HelpLayout.Group("Output options")
+        @Option(
+                names = "--show-detailed-stats",
+                description = "Print a line for each reporting interval instead of one line for the whole run.")
         boolean detailed;
 
-        @Option(names = "--reporting-interval", paramLabel = "MS", description = "Reporting interval (default: 5000).")
+        @Option(
+                names = "--reporting-interval",
+                paramLabel = "MS",
+                description = "Set the reporting interval in milliseconds (default: 5000).")
         long intervalMs = 5000;
 
-        @Option(names = "--hide-header", description = "Leave out the line with the names of the columns.")
+        @Option(names = "--hide-header", description = "Don't print the column names.")
         boolean hideHeader;
 
         @Option(
                 names = "--date-format",
                 paramLabel = "FORMAT",
-                description = "Format of times, as of java.text.SimpleDateFormat (default: yyyy-MM-dd HH:mm:ss:SSS).")
+                description = "Format times with this SimpleDateFormat pattern (default: yyyy-MM-dd HH:mm:ss:SSS).")
         String dateFormat = "yyyy-MM-dd HH:mm:ss:SSS";
 
         @Option(names = "--print-metrics", description = "Print the consumer's metrics at the end.")
@@ -164,7 +189,6 @@ class ConsumerPerf implements Callable<Integer> {
     @Spec
     void parser(CommandSpec spec) {
         spec.parser().overwrittenOptionsAllowed(true).abbreviatedOptionsAllowed(true);
-        spec.usageMessage().longOptionsMaxWidth(32);
     }
 
     public static void main(String... args) {

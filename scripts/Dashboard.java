@@ -41,20 +41,22 @@ import scripts.lib.core.cli.Cli;
  */
 @Command(
         name = "dashboard",
-        description = "Serves a live page of the running cluster, and of a run's events as they grow, on this machine"
-                + " (127.0.0.1), until Ctrl-C.")
+        header = {"./jbang dashboard", "./jbang dashboard runs/20261123-142300 --port 0"},
+        description = "Serves a live dashboard of the running cluster on 127.0.0.1 until you press Ctrl-C. The"
+                + " dashboard keeps working when the cluster loses its quorum.")
 public class Dashboard implements Callable<Integer> {
     @Parameters(
             paramLabel = "RUN",
             arity = "0..*",
-            description = "A run's folder or event files to follow as well; -: events from stdin.")
+            description = "Also show the events from this run directory or these event files, and follow them as they"
+                    + " grow. Use - to read events from stdin.")
     List<String> inputs = new ArrayList<>();
 
     @Option(
             names = "--port",
             paramLabel = "N",
             defaultValue = "8060",
-            description = "Port to listen on; 0 for any free port (default: ${DEFAULT-VALUE}).")
+            description = "Listen on this port, or use 0 for any free port (default: ${DEFAULT-VALUE}).")
     int port;
 
     @Mixin

@@ -22,6 +22,7 @@ import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.ClusterLinks;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Numbers;
 import scripts.lib.core.cli.Terminal;
 import scripts.lib.core.cli.TerminalWidth;
@@ -68,26 +69,39 @@ import scripts.lib.experiments.matrix.ProgramMatrix;
  */
 @Command(
         name = "failover-matrix",
-        description = "Runs faults against producer and topic settings, or against consumer groups, and shows what each"
-                + " combination lost and how long it waited. Without options for these, preset combinations.")
+        header = {
+            "./jbang failover-matrix --acks 1,all --fault pause-leader --repeat 3",
+            "./jbang failover-matrix --consumers at-least-once --fault kill-member"
+        },
+        description = {
+            "Measures downtime and data loss for combinations of client settings, topic settings and faults. It uses"
+                    + " the running cluster, or starts one if none is running.",
+            "",
+            "The options that choose settings and faults take comma-separated lists, and the command tests every"
+                    + " combination. Without those options, it tests a preset selection, which --list shows."
+        })
 public class FailoverMatrix implements Callable<Integer> {
     @Mixin
     MatrixChoice choice = new MatrixChoice();
 
+    @HelpLayout.Group("Cluster options")
     @Option(
             names = "--timeouts",
             split = ",",
             paramLabel = "default|fast",
-            description = "Timeouts of the cluster to start when none is running (default: fast).")
+            description = "Use Kafka's default timeouts, or fast ones that make outages about a third as long"
+                    + " (default: fast). This applies only if the command starts the cluster.")
     List<Timeouts> timeouts;
 
+    @HelpLayout.Group("Output options")
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "Folder of the matrix; existing runs are kept (default: runs/matrix-<time>).")
+            description = "Save the results in this directory (default: runs/matrix-<time>). If it already contains"
+                    + " results, only the missing runs are added.")
     Path out;
 
-    @Option(names = "--list", description = "List the combinations and exit.")
+    @Option(names = "--list", description = "List the combinations without running them.")
     boolean list;
 
     @Mixin

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.events.EventFields;
 
 /**
@@ -38,11 +39,19 @@ import scripts.lib.core.events.EventFields;
  */
 @Command(
         name = "find-max-rate",
-        usageHelpWidth = 100,
-        customSynopsis = "find-max-rate --topic TOPIC --slo OBJECTIVE%n            (--record-size BYTES |"
-                + " --payload-file FILE | --payload-monotonic) [OPTION...]",
-        description = "Finds the highest rate that meets the objectives without a growing queue, and confirms it by"
-                + " longer steps. Exit 14: no rate was confirmed; 15: no rate meets them.")
+        header = "./jbang find-max-rate --topic test_topic --record-size 1000 --slo p99=50ms",
+        customSynopsis = {
+            "find-max-rate --topic TOPIC --slo OBJECTIVE",
+            "       (--record-size BYTES | --payload-file FILE | --payload-monotonic)",
+            "       [OPTION...]"
+        },
+        description = {
+            "Finds the highest send rate that meets your latency SLOs without building up a backlog. It tries one rate"
+                    + " after another in short load tests, called steps, and then confirms the result with longer"
+                    + " steps.",
+            "",
+            "The exit code is 14 if no rate could be confirmed, and 15 if no rate meets the SLOs."
+        })
 class FindMaxRate implements Callable<Integer> {
     private static final double PRECISION = 1.05;
     private static final double RAISE = 2;
@@ -61,33 +70,36 @@ class FindMaxRate implements Callable<Integer> {
     private static final int RECOVERY_PROBES = 10;
     private static final Duration PROBE = Duration.ofMillis(600);
 
+    @HelpLayout.Group("Search options")
     @Option(
             names = "--slo",
             required = true,
             split = ",",
             paramLabel = "OBJECTIVE",
             converter = PerfTest.Objective.Reader.class,
-            description = "Objectives for the response time: p99=50ms, e2e-p99.9=1s, avg, max, failed=0.")
+            description = "Require these comma-separated SLOs, such as p99=50ms, avg=10ms, max=1s or failed=0. Latency"
+                    + " is measured from the time a record was due until it is acknowledged. With --e2e, you can also"
+                    + " limit the end-to-end latency, as in e2e-p99.9=1s.")
     List<PerfTest.Objective> objectives;
 
     @Option(
             names = "--step",
             paramLabel = "DURATION",
             defaultValue = "5s",
-            description = "Duration of each step (default: ${DEFAULT-VALUE}).")
+            description = "Run each step for this long (default: ${DEFAULT-VALUE}).")
     Duration duration;
 
     @Option(
             names = "--from",
             paramLabel = "RATE",
             defaultValue = "1000",
-            description = "First rate, in records per second (default: ${DEFAULT-VALUE}).")
+            description = "Start the search at this many records per second (default: ${DEFAULT-VALUE}).")
     double from;
 
     @Option(
             names = "--max-duration",
             paramLabel = "DURATION",
-            description = "Give up after this long (default: ninety steps).")
+            description = "Stop searching after this long (default: 90 times the --step duration).")
     Duration maxDuration;
 
     @Mixin

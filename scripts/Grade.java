@@ -42,28 +42,35 @@ import scripts.lib.teaching.grade.StudentResults;
  */
 @Command(
         name = "grade",
-        description = "Compares the runs that a class has handed in: names files that do not agree, copies and wrong"
-                + " answers, and makes a page on which outages are side by side.")
+        header = {"./jbang grade submissions.zip", "./jbang grade student-a/ student-b.tar.gz --out class.html"},
+        description = {
+            "Checks the lab runs that students submitted. It finds inconsistent files, copied runs and wrong answers."
+                    + " It writes an HTML report that compares the students' outages, and a CSV file for the"
+                    + " gradebook.",
+            "",
+            "The exit code is 13 if the files of a run contradict each other, and 14 if a run is unfinished or"
+                    + " incomplete."
+        })
 public class Grade implements Callable<Integer> {
     @Parameters(
-            paramLabel = "FOLDER",
+            paramLabel = "SUBMISSION",
             arity = "1..*",
-            description = "Directories, zip files or tar archives with runs, or a download from Canvas, Moodle or"
-                    + " ILIAS.")
+            description = "Read the runs in these directories, zip files or tar archives. You can pass a download from"
+                    + " Canvas, Moodle or ILIAS without unpacking it.")
     List<Path> submissions;
 
     @Option(
             names = "--out",
             paramLabel = "FILE",
             defaultValue = "grades.html",
-            description = "The page (default: ${DEFAULT-VALUE}).")
+            description = "Write the HTML report to this file (default: ${DEFAULT-VALUE}).")
     Path reportFile;
 
     @Option(
             names = "--csv",
             paramLabel = "FILE",
-            description = "The file for the gradebook (default: the page's name with .csv). It is never replaced once"
-                    + " you have edited it.")
+            description = "Write the gradebook to this file (default: the report's name with the extension .csv). If"
+                    + " you have edited the file, it won't be overwritten.")
     Path csvFile;
 
     @Mixin

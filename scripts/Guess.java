@@ -37,13 +37,23 @@ import scripts.lib.teaching.mystery.MysteryAnswers;
  */
 @Command(
         name = "guess",
-        description = "Notes guesses about a run before its steps; with the run's events, says what was right.")
+        header = {"./jbang guess controller=3 wait=4s --events events.jsonl", "./jbang guess events.jsonl"},
+        description = {
+            "Saves your predictions for a run in the --events file. After the run, pass that file or the run directory"
+                    + " as the only argument to compare your predictions with the results.",
+            "",
+            "Questions:",
+            "  rate        How many records per second will the load test reach?",
+            "  controller  Which node will be the active controller after the first fault?",
+            "  wait        How long will writes stall after the first fault?",
+            "  phase       Which phase will take longest: quorum, election, leaders or ack?",
+            "  lost        How many acknowledged records will be lost?"
+        })
 public class Guess implements Callable<Integer> {
     @Parameters(
             paramLabel = "QUESTION=GUESS|FILE",
             arity = "1..*",
-            description = "Guesses to note in --events: rate, controller, wait, phase or lost, such as wait=4s; or the"
-                    + " run's events, or its folder, to judge what was noted.")
+            description = "Give one or more predictions, such as wait=4s, or a run to evaluate.")
     List<String> arguments;
 
     @Mixin

@@ -36,15 +36,20 @@ import scripts.lib.core.cli.TerminalWidth;
  */
 @Command(
         name = "health",
-        description = "Lists a cluster's problems, the most severe first, and suggests fixes. The exit code is 0 if"
-                + " all is well, 15 if there is a problem, 11 if the quorum is lost, and 14 if a part of the cluster"
-                + " couldn't be checked.")
+        header = {"./jbang health", "./jbang health --restart 2"},
+        description = {
+            "Lists a cluster's problems, starting with the most severe, and suggests fixes. It never changes the"
+                    + " cluster.",
+            "",
+            "The exit code is 0 if the cluster is healthy, 15 if it has a problem, 11 if the quorum is lost, and 14 if"
+                    + " part of the cluster couldn't be checked."
+        })
 public class Health implements Callable<Integer> {
     @Option(
             names = "--restart",
             paramLabel = "NODE",
-            description = "Check whether this node can restart safely. The exit code is 0 if the quorum holds and"
-                    + " writes with acks=all continue, 12 if not, and 14 if evidence is missing.")
+            description = "Check whether this node can restart safely. The exit code is 0 if the quorum would survive"
+                    + " and writes with acks=all would continue, 12 if not, and 14 if the check is inconclusive.")
     String restart;
 
     @Mixin

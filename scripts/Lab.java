@@ -29,6 +29,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StatusArea;
@@ -70,8 +71,14 @@ import scripts.lib.teaching.mystery.MysteryFault;
  */
 @Command(
         name = "lab",
-        description = "Runs the whole experiment on a real cluster: load, kill the controller twice, start the nodes"
-                + " again, check every record.")
+        header = {"./jbang lab --timeouts fast", "./jbang lab --scenario rolling-restart --dashboard"},
+        description = {
+            "Runs a complete failure experiment and prints a verdict. It starts a Kafka cluster, runs a load test,"
+                    + " injects faults while clients are running, and checks that no acknowledged record was lost.",
+            "",
+            "The default scenario kills the active controller, kills the next one so that the quorum is lost, and then"
+                    + " restarts both nodes."
+        })
 public class Lab implements Callable<Integer> {
     private static final String LOAD = "test_topic";
     private static final String CRITICAL = "critical_data";
@@ -83,14 +90,18 @@ public class Lab implements Callable<Integer> {
     @Mixin
     public LabOptions choice = new LabOptions();
 
-    @Option(names = "--out", paramLabel = "DIR", description = "Folder of the run (default: runs/<time>).")
+    @HelpLayout.Group("Output options")
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "Save the run's files in this directory (default: runs/<time>).")
     Path out;
 
     @Option(
             names = "--lang",
             paramLabel = "en|ru",
             defaultValue = "en",
-            description = "Language of the output and the notebook: English or Russian (default: ${DEFAULT-VALUE}).")
+            description = "Write the output and the notebook in English or Russian (default: ${DEFAULT-VALUE}).")
     String lang;
 
     @Option(
@@ -98,11 +109,12 @@ public class Lab implements Callable<Integer> {
             paramLabel = "PORT",
             arity = "0..1",
             fallbackValue = "8060",
-            description = "Serve the run's page, live, on this machine (127.0.0.1), and print its address (default:"
-                    + " ${FALLBACK-VALUE}; 0: any free port).")
+            description = "Serve a live dashboard of the run on 127.0.0.1, and print its address. The port defaults to"
+                    + " ${FALLBACK-VALUE}. Use 0 for any free port.")
     Integer dashboard;
 
-    @Option(names = "--keep", description = "Leave the cluster running.")
+    @HelpLayout.Group("Cluster options")
+    @Option(names = "--keep", description = "Leave the cluster running after the experiment.")
     boolean keep;
 
     @Mixin

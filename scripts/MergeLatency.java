@@ -43,8 +43,11 @@ import scripts.lib.core.cli.TextFile;
 @Command(
         modelTransformer = FormerOptions.class,
         name = "merge-latency",
-        description = "Adds the histograms of several logs of perf --hdr-log and prints the joint percentiles,"
-                + " in milliseconds.")
+        header = {"./jbang merge-latency a.hlog b.hlog", "./jbang merge-latency a.hlog b.hlog --percentiles total.hgrm"
+        },
+        description = "Merges the latency histograms of several load tests, and prints the combined percentiles in"
+                + " milliseconds. Use it when you run perf on several machines at once, because percentiles can't be"
+                + " averaged.")
 public class MergeLatency implements Callable<Integer> {
     private static final String SERVICE = "service";
     private static final List<String> PERCENTILES = List.of("50", "95", "99", "99.9", "99.99");
@@ -52,19 +55,20 @@ public class MergeLatency implements Callable<Integer> {
     @Parameters(
             paramLabel = "FILE",
             arity = "1..*",
-            description = "Logs of perf --hdr-log, or of others (HdrHistogram's .hlog).")
+            description = "Merge these HdrHistogram logs (.hlog files), which perf --hdr-log or another tool wrote.")
     List<File> files;
 
     @Option(
             names = "--percentiles",
             paramLabel = "FILE",
-            description = "Write the joint percentiles, for plots (.hgrm, milliseconds).")
+            description = "Write the combined distribution to this .hgrm file for plotting. The values are in"
+                    + " milliseconds.")
     Path percentiles;
 
     @Option(
             names = "--unit",
             paramLabel = "ns|us|ms|s",
-            description = "Unit of the values, for logs that do not state it.")
+            description = "Assume this unit for logs that don't declare one.")
     String unit;
 
     private final List<String> remarks = new ArrayList<>();

@@ -32,8 +32,9 @@ import scripts.lib.core.events.NodeEvent;
  */
 @Command(
         name = "nodes",
-        description =
-                "Lists the nodes and their state as their runtime sees them, whatever the cluster's metadata says.")
+        header = {"./jbang nodes", "./jbang nodes --runtime docker --json"},
+        description = "Lists each node with its address, roles and state. For a local cluster, the state comes from"
+                + " the node's process or container, so it is accurate even if Kafka's metadata is out of date.")
 public class Nodes implements Callable<Integer> {
     @Mixin
     KillNode.Common common = new KillNode.Common();

@@ -47,20 +47,27 @@ import scripts.lib.core.events.EventReader;
 @Command(
         modelTransformer = FormerOptions.class,
         name = "outages",
-        description =
-                "Shows what each fault in an event stream cost the producer and the consumers, by phase; reads stdin"
-                        + " without a file.")
+        header = {"./jbang outages runs/20261123-142300", "./jbang outages events.jsonl --all-partitions"},
+        description = "Shows how long each fault stalled the producer and the consumers, and splits each stall into"
+                + " phases such as the controller election. It reads the events that lab saves, or that other commands"
+                + " write with --events.")
 public class Outages implements Callable<Integer> {
     /** How many damaged lines are named. */
     private static final int NAMED = 5;
 
-    @Parameters(paramLabel = "FILE", arity = "0..*", description = "Event streams, or a run's folder; - is stdin.")
+    @Parameters(
+            paramLabel = "FILE",
+            arity = "0..*",
+            description = "Read these event files or run directories. If you give - or no file, the events come from"
+                    + " stdin.")
     List<String> files = List.of();
 
-    @Option(names = "--all-partitions", description = "Show each partition's gap, not only the longest.")
+    @Option(
+            names = "--all-partitions",
+            description = "Show the write stall for every partition instead of only the longest stall.")
     boolean allPartitions;
 
-    @Option(names = "--markdown", description = "Print Markdown.")
+    @Option(names = "--markdown", description = "Format the output as Markdown.")
     boolean markdown;
 
     @Mixin

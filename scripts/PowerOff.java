@@ -33,13 +33,17 @@ import scripts.lib.faults.power.PowerCut;
  */
 @Command(
         name = "power-off",
-        description = "Cuts the power of the lab's own nodes: kills them, and takes from their disks what was not"
-                + " certainly flushed, which is the worst that a power cut may do. start-node starts them again.")
+        header = {"./jbang power-off leader:critical_data-0", "./jbang power-off all --force --unsynced 30s"},
+        description = "Simulates a worst-case power cut on the cluster that 'cluster up' started. It kills the nodes"
+                + " and discards all partition data that isn't known to be flushed to disk. Use start-node to start"
+                + " the nodes again.")
 public class PowerOff implements Callable<Integer> {
     @Mixin
     CutOptions options = new CutOptions();
 
-    @Option(names = "--undo", description = "Give the disks back what was taken, if the nodes were not started since.")
+    @Option(
+            names = "--undo",
+            description = "Restore the discarded data. This works only until the nodes are started again.")
     boolean undo;
 
     @Mixin

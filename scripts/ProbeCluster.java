@@ -35,20 +35,27 @@ import scripts.lib.core.cli.TerminalWidth;
  */
 @Command(
         name = "probe",
-        description = "Checks what works right now: each check is ok, fails or hangs, with its time. Leaves nothing"
-                + " behind. Without a quorum the exit code is 11; if a partition of --topic has no leader, it is 15.")
+        header = {"./jbang probe", "./jbang probe --topic critical_data --all"},
+        description = {
+            "Tests which Kafka operations work right now, such as producing, consuming and creating topics. It reports"
+                    + " whether each operation succeeds, fails or hangs, and how long it takes. Afterwards, it deletes"
+                    + " its temporary topic and group.",
+            "",
+            "The exit code is 11 if the quorum is lost, and 15 if a partition in --topic has no leader."
+        })
 public class ProbeCluster implements Callable<Integer> {
     @Option(
             names = "--topic",
             paramLabel = "TOPIC",
-            description = "Produce to this topic, which keeps the records, with a header kraft-lab-probe (default, and"
-                    + " where there is no such topic: a temporary one; without a controller: none).")
+            description = "Produce the test records to this topic. They stay in the topic and carry the header"
+                    + " kraft-lab-probe. If you omit this option or the topic doesn't exist, the command uses a"
+                    + " temporary topic, which requires an active controller.")
     String topic;
 
     @Option(
             names = "--check-timeout",
             paramLabel = "DURATION",
-            description = "Timeout for each check; one without an answer by then hangs (default: 4s).")
+            description = "Report a check as hanging if it takes longer than this (default: 4s).")
     Duration checkTimeout = Duration.ofSeconds(4); // a default of picocli's would override --each
 
     /** The name of an earlier version. */
@@ -59,9 +66,9 @@ public class ProbeCluster implements Callable<Integer> {
 
     @Option(
             names = "--all",
-            description = "Include checks with side effects: a transaction (its id stays for 7 days); without a quorum,"
-                    + " a group (which may appear later, for some minutes); the internal topics of a cluster's first"
-                    + " group and transaction.")
+            description = "Also run the checks that have side effects. The transaction check leaves a transactional ID"
+                    + " for 7 days. Without a quorum, the group check can leave a group for a few minutes. Both checks"
+                    + " can create Kafka's internal topics.")
     boolean all;
 
     @Mixin

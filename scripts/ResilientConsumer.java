@@ -31,8 +31,13 @@ import scripts.lib.core.cli.Terminal;
  */
 @Command(
         name = "resilient-consumer",
-        description = "Processes a topic with a consumer group, prints Processed: N and each rebalance, and reports the"
-                + " longest stall.")
+        header = {
+            "./jbang resilient-consumer --ledger consumers.jsonl --until-caught-up",
+            "./jbang resilient-consumer --mode exactly-once --output-topic results"
+        },
+        description = "Runs a consumer group that keeps processing a topic while nodes fail. It prints its progress"
+                + " and each rebalance, and reports the longest stall at the end. Use --ledger and then"
+                + " check-processing to find skipped or duplicated records.")
 public class ResilientConsumer implements Callable<Integer> {
     @Mixin
     GroupOptions options = new GroupOptions();

@@ -32,17 +32,19 @@ import scripts.lib.core.cli.Terminal;
  */
 @Command(
         name = "watch-leaders",
-        description = "Shows every change of active controller, partition leader and ISR within about 10 ms, until"
-                + " Ctrl-C.")
+        header = {"./jbang watch-leaders", "./jbang watch-leaders --topic critical_data --events events.jsonl"},
+        description = "Reports every change to the active controller, the partition leaders and the ISRs within about"
+                + " 10 ms. It runs until you press Ctrl-C. Save the changes with --events, so that the outages command"
+                + " can split each outage into phases.")
 public class WatchLeaders implements Callable<Integer> {
     @Option(
             names = "--topic",
             split = " *, *",
             paramLabel = "TOPIC,...",
-            description = "Only these topics; may be repeated (default: all).")
+            description = "Watch only these topics (default: all). You can repeat this option.")
     Set<String> topics = new TreeSet<>();
 
-    @Option(names = "--internal", description = "Include internal topics.")
+    @Option(names = "--internal", description = "Also watch Kafka's internal topics.")
     boolean internal;
 
     @Mixin

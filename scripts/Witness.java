@@ -61,10 +61,20 @@ import scripts.lib.faults.wire.WireFaultParser;
  */
 @Command(
         name = "witness",
-        description = "Runs a program whose Kafka client connects through this witness, and checks that every record"
-                + " acknowledged to it is in the log, and that it was delivered what its groups committed. Exit 13: a"
-                + " record is lost or skipped; 14: not everything could be read, or a program that succeeded"
-                + " sent and committed nothing; else the program's own exit code.")
+        header = {
+            "./jbang witness -- python3 app.py",
+            "./jbang witness --fault 'swallow produce each 10th' -- python3 app.py"
+        },
+        customSynopsis = {"witness [OPTION...] -- COMMAND...", "       witness [OPTION...] --listen [HOST:]PORT"},
+        description = {
+            "Runs your program and routes its Kafka traffic through a proxy. When the program exits, witness checks"
+                    + " that the topics contain every acknowledged record, and that the consumers received every"
+                    + " record that they committed. The program can use any language and any Kafka client.",
+            "",
+            "The exit code is 13 if a record was lost or skipped. It is 14 if some data couldn't be read, or if the"
+                    + " program succeeded without sending or committing any records. Otherwise, witness returns the"
+                    + " program's exit code."
+        })
 public class Witness implements Callable<Integer> {
     /** A witness ledger starts with one of these prefixes, in the current format or the previous one. */
     private static final String[] LEDGER_PREFIXES = {"{\"ledger\":4,", "{\"ledger\":3,"};
@@ -77,31 +87,30 @@ public class Witness implements Callable<Integer> {
     @Parameters(
             paramLabel = "COMMAND",
             arity = "0..*",
-            description = "The program with its arguments, after --. It finds the address in $$KAFKA_BOOTSTRAP, or"
-                    + " where {bootstrap} stands in its arguments.")
+            description = "Run this program with its arguments. It must connect to the proxy's address, which witness"
+                    + " puts in $$KAFKA_BOOTSTRAP and substitutes for {bootstrap} in the arguments.")
     List<String> command = List.of();
 
     @Option(
             names = "--listen",
             paramLabel = "[HOST:]PORT",
-            description =
-                    "Without a program: wait for clients here until Ctrl-C, with which the exit code is 130 (default"
-                            + " host: localhost).")
+            description = "Accept clients on this address instead of running a program (default host: localhost)."
+                    + " Press Ctrl-C to run the checks and exit with 130.")
     String listen;
 
     @Option(
             names = "--ledger",
             paramLabel = "FILE",
-            description =
-                    "Write what clients were promised to this file; a ledger there is replaced, or renamed if it has no"
-                            + " end.")
+            description = "Save the ledger, which lists the acknowledgements and commits, in this file. An existing"
+                    + " ledger is overwritten if it is complete, and renamed otherwise.")
     File ledger;
 
     @Option(
             names = "--fault",
             paramLabel = "FAULT",
-            description = "Hurt what passes, as in 'swallow produce each 10th' or 'delay fetch by 200ms for 30s'"
-                    + " (docs/guides/test-your-client.md); repeatable. One that hits nothing turns exit 0 into 14.")
+            description = "Inject a fault into the client's traffic, such as 'swallow produce each 10th' or 'delay"
+                    + " fetch by 200ms for 30s'. You can repeat this option. If a fault never triggers, the exit code"
+                    + " is 14 instead of 0. See docs/guides/scenarios.md for the syntax.")
     List<String> faults = List.of();
 
     @Mixin

@@ -3,7 +3,7 @@
 //DEPS com.palantir.javaformat:palantir-java-format:2.103.0
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//SOURCES SourceLists.java CommandDocs.java
+//SOURCES SourceLists.java
 // The formatter parses with the JDK's own compiler, whose packages are not exported.
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Formats the Java sources with palantir-java-format, copies the common code from scripts/lib/core/cli into the
- * standalone scripts, and regenerates the source lists in scripts/sources and the tables in docs/reference/commands.md.
+ * standalone scripts, and regenerates the source lists in scripts/sources.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
  * ones, and JBang would read neither.
@@ -88,25 +88,11 @@ class Format implements Callable<Integer> {
         known.keep(files.isEmpty());
 
         if (files.isEmpty()) {
-            List<Path> outdated = updateGeneratedFiles();
+            List<Path> outdated = check ? SourceLists.findOutdated() : SourceLists.update();
             outdated.forEach(out::println);
             changed.addAll(outdated);
         }
         return check && !changed.isEmpty() ? EXIT_OUT_OF_DATE : 0;
-    }
-
-    /** Returns the generated files that were out of date, and rewrites them unless --check is set. */
-    private List<Path> updateGeneratedFiles() throws IOException {
-        List<Path> outdated = new ArrayList<>(check ? SourceLists.findOutdated() : SourceLists.update());
-
-        String page = CommandDocs.generate();
-        if (!page.equals(Files.readString(CommandDocs.PAGE))) {
-            outdated.add(CommandDocs.PAGE);
-            if (!check) {
-                Files.writeString(CommandDocs.PAGE, page);
-            }
-        }
-        return outdated;
     }
 
     private static List<Block> blocks() throws Exception {

@@ -1,5 +1,6 @@
 // Generated for scripts/CompareSettings.java by './jbang format'. Do not edit.
 //SOURCES ../PerfTest.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/util/Spread.java

@@ -1,4 +1,5 @@
 // Generated for scripts/FindMaxRate.java by './jbang format'. Do not edit.
 //SOURCES ../PerfTest.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/events/EventFields.java

@@ -281,18 +281,22 @@ class CompareSettingsTest {
         assertTrue(run.err().contains("here are 8."), run.toString());
     }
 
-    static void assertHelp(TestCluster.Script script, String firstLine) {
-        List<String> help = TestCluster.run(script, "--help").out().lines().toList();
-        assertEquals(firstLine, help.get(0));
-        assertTrue(help.get(1).matches(" +\\(--record-size BYTES .*\\[OPTION...\\]"), help.get(1));
-        assertTrue(help.stream().allMatch(line -> line.length() <= 100), String.join("\n", help));
+    static void assertUsage(TestCluster.Script script, String firstLine) {
+        List<String> usage = TestCluster.run(script, "--help")
+                .out()
+                .lines()
+                .dropWhile(line -> !line.startsWith("Usage:"))
+                .takeWhile(line -> !line.isEmpty())
+                .map(String::strip)
+                .toList();
+
+        String payload = "(--record-size BYTES | --payload-file FILE | --payload-monotonic)";
+        assertEquals(List.of(firstLine, payload, "[OPTION...]"), usage);
     }
 
     @Test
-    void helpBeginsWithTheRequiredOptions() {
-        assertHelp(
-                CompareSettings::run,
-                "Usage: compare-settings --topic TOPIC --setting 'NAME=VALUE ...' --setting 'NAME=VALUE ...'...");
+    void usageShowsTheRequiredOptions() {
+        assertUsage(CompareSettings::run, "Usage: compare-settings --topic TOPIC --setting 'NAME=VALUE ...'...");
         assertFalse(
                 TestCluster.run(CompareSettings::run, "--help").out().contains("--a "), "the old options are hidden");
     }

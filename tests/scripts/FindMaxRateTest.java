@@ -493,8 +493,8 @@ class FindMaxRateTest {
     // ---- The command ----
 
     @Test
-    void helpBeginsWithTheRequiredOptions() {
-        CompareSettingsTest.assertHelp(FindMaxRate::run, "Usage: find-max-rate --topic TOPIC --slo OBJECTIVE");
+    void usageShowsTheRequiredOptions() {
+        CompareSettingsTest.assertUsage(FindMaxRate::run, "Usage: find-max-rate --topic TOPIC --slo OBJECTIVE");
     }
 
     @Test

@@ -180,9 +180,7 @@ class LocaleTest {
         for (ContractTest.Alias script : ContractTest.scripts()) {
             for (String option : List.of("--help", "--version")) {
                 ContractTest.Ended e = ContractTest.run(script, option);
-                // picocli sorts a synopsis by locale
-                String text = e.out().replaceFirst("(?m)^Usage:.*\n(?: +.*\n)*", "");
-                out.println(script + " " + option + ": " + e.code() + "\n" + text);
+                out.println(script + " " + option + ": " + e.code() + "\n" + e.out());
             }
         }
         Path file = folder.resolve("log-" + Locale.getDefault().getLanguage() + ".hlog");

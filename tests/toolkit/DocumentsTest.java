@@ -18,18 +18,25 @@ import support.Repository;
 public class DocumentsTest {
     private static final Path REPO = Repository.ROOT;
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)\\)");
-    /** A row of the tables of scripts: aliases, their description, and an example. */
-    private static final Pattern ROW =
-            Pattern.compile("(?m)^\\| `([a-z-]+)`(?: \\(`([a-z-]+)`\\))? \\| (.+?) \\| `.+` \\|$");
 
+    /** Returns the README and all Markdown pages under docs/ and examples/. */
     static List<String> documents() throws IOException {
-        try (Stream<Path> docs = Files.list(REPO.resolve("docs"))) {
-            Stream<String> inDocs = docs.map(d -> "docs/" + d.getFileName())
-                    .filter(d -> d.endsWith(".md"))
-                    .sorted();
-            return Stream.concat(Stream.of("README.md", "docs/results/benchmarks.md"), inDocs)
-                    .toList();
+        return files().stream().filter(name -> name.endsWith(".md")).toList();
+    }
+
+    /** Skips symbolic links, which only keep old paths working, and the dependencies of the example clients. */
+    private static List<String> files() throws IOException {
+        List<String> names = new ArrayList<>(List.of("README.md"));
+        for (String directory : List.of("docs", "examples")) {
+            try (Stream<Path> files = Files.walk(REPO.resolve(directory))) {
+                files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
+                        .map(file -> REPO.relativize(file).toString())
+                        .filter(name -> !name.matches(".*/(node_modules|bin)/.*"))
+                        .sorted()
+                        .forEach(names::add);
+            }
         }
+        return names;
     }
 
     private static String read(String name) throws IOException {
@@ -45,7 +52,7 @@ public class DocumentsTest {
         int least = switch (name) {
             case "README.md" -> 3;
             case "docs/guides/tutorial.md", "docs/reference/commands.md" -> 20;
-            case "docs/guides/local-clusters.md", "docs/reference/cli.md", "docs/reference/cli.md", "docs/guides/external-clusters.md" -> 4;
+            case "docs/guides/local-clusters.md", "docs/reference/cli.md", "docs/guides/external-clusters.md" -> 4;
             case "docs/guides/test-your-client.md" -> 2;
             default -> 0;
         };
@@ -59,65 +66,19 @@ public class DocumentsTest {
         return text.replaceAll("(?ms)^```console\\R.*?^```$", "");
     }
 
-    @Test
-    void everyAliasIsNamed() throws Exception {
-        String scripts = read("docs/reference/commands.md");
-        for (ContractTest.Alias a : ContractTest.aliases())
-            assertTrue(
-                    Pattern.compile("(?:jbang |`)" + a + "(?![\\w-])")
-                            .matcher(scripts)
-                            .find(),
-                    "docs/reference/commands.md does not show " + a);
-    }
-
-    @Test
-    void theCommandsAreThoseThatTheLauncherLists() throws Exception {
-        Map<String, String> descriptions = new HashMap<>();
-        for (ContractTest.Alias a : ContractTest.aliases()) descriptions.put(a.name(), a.description());
-        List<String> listed = new ArrayList<>();
-        LauncherTest.groups().values().forEach(listed::addAll);
-        List<String> shown = new ArrayList<>();
-        for (Matcher row = ROW.matcher(read("docs/reference/commands.md")); row.find(); ) {
-            shown.add(row.group(1));
-            if (row.group(2) != null) shown.add(row.group(2));
-            assertEquals(
-                    descriptions.get(row.group(1)),
-                    row.group(3),
-                    "what docs/reference/commands.md and the catalog say of " + row.group(1));
-        }
-        listed.removeAll(LauncherTest.groups().get("Develop"));
-        assertEquals(listed, shown, "the order of ./jbang, and of docs/reference/commands.md");
-        String scripts = read("docs/reference/commands.md");
-        for (String group : LauncherTest.groups().keySet())
-            if (!group.equals("Develop")) assertTrue(scripts.contains("\n## " + group + "\n"), group);
-    }
-
-    @Test
-    void everyScriptHasAnExample() throws Exception {
-        Set<String> shown = new HashSet<>();
-        for (List<String> command : commands(read("docs/reference/commands.md"))) shown.add(command.get(0));
-        for (ContractTest.Alias a : ContractTest.scripts())
-            assertTrue(shown.contains(a.name()) || a.name().equals("perf-test"), a + " has none");
-    }
-
     // ---- Form ----
 
     /** These options were renamed. The old names still work, but only as hidden aliases. */
     @Test
     void documentsUseCurrentOptionNames() throws Exception {
-        Pattern formerOption = Pattern.compile("--(each|hold|observe|run|[a-f])\\b");
-        List<Path> files = new ArrayList<>();
-        files.add(REPO.resolve("README.md"));
-        files.add(REPO.resolve("scripts/lib/experiments/lab/lab-messages.properties"));
-        try (Stream<Path> docs = Files.walk(REPO.resolve("docs"))) {
-            docs.filter(Files::isRegularFile)
-                    .filter(file -> !file.toString().matches(".*\\.(png|jpg|gif|jar)|.*/(node_modules|bin)/.*"))
-                    .forEach(files::add);
-        }
+        Pattern formerOption = Pattern.compile("--(each|hold|observe|run|[a-f])(?![\\w-])");
+        List<String> names = new ArrayList<>(files());
+        names.removeIf(name -> name.matches(".*\\.(png|jpg|gif|jar|pyc)"));
+        names.add("scripts/lib/experiments/lab/lab-messages.properties");
 
-        for (Path file : files) {
-            Matcher found = formerOption.matcher(Files.readString(file));
-            assertFalse(found.find(), () -> file + " uses " + found.group());
+        for (String name : names) {
+            Matcher found = formerOption.matcher(read(name));
+            assertFalse(found.find(), () -> name + " uses " + found.group());
         }
     }
 
@@ -158,13 +119,18 @@ public class DocumentsTest {
     }
 
     @Test
-    void everyDocumentIsInTheIndex() throws Exception {
-        String index = read("docs/README.md");
-        for (String name : documents()) {
-            if (name.startsWith("docs/") && !name.equals("docs/README.md"))
-                assertTrue(index.contains("(" + name.substring(5) + ")"), name);
-        }
-        assertTrue(index.contains("(../docs/results/benchmarks.md)"));
+    void readmeTableLinksEveryPage() throws Exception {
+        Set<String> linked = withoutCode(read("README.md"))
+                .lines()
+                .filter(line -> line.startsWith("|"))
+                .flatMap(row -> LINK.matcher(row).results())
+                .map(link -> link.group(1).replaceFirst("#.*", ""))
+                .collect(Collectors.toSet());
+
+        List<String> missing = documents().stream()
+                .filter(name -> name.startsWith("docs/") && !linked.contains(name))
+                .toList();
+        assertEquals(List.of(), missing, "The table in README.md must link these pages.");
     }
 
     @Test
@@ -265,9 +231,16 @@ public class DocumentsTest {
     }
 
     /** Fails unless the first word is an alias and the rest are options and parameters that its script accepts. */
-    private static void parse(List<String> command) throws Exception {
+    static void parse(List<String> command) throws Exception {
         if (command.isEmpty() || Files.isRegularFile(REPO.resolve(command.get(0)))) return; // ./jbang alone; a file
         if (List.of("info", "export").contains(command.get(0))) return; // of JBang
+        if (command.equals(List.of("help"))) {
+            return;
+        }
+        if (command.get(0).equals("help")) {
+            parse(List.of(command.get(1), "--help"));
+            return;
+        }
         ContractTest.Alias a = ContractTest.aliases().stream()
                 .filter(x -> x.name().equals(command.get(0)))
                 .findFirst()

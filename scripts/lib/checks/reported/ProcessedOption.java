@@ -3,16 +3,19 @@ package scripts.lib.checks.reported;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 
 /** The --processed option, which finds the IDs of processed records in a consumer's output. */
 public final class ProcessedOption {
+    @HelpLayout.Group("Records that your program reports")
     @Option(
             names = "--processed",
             paramLabel = "REGEX",
             converter = RegexConverter.class,
-            description = "Lines in which the program says that a record is processed: each that its group commits has"
-                    + " to be.")
+            description = "Find the lines in your consumer's output that report a processed record, and check that"
+                    + " every committed record was reported. The first group of this regular expression must capture"
+                    + " the record's ID.")
     private Pattern pattern;
 
     public boolean isGiven() {

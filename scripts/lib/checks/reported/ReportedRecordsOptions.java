@@ -14,6 +14,7 @@ import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 
 /** The options that collect the records that a running program reports, and then compare them with the Kafka log. */
 public final class ReportedRecordsOptions {
@@ -23,10 +24,12 @@ public final class ReportedRecordsOptions {
     @Mixin
     private ProcessedOption processedOption = new ProcessedOption();
 
+    @HelpLayout.Group("Records that your program reports")
     @Option(
             names = "--log",
             paramLabel = "FILE",
-            description = "Where the program writes the lines of --stored and --processed (default: what it prints).")
+            description = "Search this log file for --stored and --processed lines (default: the program's stdout and"
+                    + " stderr).")
     private Path log;
 
     private ReportedRecords stored;

@@ -3,27 +3,31 @@ package scripts.lib.checks.reported;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 
 /** The options that match a program's reports of stored records with the log. */
 public final class StoredOptions {
+    @HelpLayout.Group("Records that your program reports")
     @Option(
             names = "--stored",
             paramLabel = "REGEX",
             converter = RegexConverter.class,
-            description = "Lines in which the program says that a record is stored, with a group for the record's id,"
-                    + " as in 'order (\\S+) stored': each has to be in the log (docs/guides/test-your-client.md).")
+            description = "Find the lines in your producer's output that report a stored record, and check that Kafka"
+                    + " contains each of those records. The first group of this regular expression must capture the"
+                    + " record's ID, as in 'order (\\S+) stored'.")
     public Pattern stored;
 
     @Option(
             names = "--id-in-value",
             paramLabel = "REGEX",
             converter = RegexConverter.class,
-            description = "Where a value has that id, as in '\"id\":\"(.+?)\"' (default: the id is the record's key, or"
-                    + " the whole value of a record without a key).")
+            description = "Extract each record's ID from its value with this regular expression, as in"
+                    + " '\"id\":\"(.+?)\"'. By default, the ID is the record's key, or the whole value if the record"
+                    + " has no key.")
     public Pattern idInValue;
 
-    @Option(names = "--id-in-header", paramLabel = "NAME", description = "The record header that contains that id.")
+    @Option(names = "--id-in-header", paramLabel = "NAME", description = "Read each record's ID from this header.")
     public String idInHeader;
 
     /**

@@ -17,6 +17,7 @@ import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamWriter;
 import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.os.OwnFiles;
 
 /** Implements --junit, which writes verdicts as JUnit XML for CI servers, with one test case per kind of anomaly. */
@@ -26,10 +27,11 @@ public final class JUnitReport {
     /** The name of the test case that every check has. It passes unless the check is incomplete. */
     private static final String COMPLETENESS_TEST = "everything is known";
 
+    @HelpLayout.Group("Output options")
     @Option(
             names = "--junit",
             paramLabel = "FILE",
-            description = "Write the verdict as JUnit's XML, a test case for each question, for a build server.")
+            description = "Write the verdict to this file as JUnit XML for a CI server, with one test case per check.")
     Path file;
 
     /** The JUnit statuses, from best to worst. */

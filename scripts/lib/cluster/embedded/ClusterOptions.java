@@ -8,6 +8,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.ByteSize;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 
 /** The options of 'cluster up': what a new cluster is made of, and how its nodes run. */
 public final class ClusterOptions {
@@ -17,80 +18,101 @@ public final class ClusterOptions {
     private static final String HEAP = "512m";
     private static final String CONTROLLER_HEAP = "256m";
 
-    @Option(names = "--nodes", paramLabel = "N", description = "up: combined broker and controller nodes (default: 3).")
+    @HelpLayout.Group("Options for a new cluster")
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Create this many nodes that are both broker and controller (default: 3).")
     Integer nodes;
 
     @Option(
             names = "--brokers",
             paramLabel = "N",
-            description = "up: brokers of a cluster with dedicated controllers (default with --controllers: 3).")
+            description = "Create this many brokers, and use dedicated controllers (default with --controllers: 3).")
     Integer brokers;
 
     @Option(
             names = "--controllers",
             paramLabel = "N",
-            description = "up: dedicated controllers (default with --brokers: 3).")
+            description = "Create this many dedicated controllers (default with --brokers: 3).")
     Integer controllers;
 
     @Option(
             names = "--racks",
             paramLabel = "RACK",
             split = ",",
-            description = "up: the brokers' racks, in turn (default: one for each).")
+            description = "Assign the brokers to these comma-separated racks, round-robin (default: one rack per"
+                    + " broker).")
     List<String> racks = List.of();
 
     @Option(
             names = "--port-base",
             paramLabel = "PORT",
-            description = "up: port of kafka01; those of the other nodes follow from it (default: 29192).")
+            description = "Use this client port for kafka01 (default: 29192). The ports of the other brokers"
+                    + " follow in steps of 100.")
     public Integer portBase;
 
-    @Option(names = "--kafka", paramLabel = "VERSION", description = "up: an older version, to upgrade it later.")
+    @Option(
+            names = "--kafka",
+            paramLabel = "VERSION",
+            description = "Run an older Kafka version (3.3 or later). You can upgrade the cluster later.")
     String kafka = BrokerJars.OWN;
 
-    @Option(names = "--static-quorum", description = "up: fix the voters; always so before Kafka 3.9.")
+    @Option(
+            names = "--static-quorum",
+            description = "Use a fixed set of voters. Kafka versions before 3.9 always do this.")
     boolean staticQuorum;
 
     @Option(
             names = "--security",
             paramLabel = "none|tls|sasl|sasl-tls",
-            description = "up: TLS, logins by SCRAM, or both, with the users admin, producer and consumer.")
+            description = "Enable TLS, SCRAM authentication, or both. The cluster gets the users admin, producer and"
+                    + " consumer.")
     ClusterShape.Security security;
 
     @Option(
             names = "--expired",
-            description = "up: use a certificate that has expired, to see what clients make of it.")
+            description = "Give the nodes an expired TLS certificate, so that you can see how clients react.")
     boolean expired;
 
+    @HelpLayout.Group("Options for starting and stopping")
     @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
-            description = "Kafka's default timeouts, or fast ones, with outages a third as long (default: default).")
+            description = "Use Kafka's default timeouts, or fast ones that make outages about a third as long. Without"
+                    + " this option, the cluster uses the timeouts of its running nodes, or Kafka's defaults if none"
+                    + " is running.")
     public Timeouts timeouts;
 
     @Option(
             names = "--links",
-            description = "up: have the nodes reach each other by links that can be cut and slowed (Linux only).")
+            description = "Route traffic through a proxy, so that you can inject network partitions and delays. This"
+                    + " works only on Linux.")
     public boolean links;
 
-    @Option(names = "--fresh", description = "up: stop running nodes and delete their data first.")
+    @Option(
+            names = "--fresh",
+            description = "Stop any running nodes and delete their data before 'up' starts the cluster.")
     public boolean fresh;
 
-    @Option(names = "--force", description = "down, up --fresh: end a lab or failover-matrix that uses the cluster.")
+    @Option(
+            names = "--force",
+            description = "Let 'down', 'delete' or 'up --fresh' stop a lab or failover-matrix run that is using the"
+                    + " cluster.")
     boolean force;
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
             converter = HeapSize.class,
-            description = "Heap of a broker or combined node (default: " + HEAP + ").")
+            description = "Set the heap size of each broker or combined node (default: " + HEAP + ").")
     String heap;
 
     @Option(
             names = "--controller-heap",
             paramLabel = "SIZE",
             converter = HeapSize.class,
-            description = "Heap of a dedicated controller (default: " + CONTROLLER_HEAP + ").")
+            description = "Set the heap size of each dedicated controller (default: " + CONTROLLER_HEAP + ").")
     String controllerHeap;
 
     /** Reads the size of a heap, and has 1GB as 1024m, which Java takes. */

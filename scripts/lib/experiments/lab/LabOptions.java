@@ -13,6 +13,7 @@ import scripts.lib.checks.reported.ProcessedOption;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.teaching.mystery.MysteryOptions;
@@ -41,14 +42,16 @@ public final class LabOptions {
             "--kill-command",
             "--start-command");
 
+    @HelpLayout.Group("Experiment options")
     @Option(
             names = "--scenario",
             paramLabel = "NAME|FILE",
             defaultValue = "classic",
-            description = "Faults to inject: classic, rolling-restart, flapping, pause-leader, lost-majority,"
-                + " slow-follower, coordinator-lost, rebalance-storm, zombie, replace-controller, rolling-upgrade,"
-                + " power-cut-one, power-cut-all, power-cut-rack, torn-write, isolated-leader, half-open, slow-link,"
-                + " or a file (docs/guides/scenarios.md; default: ${DEFAULT-VALUE}).")
+            description = "Run a built-in scenario or your own scenario file (default: ${DEFAULT-VALUE}). The built-in"
+                    + " scenarios are classic, rolling-restart, flapping, pause-leader, lost-majority, slow-follower,"
+                    + " coordinator-lost, rebalance-storm, zombie, replace-controller, rolling-upgrade, power-cut-one,"
+                    + " power-cut-all, power-cut-rack, torn-write, isolated-leader, half-open and slow-link. See"
+                    + " docs/guides/scenarios.md.")
     public String scenarioName;
 
     @Mixin
@@ -58,49 +61,58 @@ public final class LabOptions {
             names = "--records",
             paramLabel = "N",
             defaultValue = "1000000",
-            description = "Number of records in the load test, 1000 bytes each (default: ${DEFAULT-VALUE}).")
+            description = "Send this many 1000-byte records in the load test (default: ${DEFAULT-VALUE}, or 10000 with"
+                    + " --mystery).")
     public long records;
 
+    @HelpLayout.Group("Cluster options")
     @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
-            description = "Kafka's default timeouts, or fast ones, with outages a third as long (default: default).")
+            description = "Use Kafka's default timeouts, or fast ones that make outages about a third as long"
+                    + " (default: Kafka's timeouts).")
     public Timeouts timeouts;
 
     @Option(
             names = "--runtime",
             paramLabel = "auto|embedded|docker|external",
             defaultValue = "EMBEDDED",
-            description =
-                    "Where the nodes run: as processes, as the containers of compose/compose.yaml, or in a cluster of"
-                            + " your own, at -b (default: embedded; auto: what runs).")
+            description = "Choose where the nodes run (default: embedded). 'embedded' uses local processes, 'docker'"
+                    + " uses the containers in compose/compose.yaml, and 'external' uses your own cluster at"
+                    + " --bootstrap-server. 'auto' uses the containers if they are running, and local processes"
+                    + " otherwise.")
     public KillNode.RuntimeKind runtime;
 
     @Option(
             names = "--kill-command",
             paramLabel = "COMMAND",
-            description = "Command that breaks a node; {id}, {name}, {host} and {mode} are replaced.")
+            description = "Run this command to inject a fault into a node of an external cluster. It can contain the"
+                    + " placeholders {id}, {name}, {host} and {mode}.")
     public String killCommand;
 
     @Option(
             names = "--start-command",
             paramLabel = "COMMAND",
-            description = "Command that starts a node again; {id}, {name} and {host} are replaced.")
+            description = "Run this command to restore a node of an external cluster. It can contain the placeholders"
+                    + " {id}, {name} and {host}.")
     public String startCommand;
 
+    @HelpLayout.Group("Experiment options")
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "20",
-            description = "Messages per second of the producer; gaps are measured to one send interval"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Send this many records per second during the scenario (default: ${DEFAULT-VALUE}). A higher"
+                    + " rate measures write stalls more precisely.")
     public double rate;
 
+    @HelpLayout.Group("Your own clients")
     @Option(
             names = "--producer-command",
             paramLabel = "COMMAND",
-            description = "Your own producer in place of the lab's: {topic} and {bootstrap} are replaced, the latter is"
-                    + " in $$KAFKA_BOOTSTRAP as well (docs/guides/test-your-client.md).")
+            description = "Run your own producer instead of the built-in one. The command can contain the placeholders"
+                    + " {topic} and {bootstrap}. The bootstrap address is also available in $$KAFKA_BOOTSTRAP. See"
+                    + " docs/guides/test-your-client.md.")
     public String producerCommand;
 
     @Mixin
@@ -109,18 +121,20 @@ public final class LabOptions {
     @Option(
             names = "--consumer-command",
             paramLabel = "COMMAND",
-            description = "Your own consumers in place of the lab's group; {group} is replaced as well.")
+            description = "Run your own consumers instead of the built-in group. The command can contain the"
+                    + " placeholders {topic}, {group} and {bootstrap}.")
     public String consumerCommand;
 
     @Mixin
     ProcessedOption processedOption = new ProcessedOption();
 
+    @HelpLayout.Group("Experiment options")
     @Option(
             names = "--wait-duration",
             paramLabel = "DURATION",
             defaultValue = "5s",
-            description = "Duration of a wait step without one, such as after the loss of the quorum"
-                    + " (default: ${DEFAULT-VALUE}).")
+            description = "Wait this long in scenario steps that say 'wait' without a duration (default:"
+                    + " ${DEFAULT-VALUE}). The classic scenario has such a step after the quorum is lost.")
     private Duration waitDuration;
 
     @Option(names = "--observe", hidden = true, description = "Deprecated: use --wait-duration.")

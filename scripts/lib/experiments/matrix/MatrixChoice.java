@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 import scripts.lib.experiments.workload.ProgramCommand;
 
@@ -42,18 +43,19 @@ public final class MatrixChoice {
     private static final Set<Fault> OF_PROGRAMS =
             EnumSet.of(ISOLATE_LEADER, KILL_LEADER, STOP_LEADER, PAUSE_LEADER, DISCONNECT_LEADER, LOSE_ANSWERS);
 
+    @HelpLayout.Group("Producer and topic settings")
     @Option(
             names = "--acks",
             split = ",",
             paramLabel = "0|1|all",
-            description = "Required acknowledgements: a list with commas, as in the next six (default: all).")
+            description = "Test these values of the producer's acks setting (default: all).")
     List<String> acks;
 
     @Option(
             names = "--min-isr",
             split = ",",
             paramLabel = "N",
-            description = "The topic's min.insync.replicas (default: 2).")
+            description = "Test these values of the topic's min.insync.replicas (default: 2).")
     List<Integer> minIsrs;
 
     @Option(
@@ -61,7 +63,8 @@ public final class MatrixChoice {
             arity = "1",
             split = ",",
             paramLabel = "true|false",
-            description = "The producer's enable.idempotence, with acks=all only (default: true).")
+            description = "Test these values of enable.idempotence (default: true). Idempotence is always off unless"
+                    + " acks is all.")
     List<Boolean> idempotence;
 
     @Option(
@@ -69,7 +72,7 @@ public final class MatrixChoice {
             arity = "1",
             split = ",",
             paramLabel = "true|false",
-            description = "Whether replicas flush each append to disk, flush.messages=1 (default: false).")
+            description = "Test with or without flush.messages=1, which flushes every append to disk (default: false).")
     List<Boolean> flushes;
 
     @Option(
@@ -77,33 +80,46 @@ public final class MatrixChoice {
             arity = "1",
             split = ",",
             paramLabel = "true|false",
-            description = "Whether the cluster keeps eligible leader replicas, KIP-966 (default: true).")
+            description = "Test with or without eligible leader replicas from KIP-966 (default: true).")
     public List<Boolean> elrs;
 
+    @HelpLayout.Group("Faults and runs")
     @Option(
             names = "--fault",
             split = ",",
             paramLabel = "FAULT",
-            description =
-                    "${COMPLETION-CANDIDATES}; disconnect needs Linux or Docker, isolate Linux, power-off the lab's"
-                            + " own nodes; before power-off-last the other nodes are shut down (default: kill-leader)."
-                            + " With --consumers: kill-leader, or one of the last three (default: kill-member)."
-                            + " With --programs: one of a leader, or lose-answers (default: isolate-leader,"
-                            + " kill-leader, lose-answers).")
+            description = {
+                "Inject these faults.",
+                "",
+                "For producers, choose from kill-leader (the default), kill-controller, stop-leader, pause-leader,"
+                        + " disconnect-leader, isolate-leader, two-of-three, power-off-leader, power-off-all and"
+                        + " power-off-last. two-of-three kills two nodes, so the quorum is lost. power-off-last shuts"
+                        + " down the other nodes cleanly and then cuts the power to the last one.",
+                "",
+                "With --consumers, choose from kill-member (the default), pause-member, kill-coordinator and"
+                        + " kill-leader.",
+                "",
+                "With --programs, choose from isolate-leader, kill-leader and lose-answers (the three defaults),"
+                        + " stop-leader, pause-leader and disconnect-leader. lose-answers closes connections before"
+                        + " the produce responses arrive.",
+                "",
+                "disconnect-leader needs Linux or Docker, and isolate-leader needs Linux. The power-off faults work"
+                        + " only on a local cluster without Docker."
+            })
     List<Fault> faults;
 
     @Option(
             names = "--repeat",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Runs of each combination (default: ${DEFAULT-VALUE}).")
+            description = "Run each combination this many times (default: ${DEFAULT-VALUE}).")
     public int repeat;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "2000",
-            description = "Records per second (default: ${DEFAULT-VALUE}).")
+            description = "Send this many records per second from the built-in producer (default: ${DEFAULT-VALUE}).")
     public double rate;
 
     @Mixin
@@ -112,7 +128,8 @@ public final class MatrixChoice {
     @Option(
             names = "--fault-duration",
             paramLabel = "DURATION",
-            description = "How long a fault lasts after it has taken effect (default: 2s; with --programs, 60s).")
+            description = "Keep each fault in place for this long after it takes effect (default: 2s, or 60s with"
+                    + " --programs).")
     Duration faultDuration; // a default of picocli's would override --hold
 
     /** The name of an earlier version. */
@@ -121,21 +138,23 @@ public final class MatrixChoice {
         faultDuration = duration;
     }
 
+    @HelpLayout.Group("Consumer settings")
     @Option(
             names = "--consumers",
             arity = "0..1",
             split = ",",
             paramLabel = "MODE",
             fallbackValue = "at-least-once,at-most-once,auto-commit,exactly-once",
-            description = "Measure consumer groups instead of producers, in these modes of resilient-consumer"
-                    + " (default: ${FALLBACK-VALUE}).")
+            description = "Test consumer groups instead of producers, in these modes of resilient-consumer. If you"
+                    + " don't name a mode, the command tests at-least-once, at-most-once, auto-commit and"
+                    + " exactly-once.")
     List<ProcessingMode> modes;
 
     @Option(
             names = "--protocol",
             split = ",",
             paramLabel = "classic|consumer",
-            description = "With --consumers, the rebalance protocol (default: classic).")
+            description = "Test these rebalance protocols with --consumers (default: classic).")
     List<String> protocols;
 
     /** Returns the records per second of the lab's producer; 0 for one of the user's own. */

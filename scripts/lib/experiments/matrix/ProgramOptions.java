@@ -8,6 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.experiments.workload.ProgramCommand;
 
 /** The {@code failover-matrix} options that replace the built-in producer or consumers with the user's programs. */
@@ -16,10 +17,12 @@ public final class ProgramOptions {
     private static final String CONSUMER_OPTION = "--consumer-command";
     private static final String PROGRAMS_OPTION = "--programs";
 
+    @HelpLayout.Group("Your own clients")
     @Option(
             names = PRODUCER_OPTION,
             paramLabel = "COMMAND",
-            description = "Your own producer in place of the lab's, as in lab: {topic} and {bootstrap} are replaced.")
+            description = "Run your own producer instead of the built-in one. The command can contain the placeholders"
+                    + " {topic} and {bootstrap}. The bootstrap address is also available in $$KAFKA_BOOTSTRAP.")
     String producerCommand;
 
     @Mixin
@@ -28,21 +31,22 @@ public final class ProgramOptions {
     @Option(
             names = CONSUMER_OPTION,
             paramLabel = "COMMAND",
-            description = "Your own consumers instead of a group of the lab's: {group} is replaced as well.")
+            description = "Run your own consumers instead of the built-in group. The command can contain the"
+                    + " placeholders {topic}, {group} and {bootstrap}.")
     String consumerCommand;
 
     @Option(
             names = PROGRAMS_OPTION,
             paramLabel = "FILE",
-            description = "Programs that meet the same fault side by side, a line 'NAME: COMMAND' each, with {topic} in"
-                    + " the command; needs --stored. Their --fault is one of a leader (default: isolate-leader,"
-                    + "kill-leader).")
+            description = "Run several producers side by side during the same fault. List one per line in this file as"
+                    + " 'NAME: COMMAND'. Each command must contain {topic}. This option requires --stored.")
     File programListFile;
 
     @Option(
             names = "--again",
             paramLabel = "NAME",
-            description = "With --programs and --out: do the runs of programs with this in their name again.")
+            description = "Repeat the runs of the programs whose names contain this text. Use it with --programs and"
+                    + " an existing --out directory.")
     List<String> namesToRerun = new ArrayList<>();
 
     /** Returns the user's producer or consumer command, or empty if neither was given. */

@@ -11,25 +11,27 @@ public final class CutOptions {
     @Parameters(
             paramLabel = "NODE",
             arity = "1..*",
-            description = "1, kafka01, controller, leader:TOPIC-PARTITION, coordinator:GROUP, rack:NAME, random, or"
-                    + " all; several lose their power at once.")
+            description = "Cut the power to these nodes at the same time. Use an ID or a name, such as 1 or kafka01,"
+                    + " or one of controller, leader:TOPIC-PARTITION, coordinator:GROUP, rack:NAME, random and all.")
     public List<String> targets;
 
     @Option(
             names = "--unsynced",
             paramLabel = "all|half|DURATION",
             converter = Unsynced.Converter.class,
-            description = "How much is lost of what was not flushed: all, half, or what is younger than a duration"
-                    + " (default: all).")
+            description = "Choose how much unflushed data to discard (default: all). A duration such as 30s discards"
+                    + " only the data written within that time before the power cut.")
     Unsynced unsynced = Unsynced.ALL;
 
-    @Option(names = "--torn", description = "Leave the first lost batch in part, as a torn write does.")
+    @Option(
+            names = "--torn",
+            description = "Simulate a torn write by leaving part of the first discarded batch on disk.")
     public boolean torn;
 
-    @Option(names = "--dry-run", description = "Show the impact without acting.")
+    @Option(names = "--dry-run", description = "Show the impact without cutting the power.")
     boolean dryRun;
 
-    @Option(names = "--force", description = "Proceed even if the quorum is lost or partitions go offline.")
+    @Option(names = "--force", description = "Proceed even if the quorum would be lost or partitions would go offline.")
     public boolean force;
 
     /** Names of topics, or their beginnings: with others the cut is refused. Empty for all topics. */

@@ -5,6 +5,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
 
 /** The {@code lab} options that run a mystery instead of a scenario. */
 public final class MysteryOptions {
@@ -13,25 +14,30 @@ public final class MysteryOptions {
 
     private static final long RANDOM_SEED_BOUND = 1_000_000;
 
+    @HelpLayout.Group("Teaching options")
     @Option(
             names = "--mystery",
-            description = "Break something without saying what, and ask about it (docs/guides/teaching.md).")
+            description = "Inject a hidden fault for you to diagnose. See docs/guides/teaching.md.")
     public boolean isEnabled;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Draw the same mystery again (default: a new one).")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Repeat the mystery that has this seed (default: a random seed).")
     Long seed;
 
     @Option(
             names = "--level",
             paramLabel = "1|2|3",
-            description = "Draw a mystery about 1: dead nodes, 2: nodes that live and do not answer all, 3: links"
-                    + " (default: any).")
+            description = "Choose the kind of mystery (default: any). Level 1 kills nodes, level 2 pauses or isolates"
+                    + " a node, and level 3 disrupts a single network link.")
     Integer level;
 
     @Option(
             names = "--student",
             paramLabel = "NAME",
-            description = "Whose run it is, for its page and its files; with --mystery, draw that of this student.")
+            description = "Put this name in the run's report and files. With --mystery, the name and the seed together"
+                    + " determine the fault.")
     String student;
 
     /** Rejects invalid combinations of options. */

@@ -43,7 +43,10 @@ import scripts.lib.experiments.scenario.LabScenario;
  */
 @Command(
         name = "completion",
-        description = "Prints the completion script for a shell to evaluate; or the nodes, topics or partitions.")
+        header = {"eval \"$(./jbang completion bash)\"", "./jbang completion fish | source"},
+        description = "Prints a script that sets up tab completion for the kraft-lab commands. To have "
+                + "completion in every new shell, add one of the examples to your shell's startup file. "
+                + "If you use a clone, write the full path to its jbang there.")
 public class Completion implements Callable<Integer> {
     enum What {
         BASH,
@@ -54,7 +57,10 @@ public class Completion implements Callable<Integer> {
         PARTITIONS
     }
 
-    @Parameters(paramLabel = "bash|zsh|fish|nodes|topics|partitions", description = "The shell, or what to list.")
+    @Parameters(
+            paramLabel = "bash|zsh|fish|nodes|topics|partitions",
+            description = "The shell to print the script for. The script itself uses nodes, topics and "
+                    + "partitions to list the names in the running cluster.")
     What what;
 
     @Mixin

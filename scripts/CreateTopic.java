@@ -16,6 +16,11 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.annotation.Annotation;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
@@ -63,32 +68,75 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
         name = "create-topic",
-        description =
-                "Creates topics; returns when every partition has a leader and a full ISR, and prints the layout.")
+        header = {
+            "./jbang create-topic test_topic critical_data",
+            "./jbang create-topic --create --topic orders --partitions 12 \\",
+            "    --replication-factor 3 --config min.insync.replicas=2"
+        },
+        description = {
+            "Creates topics and waits until every partition has a leader and all of its replicas "
+                    + "are in sync. Then prints the leader and the replicas of each partition.",
+            "",
+            "The options are the same as for kafka-topics --create."
+        })
 public class CreateTopic implements Callable<Integer> {
     /** A call may hang on a paused broker; when it is repeated after this time, the client takes another broker. */
     private static final int ATTEMPT_MS = 4_000;
 
-    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topics (default: test_topic).")
+    @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topics to create (default: test_topic).")
     List<String> topics = new ArrayList<>();
 
-    @Option(names = "--topic", split = ",", paramLabel = "TOPIC,...", description = "Topics, instead of arguments.")
+    @Option(
+            names = "--topic",
+            split = ",",
+            paramLabel = "TOPIC,...",
+            description = "Name the topics with this option instead of as arguments.")
     Set<String> byOption = new LinkedHashSet<>();
 
-    @Option(names = "--partitions", paramLabel = "N", description = "Partitions of each topic (default: 8).")
+    @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions per topic (default: 8).")
     int partitions = 8;
 
-    @Option(names = "--replication-factor", paramLabel = "N", description = "Replicas of each partition (default: 3).")
+    @Option(
+            names = "--replication-factor",
+            paramLabel = "N",
+            description = "The number of replicas per partition (default: 3).")
     short replicationFactor = 3;
+
+    @Option(
+            names = "--replica-assignment",
+            paramLabel = "ID:ID,...",
+            description = "List the brokers of each partition, instead of using --partitions and "
+                    + "--replication-factor. For example, 1:2,2:3 puts partition 0 on brokers 1 and 2, and "
+                    + "partition 1 on brokers 2 and 3.")
+    String replicaAssignment;
 
     @Option(
             names = "--config",
             paramLabel = "KEY=VALUE",
-            description = "A topic configuration, such as min.insync.replicas=2; may be repeated.")
+            description = "Set a topic configuration, such as min.insync.replicas=2. You can repeat this " + "option.")
     Map<String, String> configs = new TreeMap<>();
 
-    @Option(names = "--if-not-exists", description = "Accept an existing topic with the same layout.")
+    @Option(
+            names = "--if-not-exists",
+            description = "Don't fail if the topic already exists with the requested partitions, replicas and "
+                    + "configuration.")
     boolean ifNotExists;
+
+    @Option(names = "--create", description = "Has no effect. It lets you paste a kafka-topics command.")
+    boolean create;
+
+    // The other actions of kafka-topics are parsed only to tell the user which tool to use.
+    @Option(
+            names = {"--describe", "--list"},
+            hidden = true,
+            description = "Not supported. Use watch-isr.")
+    boolean inspects;
+
+    @Option(
+            names = {"--delete", "--alter"},
+            hidden = true,
+            description = "Not supported. Use kafka-topics.sh.")
+    boolean modifies;
 
     @Mixin
     Common common = new Common();
@@ -105,8 +153,9 @@ public class CreateTopic implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        rejectOtherActions();
         boolean isNamed = !topics.isEmpty() || !byOption.isEmpty();
-        topics(); // or it says that they are given twice
+        wantedTopics(); // Report invalid options before connecting.
         common.nameCluster(common.client());
         try (Admin admin = common.admin()) {
             create(admin, layout -> {
@@ -117,6 +166,49 @@ public class CreateTopic implements Callable<Integer> {
             });
         }
         return 0;
+    }
+
+    private void rejectOtherActions() {
+        String scope = "create-topic only creates topics. ";
+        if (modifies) {
+            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
+        }
+        if (inspects) {
+            throw new Exit(
+                    USAGE,
+                    scope + "For --describe and --list, use Apache Kafka's kafka-topics.sh."
+                            + " './jbang watch-isr --once' also lists the topics and counts their in-sync replicas.");
+        }
+    }
+
+    List<Wanted> wantedTopics() {
+        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        int partitionCount = assignment.isEmpty() ? partitions : assignment.size();
+        short replicaCount = assignment.isEmpty()
+                ? replicationFactor
+                : (short) assignment.get(0).size();
+        return topics().stream()
+                .distinct()
+                .map(topic -> new Wanted(topic, partitionCount, replicaCount, configs, assignment))
+                .toList();
+    }
+
+    /** Returns the broker IDs of each partition. */
+    private List<List<Integer>> parseAssignment() {
+        var parsed = common.spec.commandLine().getParseResult();
+        if (parsed.hasMatchedOption("--partitions") || parsed.hasMatchedOption("--replication-factor")) {
+            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
+        }
+
+        List<List<Integer>> assignment = new ArrayList<>();
+        for (String partition : replicaAssignment.replace(" ", "").split(",", -1)) {
+            if (!partition.matches("\\d{1,9}(:\\d{1,9})*")) {
+                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
+            }
+            assignment.add(
+                    Arrays.stream(partition.split(":")).map(Integer::valueOf).toList());
+        }
+        return assignment;
     }
 
     private void sayHowToRemove(String topic) {
@@ -130,10 +222,7 @@ public class CreateTopic implements Callable<Integer> {
      * refused is reported when the others are done.
      */
     void create(Admin admin, Consumer<Layout> each) throws InterruptedException {
-        List<Wanted> all = topics().stream()
-                .distinct()
-                .map(topic -> new Wanted(topic, partitions, replicationFactor, configs))
-                .toList();
+        List<Wanted> all = wantedTopics();
         int ms = (int) common.timeout.toMillis(); // many may take long
         var asked = createTopics(admin, all, all.size() == 1 ? Math.min(ms, ATTEMPT_MS) : ms);
         List<Exit> refused = new ArrayList<>();
@@ -161,8 +250,31 @@ public class CreateTopic implements Callable<Integer> {
         return topics;
     }
 
-    /** The layout that a topic should have. Configurations that are not named here are not compared. */
-    public record Wanted(String topic, int partitions, short replicationFactor, Map<String, String> configs) {
+    /**
+     * The layout that a topic should have. Configurations that are not named here are not compared.
+     *
+     * @param assignment the broker IDs of each partition, or an empty list to let the controller choose them
+     */
+    public record Wanted(
+            String topic,
+            int partitions,
+            short replicationFactor,
+            Map<String, String> configs,
+            List<List<Integer>> assignment) {
+        public Wanted(String topic, int partitions, short replicationFactor, Map<String, String> configs) {
+            this(topic, partitions, replicationFactor, configs, List.of());
+        }
+
+        NewTopic toNewTopic() {
+            if (assignment.isEmpty()) {
+                return new NewTopic(topic, partitions, replicationFactor).configs(configs);
+            }
+
+            Map<Integer, List<Integer>> byPartition = new TreeMap<>();
+            assignment.forEach(brokers -> byPartition.put(byPartition.size(), brokers));
+            return new NewTopic(topic, byPartition).configs(configs);
+        }
+
         /** Describes how an existing topic differs; empty when it does not. */
         String difference(List<Partition> found, Map<String, String> foundConfigs) {
             List<String> differences = new ArrayList<>();
@@ -173,6 +285,11 @@ public class CreateTopic implements Callable<Integer> {
             found.forEach(partition -> factors.add(partition.replicas.size()));
             if (!factors.equals(Set.of((int) replicationFactor))) {
                 differences.add("replication factor expected " + replicationFactor + ", found " + commas(factors));
+            }
+            List<List<Integer>> replicas =
+                    found.stream().map(Partition::replicas).toList();
+            if (!assignment.isEmpty() && !assignment.equals(replicas)) {
+                differences.add("replicas expected " + assignment + ", found " + replicas);
             }
             configs.forEach((key, value) -> {
                 String existing = Objects.requireNonNullElse(foundConfigs.get(key), "no such configuration");
@@ -241,10 +358,7 @@ public class CreateTopic implements Callable<Integer> {
     }
 
     private static Map<String, KafkaFuture<Void>> createTopics(Admin admin, List<Wanted> all, int timeoutMs) {
-        List<NewTopic> topics = all.stream()
-                .map(wanted ->
-                        new NewTopic(wanted.topic, wanted.partitions, wanted.replicationFactor).configs(wanted.configs))
-                .toList();
+        List<NewTopic> topics = all.stream().map(Wanted::toNewTopic).toList();
         return admin.createTopics(topics, new CreateTopicsOptions().timeoutMs(timeoutMs))
                 .values();
     }
@@ -305,7 +419,9 @@ public class CreateTopic implements Callable<Integer> {
                             FAILED, "Not permitted to create topic " + wanted.topic + ": the principal needs " + needs);
                 } catch (AuthenticationException e) {
                     throw e; // an InvalidConfigurationException for Kafka, but not of the topic
-                } catch (InvalidConfigurationException | InvalidPartitionsException e) {
+                } catch (InvalidConfigurationException
+                        | InvalidPartitionsException
+                        | InvalidReplicaAssignmentException e) {
                     throw new Exit(USAGE, failed + ": " + e.getMessage());
                 } catch (RetriableException e) {
                     requireController(e, tried);
@@ -489,32 +605,47 @@ public class CreateTopic implements Callable<Integer> {
                 System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
                 "cluster/client.properties");
 
-        @Option(names = "--json", description = "Print one JSON object per line.")
+        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
+        private static final String UNKNOWN_DOCKER_HOSTS =
+                "No cluster at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: no such host\\.";
+
+        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
 
-        @Option(names = "--events", paramLabel = "FILE", description = "Append events to this JSON Lines file.")
+        @Option(
+                names = "--events",
+                paramLabel = "FILE",
+                description = "Append the events of this command to a JSON Lines file.")
         public File events;
 
         @Option(
                 names = {"-v", "--verbose"},
-                description = "Show stack traces and the client's own log.")
+                description = "Show stack traces and the log of the Kafka client.")
         public boolean verbose;
 
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The cluster (default: $$KAFKA_BOOTSTRAP, else the lab's three nodes).",
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
+                        + "lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Client properties for TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
+                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
+                        + "$$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "Give up after this long (default: 30s).")
+        @Option(
+                names = "--timeout",
+                paramLabel = "DURATION",
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
         @Spec(Spec.Target.MIXEE)
@@ -568,6 +699,7 @@ public class CreateTopic implements Callable<Integer> {
             this.err = err;
             CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
             Numbers.registerConverters(line);
+            HelpLayout.install(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -578,8 +710,48 @@ public class CreateTopic implements Callable<Integer> {
         private int explain(Exception problem) {
             if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
             Exit exit = exit(problem);
-            err.println(printable(exit.getMessage()));
+            say("%s", exit.getMessage());
+
+            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
+            if (dockerHosts.matches() && isLabRunning()) {
+                suggestLabAddresses(dockerHosts.group(1));
+            }
             return exit.code;
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        private static boolean isLabRunning() {
+            if (hasRunningNode()) {
+                return true;
+            }
+            return System.getenv("KRAFT_LAB_HOME") == null
+                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
+                            .containsKey("");
+        }
+
+        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String labAddresses = labAddresses();
+            List<String> typed = spec.commandLine().getParseResult().expandedArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
+            }
+
+            say("These host names work only inside Docker. The lab's cluster is running on this");
+            say("machine, and this command uses it:");
+            say("  %s", Invocation.command(spec.name(), corrected));
+        }
+
+        private static String labAddresses() {
+            try {
+                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
+            } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return LAB_NODES;
+            }
         }
 
         /** Returns how a script ends that an exception has ended. */
@@ -611,7 +783,8 @@ public class CreateTopic implements Callable<Integer> {
 
         /** Prints a line of progress or a warning to stderr. */
         public void say(String format, Object... args) {
-            err.println(printable(args.length == 0 ? format : String.format(Locale.ROOT, format, args)));
+            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
+            err.println(Invocation.adapt(printable(message)));
         }
 
         void sayOnce(String warning) {
@@ -697,9 +870,12 @@ public class CreateTopic implements Callable<Integer> {
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
+            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        }
+
+        private static boolean hasRunningNode() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            boolean isChosen = System.getenv("KRAFT_LAB_HOME") != null;
-            return isChosen && (nodes == null || Arrays.stream(nodes).noneMatch(Common::runs));
+            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
         }
 
         private static boolean runs(File node) {
@@ -1086,6 +1262,220 @@ public class CreateTopic implements Callable<Integer> {
                 String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
                 return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
             });
+        }
+    }
+
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(texts.footer(), 0));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        private static String usage(CommandLine.Model.CommandSpec command) {
+            String[] custom = command.usageMessage().customSynopsis();
+            if (custom.length > 0) {
+                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+            }
+
+            StringJoiner usage = new StringJoiner(" ").add(command.name());
+            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
+            usage.add("[OPTION...]");
+            for (var parameter : command.positionalParameters()) {
+                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
+                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
+            }
+            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
+            return USAGE_PREFIX + wrapped.stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /** Each standalone script has its own copy of {@link Group}, and a command can mix in the options of any script. */
+        private static Optional<String> groupTitle(AnnotatedElement option) {
+            for (Annotation annotation : option.getAnnotations()) {
+                Class<?> type = annotation.annotationType();
+                if (type.getName().endsWith("HelpLayout$Group")) {
+                    try {
+                        return Optional.of((String) type.getMethod("value").invoke(annotation));
+                    } catch (ReflectiveOperationException e) {
+                        throw new IllegalStateException("Cannot read " + annotation, e);
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(description, DESCRIPTION_COLUMN);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(String[] paragraphs, int indent) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
+                int textStart = hanging.lookingAt() ? hanging.end() : 0;
+                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
+                String separator = "";
+                for (String word : paragraph.substring(textStart).split(" ", -1)) {
+                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
+                        text.append(line.stripTrailing()).append('\n');
+                        line = " ".repeat(indent + textStart) + word;
+                    } else {
+                        line += separator + word;
+                    }
+                    separator = " ";
+                }
+                text.append(line.stripTrailing()).append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        }
+    }
+
+    /**
+     * Words advice so that the user can type it. Messages are written for the launcher, as in {@code ./jbang cluster up}.
+     * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
+     */
+    public static final class Invocation {
+        private static final String LAUNCHER = "./jbang";
+
+        /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
+        private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
+
+        private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
+
+        private Invocation() {}
+
+        /** Adapts the commands in a message for the screen. Don't use it for JSON or for text that is stored in a file. */
+        public static String adapt(String message) {
+            boolean needsChange = message.contains(LAUNCHER)
+                    && isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""));
+            return needsChange ? forCatalog(message) : message;
+        }
+
+        /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
+        static String command(String name, List<String> arguments) {
+            StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
+            for (String argument : arguments) {
+                command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+            }
+            return command.toString();
+        }
+
+        /**
+         * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
+         *
+         * @param javaCommand the main class of this JVM, followed by its arguments
+         */
+        static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
+            boolean isPlainJBang =
+                    environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
+            // A user who mentions the launcher in an argument has one, and messages must quote that argument unchanged.
+            return isPlainJBang && javaCommand.startsWith("scripts.") && !javaCommand.contains(LAUNCHER);
+        }
+
+        static String forCatalog(String message) {
+            return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
         }
     }
     // ---- End of what is common. ----

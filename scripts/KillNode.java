@@ -25,6 +25,11 @@ import com.github.dockerjava.core.*;
 import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import com.sun.security.auth.module.UnixSystem;
 import java.io.*;
+import java.lang.annotation.Annotation;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
 import java.net.*;
 import java.nio.ByteBuffer;
@@ -73,13 +78,15 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
         name = "kill-node",
-        description = "Breaks nodes of the lab after printing the impact; start-node undoes it.",
-        customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."},
-        footer = {
+        header = {"./jbang kill-node controller --for 30s", "./jbang start-node all"},
+        description = {
+            "kill-node kills, stops, pauses or disconnects nodes. It first predicts the impact. "
+                    + "If the cluster would lose its quorum or a partition would go offline, the command "
+                    + "refuses and exits with 12, unless you add --force.",
             "",
-            "kill-node controller --for 30s   kill the active controller for half a minute",
-            "start-node all                   undo whatever was done"
-        })
+            "start-node restores nodes after any of these faults, and waits until they respond."
+        },
+        customSynopsis = {"kill-node [OPTION...] NODE...", "       start-node [OPTION...] NODE..."})
 public class KillNode implements Callable<Integer> {
     public enum Mode {
         KILL("killed", "KILL"),
@@ -121,30 +128,57 @@ public class KillNode implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             arity = "0..*",
-            description = "1, kafka01, controller, leader:TOPIC-PARTITION, coordinator:GROUP,"
-                    + " transaction-coordinator:ID, random, or all.")
+            description = {
+                "A node ID such as 1, a name such as kafka01, or one of the following:",
+                "controller  the active controller",
+                "random      a random running node",
+                "all         every node",
+                "leader:TOPIC-PARTITION",
+                "            the leader of a partition",
+                "coordinator:GROUP",
+                "            the coordinator of a consumer group",
+                "transaction-coordinator:ID",
+                "            the coordinator of a transactional ID"
+            })
     List<String> targets = List.of();
 
+    @HelpLayout.Group("Faults")
     @Option(
             names = "--mode",
             paramLabel = "kill|stop|pause|disconnect|isolate",
-            description = "SIGKILL; SIGTERM and wait; freeze; cut off, in Docker or after 'cluster up --links'; then"
-                    + " also from the other nodes only.")
+            description = {
+                "The fault to inject (default: kill):",
+                "kill        Kill the process with SIGKILL.",
+                "stop        Shut the node down cleanly, and wait until it has exited.",
+                "pause       Suspend the process.",
+                "disconnect  Cut the node off from the other nodes and from clients.",
+                "isolate     Cut it off from the other nodes only.",
+                "The last two need a cluster that was started with 'cluster up --links'. disconnect "
+                        + "also works in Docker."
+            })
     Mode mode = Mode.KILL;
 
-    @Option(names = "--for", paramLabel = "DURATION", description = "Undo the fault after this long, or on Ctrl-C.")
+    @Option(
+            names = "--for",
+            paramLabel = "DURATION",
+            description = "Restore the nodes after this time, or earlier if you press Ctrl-C.")
     Duration lasting;
 
-    @Option(names = "--restore", description = "Undo whatever was done to the nodes, and wait until they are back.")
+    @Option(
+            names = "--restore",
+            description = "Restore the nodes instead of injecting a fault. This is the same as start-node.")
     boolean restore;
 
-    @Option(names = "--no-wait", description = "Do not wait until restored nodes are back.")
+    @Option(names = "--no-wait", description = "Don't wait until the restored nodes respond.")
     public boolean noWait;
 
-    @Option(names = "--dry-run", description = "Show the impact without acting.")
+    @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
     boolean dryRun;
 
-    @Option(names = "--force", description = "Proceed even if the quorum is lost or partitions go offline.")
+    @Option(
+            names = "--force",
+            description = "Inject the fault even if the cluster would lose its quorum, a partition would go "
+                    + "offline, or the impact is unknown.")
     boolean force;
 
     @Mixin
@@ -737,28 +771,34 @@ public class KillNode implements Callable<Integer> {
 
     /** What runs the nodes: the options that name it, and the runtime they lead to. */
     public static class Runtimes {
+        @HelpLayout.Group("Access to the nodes")
         @Option(
                 names = "--runtime",
                 paramLabel = "auto|embedded|docker|external",
-                description = "What runs the nodes; external: your own commands (default: auto, whichever runs).")
+                description = "How the nodes run: as local processes (embedded), in Docker, or in a cluster that "
+                        + "you control with your own commands (external). The default, auto, detects the "
+                        + "running cluster.")
         public RuntimeKind where = RuntimeKind.AUTO;
 
         @Option(
                 names = "--kill-command",
                 paramLabel = "COMMAND",
-                description = "Command that breaks a node; {id}, {name}, {host} and {mode} are replaced.")
+                description = "The shell command that injects the fault into a node of an external cluster. It can "
+                        + "contain the placeholders {id}, {name}, {host} and {mode}.")
         public String killCommand;
 
         @Option(
                 names = "--start-command",
                 paramLabel = "COMMAND",
-                description = "Command that starts a node again; {id}, {name} and {host} are replaced.")
+                description = "The shell command that restores a node of an external cluster. It can contain the "
+                        + "placeholders {id}, {name} and {host}.")
         public String startCommand;
 
         @Option(
                 names = "--data-dir",
                 paramLabel = "DIR",
-                description = "Folder of the nodes (default: cluster/ in $$KRAFT_LAB_HOME, else in ~/.kraft-lab).",
+                description = "The data directory of the local cluster (default: $$KRAFT_LAB_HOME/cluster, or "
+                        + "~/.kraft-lab/cluster if the variable isn't set).",
                 defaultValue = "${KRAFT_LAB_HOME:-${sys:user.home}/.kraft-lab}/cluster")
         public Path dataDir;
 
@@ -1300,32 +1340,47 @@ public class KillNode implements Callable<Integer> {
                 System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
                 "cluster/client.properties");
 
-        @Option(names = "--json", description = "Print one JSON object per line.")
+        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
+        private static final String UNKNOWN_DOCKER_HOSTS =
+                "No cluster at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: no such host\\.";
+
+        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
 
-        @Option(names = "--events", paramLabel = "FILE", description = "Append events to this JSON Lines file.")
+        @Option(
+                names = "--events",
+                paramLabel = "FILE",
+                description = "Append the events of this command to a JSON Lines file.")
         public File events;
 
         @Option(
                 names = {"-v", "--verbose"},
-                description = "Show stack traces and the client's own log.")
+                description = "Show stack traces and the log of the Kafka client.")
         public boolean verbose;
 
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The cluster (default: $$KAFKA_BOOTSTRAP, else the lab's three nodes).",
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
+                        + "lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Client properties for TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
+                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
+                        + "$$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "Give up after this long (default: 30s).")
+        @Option(
+                names = "--timeout",
+                paramLabel = "DURATION",
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
         @Spec(Spec.Target.MIXEE)
@@ -1378,6 +1433,7 @@ public class KillNode implements Callable<Integer> {
             this.out = out;
             this.err = err;
             CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
+            HelpLayout.install(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -1388,8 +1444,48 @@ public class KillNode implements Callable<Integer> {
         private int explain(Exception problem) {
             if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
             Exit exit = exit(problem);
-            err.println(printable(exit.getMessage()));
+            say("%s", exit.getMessage());
+
+            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
+            if (dockerHosts.matches() && isLabRunning()) {
+                suggestLabAddresses(dockerHosts.group(1));
+            }
             return exit.code;
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        private static boolean isLabRunning() {
+            if (hasRunningNode()) {
+                return true;
+            }
+            return System.getenv("KRAFT_LAB_HOME") == null
+                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
+                            .containsKey("");
+        }
+
+        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String labAddresses = labAddresses();
+            List<String> typed = spec.commandLine().getParseResult().expandedArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
+            }
+
+            say("These host names work only inside Docker. The lab's cluster is running on this");
+            say("machine, and this command uses it:");
+            say("  %s", Invocation.command(spec.name(), corrected));
+        }
+
+        private static String labAddresses() {
+            try {
+                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
+            } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return LAB_NODES;
+            }
         }
 
         /** Returns how a script ends that an exception has ended. */
@@ -1421,7 +1517,8 @@ public class KillNode implements Callable<Integer> {
 
         /** Prints a line of progress or a warning to stderr. */
         public void say(String format, Object... args) {
-            err.println(printable(args.length == 0 ? format : String.format(Locale.ROOT, format, args)));
+            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
+            err.println(Invocation.adapt(printable(message)));
         }
 
         void sayOnce(String warning) {
@@ -1507,9 +1604,12 @@ public class KillNode implements Callable<Integer> {
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
+            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        }
+
+        private static boolean hasRunningNode() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            boolean isChosen = System.getenv("KRAFT_LAB_HOME") != null;
-            return isChosen && (nodes == null || Arrays.stream(nodes).noneMatch(Common::runs));
+            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
         }
 
         private static boolean runs(File node) {
@@ -1896,6 +1996,220 @@ public class KillNode implements Callable<Integer> {
                 String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
                 return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
             });
+        }
+    }
+
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(texts.footer(), 0));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        private static String usage(CommandLine.Model.CommandSpec command) {
+            String[] custom = command.usageMessage().customSynopsis();
+            if (custom.length > 0) {
+                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+            }
+
+            StringJoiner usage = new StringJoiner(" ").add(command.name());
+            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
+            usage.add("[OPTION...]");
+            for (var parameter : command.positionalParameters()) {
+                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
+                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
+            }
+            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
+            return USAGE_PREFIX + wrapped.stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /** Each standalone script has its own copy of {@link Group}, and a command can mix in the options of any script. */
+        private static Optional<String> groupTitle(AnnotatedElement option) {
+            for (Annotation annotation : option.getAnnotations()) {
+                Class<?> type = annotation.annotationType();
+                if (type.getName().endsWith("HelpLayout$Group")) {
+                    try {
+                        return Optional.of((String) type.getMethod("value").invoke(annotation));
+                    } catch (ReflectiveOperationException e) {
+                        throw new IllegalStateException("Cannot read " + annotation, e);
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(description, DESCRIPTION_COLUMN);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(String[] paragraphs, int indent) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
+                int textStart = hanging.lookingAt() ? hanging.end() : 0;
+                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
+                String separator = "";
+                for (String word : paragraph.substring(textStart).split(" ", -1)) {
+                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
+                        text.append(line.stripTrailing()).append('\n');
+                        line = " ".repeat(indent + textStart) + word;
+                    } else {
+                        line += separator + word;
+                    }
+                    separator = " ";
+                }
+                text.append(line.stripTrailing()).append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        }
+    }
+
+    /**
+     * Words advice so that the user can type it. Messages are written for the launcher, as in {@code ./jbang cluster up}.
+     * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
+     */
+    public static final class Invocation {
+        private static final String LAUNCHER = "./jbang";
+
+        /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
+        private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
+
+        private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
+
+        private Invocation() {}
+
+        /** Adapts the commands in a message for the screen. Don't use it for JSON or for text that is stored in a file. */
+        public static String adapt(String message) {
+            boolean needsChange = message.contains(LAUNCHER)
+                    && isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""));
+            return needsChange ? forCatalog(message) : message;
+        }
+
+        /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
+        static String command(String name, List<String> arguments) {
+            StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
+            for (String argument : arguments) {
+                command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+            }
+            return command.toString();
+        }
+
+        /**
+         * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
+         *
+         * @param javaCommand the main class of this JVM, followed by its arguments
+         */
+        static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
+            boolean isPlainJBang =
+                    environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
+            // A user who mentions the launcher in an argument has one, and messages must quote that argument unchanged.
+            return isPlainJBang && javaCommand.startsWith("scripts.") && !javaCommand.contains(LAUNCHER);
+        }
+
+        static String forCatalog(String message) {
+            return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
         }
     }
     // ---- End of what is common. ----

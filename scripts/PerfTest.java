@@ -20,7 +20,12 @@ import static java.util.stream.Collectors.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.lang.annotation.Annotation;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.lang.management.*;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.net.*;
@@ -81,10 +86,25 @@ import picocli.CommandLine.TypeConversionException;
  */
 @Command(
         name = "perf",
-        usageHelpWidth = 100,
-        customSynopsis = "perf --topic TOPIC (--num-records N | --duration TIME) --throughput RATE%n            "
-                + "(--record-size BYTES | --payload-file FILE | --payload-monotonic) [OPTION...]",
-        description = "Loads a topic; prints throughput and latency as kafka-producer-perf-test does.")
+        header = {
+            "./jbang perf --topic test_topic --num-records 100000 \\",
+            "    --throughput -1 --record-size 1000",
+            "./jbang perf --topic test_topic --duration 30s --throughput 2000 \\",
+            "    --record-size 1000 --slo p99=50ms"
+        },
+        description = {
+            "Sends records to a topic, and measures throughput and latency. It accepts the "
+                    + "options of kafka-producer-perf-test and prints the same result lines.",
+            "",
+            "The service time of a record runs from send() to the acknowledgement. If you limit "
+                    + "the rate, perf also reports the response time. That starts when the record was due "
+                    + "to be sent, so it includes any time that the producer was stalled."
+        },
+        customSynopsis = {
+            "perf --topic TOPIC (--num-records N | --duration DURATION)",
+            "            (--record-size BYTES | --payload-file FILE | --payload-monotonic)",
+            "            --throughput RATE [OPTION...]"
+        })
 public class PerfTest implements Callable<Integer> {
     private static final long HIGHEST_US = TimeUnit.HOURS.toMicros(1);
     /** How long records in flight may still take after Ctrl-C, also when no broker answers. */
@@ -93,126 +113,211 @@ public class PerfTest implements Callable<Integer> {
     private static final String IDENTITY = "perf", UNANSWERED = "without an acknowledgement in time";
     private static final long SAMPLE = 20_000_000;
 
-    @Option(names = "--num-records", paramLabel = "N", description = "Number of records to send.")
+    @HelpLayout.Group("Load")
+    @Option(names = "--num-records", paramLabel = "N", description = "The number of records to send.")
     Long numRecords;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "Or send for this long: 30s, 5m.")
+    @Option(
+            names = "--duration",
+            paramLabel = "DURATION",
+            description = "Send for this long, such as 30s or 5m, instead of sending a fixed number of records.")
     Duration duration;
 
-    @Option(names = "--throughput", required = true, paramLabel = "RATE", description = "Records/s; -1 for no limit.")
+    @Option(
+            names = "--throughput",
+            required = true,
+            paramLabel = "RATE",
+            description = "The target rate in records per second. Use -1 to send as fast as possible.")
     double throughput;
 
     @Mixin
     Load load = new Load();
 
+    @HelpLayout.Group("Measurement")
     @Option(
             names = "--slo",
             split = ",",
             paramLabel = "OBJECTIVE",
             converter = Objective.Reader.class,
-            description = "Exit 15 if missed: p99=50ms, e2e-p99.9=1s, avg, max, throughput=9000, mb=9, failed=0.")
+            description = "Exit with 15 if the run misses this objective. Separate several objectives with "
+                    + "commas. You can limit the latency (p99=50ms, avg=10ms, max=1s), the end-to-end "
+                    + "latency (e2e-p99.9=1s) or the failed sends (failed=0). You can also require a "
+                    + "minimum rate in records or MB per second (throughput=9000, mb=9).")
     List<Objective> objectives = List.of();
 
     @Mixin
     public Common common = new Common();
 
-    @Option(names = "--reporting-interval", paramLabel = "MS", description = "Reporting interval (default: 5000).")
+    @Option(
+            names = "--reporting-interval",
+            paramLabel = "MS",
+            description = "The time between progress lines, in milliseconds (default: 5000).")
     long intervalMs = 5000;
 
-    @Option(names = "--warmup-records", paramLabel = "N", description = "Leave the first N out of --slo and plots.")
+    @Option(
+            names = "--warmup-records",
+            paramLabel = "N",
+            description = "Treat the first N records as a warm-up. They are left out of the latency table, "
+                    + "--slo and --hdr-log.")
     long warmupRecords;
 
     @Option(names = "--print-metrics", description = "Print the producers' metrics at the end.")
     boolean printMetrics;
 
-    @Option(names = "--hdr-log", paramLabel = "FILE", description = "Write histograms by interval (.hlog).")
+    @Option(
+            names = "--hdr-log",
+            paramLabel = "FILE",
+            description = "Write the latencies of each interval to an HdrHistogram log (.hlog), which "
+                    + "merge-latency can read.")
     Path hdrLog;
 
-    @Option(names = "--ledger", paramLabel = "FILE", description = "Write acknowledged offsets, for check-delivery.")
+    @Option(
+            names = "--ledger",
+            paramLabel = "FILE",
+            description = "Write the acknowledged offsets to this file, so that check-delivery can verify them.")
     File ledgerFile;
 
+    @HelpLayout.Group("Load")
     @Option(
             names = "--start-at",
             paramLabel = "TIME",
             converter = StartTime.class,
-            description = "Begin with other machines: at 14:05, or 2026-01-01T14:05Z.")
+            description = "Wait until this time before sending, so that several machines can start together. "
+                    + "Write it as 14:05 or 2026-01-01T14:05Z.")
     Instant startAt;
 
     // Of earlier releases; --json, --print-metrics and merge-latency do more.
-    @Option(names = "--csv", hidden = true, description = "Print intervals and summary as CSV.")
+    @Option(names = "--csv", hidden = true, description = "Print the intervals and the summary as CSV.")
     boolean csv;
 
     @Option(names = "--explain", hidden = true, description = "Print the producers' metrics to stderr.")
     boolean explain;
 
-    @Option(names = "--percentiles", hidden = true, description = "Write percentiles for plots (.hgrm, milliseconds).")
+    @Option(
+            names = "--percentiles",
+            hidden = true,
+            description = "Write the latency percentiles in milliseconds to an .hgrm file for plotting.")
     Path percentiles;
 
     /** What is sent, and how: the same options in find-max-rate and compare-settings. */
     static class Load {
-        @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Topic to send to.")
+        @HelpLayout.Group("Load")
+        @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
         String topic;
 
-        @Option(names = "--record-size", paramLabel = "BYTES", converter = Sizes.class, description = "Record size.")
+        @HelpLayout.Group("Record contents")
+        @Option(
+                names = "--record-size",
+                paramLabel = "BYTES",
+                converter = Sizes.class,
+                description = "The size of each record, such as 1000 or 16KiB. You can also give a range (100-2000)"
+                        + " or sizes with weights (200:9,10KiB:1).")
         Sizes recordSize;
 
-        @Option(names = "--payload-file", paramLabel = "FILE", description = "Or send random lines of this UTF-8 file.")
+        @Option(
+                names = "--payload-file",
+                paramLabel = "FILE",
+                description = "Send randomly chosen lines of this file, instead of generated values.")
         Path payloadFile;
 
-        @Option(names = "--payload-monotonic", description = "Or send 0, 1, 2, ...")
+        @Option(names = "--payload-monotonic", description = "Send the numbers 0, 1, 2 and so on as values.")
         boolean monotonic;
 
+        @HelpLayout.Group("Producer settings")
         @Option(
                 names = "--command-property",
                 arity = "1..*",
                 paramLabel = "NAME=VALUE",
-                description = "Producer properties; they override --command-config.")
+                description = "Set producer properties, such as acks=1. They override those in --command-config.")
         List<String> commandProperties = List.of();
 
-        @Option(names = "--producers", paramLabel = "N", description = "Number of producers (default: 1).")
+        @HelpLayout.Group("Load")
+        @Option(
+                names = "--producers",
+                paramLabel = "N",
+                description = "The number of producers that share the load (default: 1).")
         int producers = 1;
 
-        @Option(names = "--keys", paramLabel = "N", description = "Number of distinct keys (default: no keys).")
+        @HelpLayout.Group("Record contents")
+        @Option(
+                names = "--keys",
+                paramLabel = "N",
+                description = "Give each record a key, chosen at random from N different keys (default: no keys).")
         int keys;
 
-        @Option(names = "--e2e", description = "Read the records back as well: end-to-end latency.")
+        @HelpLayout.Group("Measurement")
+        @Option(names = "--e2e", description = "Also consume the records, and measure the end-to-end latency.")
         boolean e2e;
 
-        @Option(names = "--payload-delimiter", paramLabel = "REGEX", description = "Entry delimiter (default: \\n).")
+        @HelpLayout.Group("Record contents")
+        @Option(
+                names = "--payload-delimiter",
+                paramLabel = "REGEX",
+                description = "The regular expression that separates the values in --payload-file (default: a line "
+                        + "break).")
         String delimiter = "\\r?\\n";
 
         @Option(
                 names = "--key-distribution",
                 paramLabel = "none|range|random",
-                description = "Numbers as keys: in turn, or random (default: none).")
+                description = "Use numbers as keys, either in order (range) or at random. This needs "
+                        + "--record-key-range (default: none).")
         KeyDistribution keyDistribution = KeyDistribution.NONE;
 
-        @Option(names = "--record-key-range", paramLabel = "N", description = "Number of these keys: 0 to N-1.")
+        @Option(
+                names = "--record-key-range",
+                paramLabel = "N",
+                description = "Make --key-distribution use the keys 0 to N-1.")
         Integer keyRange;
 
-        @Option(names = "--random-seed", paramLabel = "N", description = "Seed for keys and payloads (default: 0).")
+        @Option(
+                names = "--random-seed",
+                paramLabel = "N",
+                description = "The seed for random keys and values (default: 0).")
         long seed;
 
-        @Option(names = "--transactional-id", paramLabel = "ID", description = "Send in transactions with this id.")
+        @HelpLayout.Group("Producer settings")
+        @Option(
+                names = "--transactional-id",
+                paramLabel = "ID",
+                description = "Send the records in transactions, with this transactional ID.")
         String transactionalId;
 
-        @Option(names = "--transaction-duration-ms", paramLabel = "MS", description = "Commit every (default: 3000).")
+        @Option(
+                names = "--transaction-duration-ms",
+                paramLabel = "MS",
+                description = "Send the records in transactions, and commit each one after this many milliseconds "
+                        + "(default with --transactional-id: 3000).")
         Long transactionMs;
 
-        @Option(names = "--producer-props", arity = "1..*", paramLabel = "NAME=VALUE", description = "Deprecated.")
+        @Option(
+                names = "--producer-props",
+                arity = "1..*",
+                paramLabel = "NAME=VALUE",
+                description = "The deprecated name of --command-property.")
         List<String> producerProps = List.of();
 
-        @Option(names = "--producer.config", paramLabel = "FILE", description = "Deprecated: use --command-config.")
+        @Option(
+                names = "--producer.config",
+                paramLabel = "FILE",
+                description = "The deprecated name of --command-config.")
         Path producerConfig;
 
         // Of earlier releases.
-        @Option(names = "--key-choice", hidden = true, description = "How often each of --keys comes.")
+        @Option(
+                names = "--key-choice",
+                hidden = true,
+                description = "The distribution from which --keys draws the keys.")
         KeyChoice keyChoice = KeyChoice.UNIFORM;
 
-        @Option(names = "--headers", arity = "1..*", hidden = true, description = "Headers for each record.")
+        @Option(
+                names = "--headers",
+                arity = "1..*",
+                hidden = true,
+                description = "Add these NAME=VALUE headers to each record.")
         List<String> headers = List.of();
 
-        @Option(names = "--consumers", hidden = true, description = "Number of consumers for --e2e.")
+        @Option(names = "--consumers", hidden = true, description = "The number of consumers that --e2e uses.")
         int consumers = 1;
         /** Properties of a composed script, which override all others. */
         final Map<String, String> overrides = new LinkedHashMap<>();
@@ -243,7 +348,6 @@ public class PerfTest implements Callable<Integer> {
     @Spec
     void parser(CommandLine.Model.CommandSpec spec) {
         spec.parser().overwrittenOptionsAllowed(true).abbreviatedOptionsAllowed(true);
-        spec.usageMessage().longOptionsMaxWidth(32);
     }
 
     public static void main(String... args) {
@@ -1663,32 +1767,47 @@ public class PerfTest implements Callable<Integer> {
                 System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
                 "cluster/client.properties");
 
-        @Option(names = "--json", description = "Print one JSON object per line.")
+        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
+        private static final String UNKNOWN_DOCKER_HOSTS =
+                "No cluster at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: no such host\\.";
+
+        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+
+        @HelpLayout.Group(HelpLayout.COMMON_GROUP)
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
 
-        @Option(names = "--events", paramLabel = "FILE", description = "Append events to this JSON Lines file.")
+        @Option(
+                names = "--events",
+                paramLabel = "FILE",
+                description = "Append the events of this command to a JSON Lines file.")
         public File events;
 
         @Option(
                 names = {"-v", "--verbose"},
-                description = "Show stack traces and the client's own log.")
+                description = "Show stack traces and the log of the Kafka client.")
         public boolean verbose;
 
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The cluster (default: $$KAFKA_BOOTSTRAP, else the lab's three nodes).",
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
+                        + "lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Client properties for TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
+                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
+                        + "$$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "Give up after this long (default: 30s).")
+        @Option(
+                names = "--timeout",
+                paramLabel = "DURATION",
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
         @Spec(Spec.Target.MIXEE)
@@ -1742,6 +1861,7 @@ public class PerfTest implements Callable<Integer> {
             this.err = err;
             CommandLine line = new CommandLine(script).registerConverter(Duration.class, InputParser::parseDuration);
             Numbers.registerConverters(line);
+            HelpLayout.install(line);
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
@@ -1752,8 +1872,48 @@ public class PerfTest implements Callable<Integer> {
         private int explain(Exception problem) {
             if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
             Exit exit = exit(problem);
-            err.println(printable(exit.getMessage()));
+            say("%s", exit.getMessage());
+
+            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
+            if (dockerHosts.matches() && isLabRunning()) {
+                suggestLabAddresses(dockerHosts.group(1));
+            }
             return exit.code;
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        private static boolean isLabRunning() {
+            if (hasRunningNode()) {
+                return true;
+            }
+            return System.getenv("KRAFT_LAB_HOME") == null
+                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
+                            .containsKey("");
+        }
+
+        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String labAddresses = labAddresses();
+            List<String> typed = spec.commandLine().getParseResult().expandedArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
+            }
+
+            say("These host names work only inside Docker. The lab's cluster is running on this");
+            say("machine, and this command uses it:");
+            say("  %s", Invocation.command(spec.name(), corrected));
+        }
+
+        private static String labAddresses() {
+            try {
+                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
+            } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return LAB_NODES;
+            }
         }
 
         /** Returns how a script ends that an exception has ended. */
@@ -1785,7 +1945,8 @@ public class PerfTest implements Callable<Integer> {
 
         /** Prints a line of progress or a warning to stderr. */
         public void say(String format, Object... args) {
-            err.println(printable(args.length == 0 ? format : String.format(Locale.ROOT, format, args)));
+            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
+            err.println(Invocation.adapt(printable(message)));
         }
 
         void sayOnce(String warning) {
@@ -1871,9 +2032,12 @@ public class PerfTest implements Callable<Integer> {
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
+            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        }
+
+        private static boolean hasRunningNode() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            boolean isChosen = System.getenv("KRAFT_LAB_HOME") != null;
-            return isChosen && (nodes == null || Arrays.stream(nodes).noneMatch(Common::runs));
+            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
         }
 
         private static boolean runs(File node) {
@@ -2260,6 +2424,220 @@ public class PerfTest implements Callable<Integer> {
                 String name = type.getSimpleName().replaceFirst("Event$", "").replaceAll("(?<=.)(?=[A-Z])", "-");
                 return new Layout(name.toLowerCase(Locale.ROOT), List.of(type.getRecordComponents()));
             });
+        }
+    }
+
+    /**
+     * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
+     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     */
+    public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
+        /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
+        @Retention(RetentionPolicy.RUNTIME)
+        public @interface Group {
+            String value();
+        }
+
+        static final String COMMON_GROUP = "Common options";
+
+        private static final String DEFAULT_GROUP = "Options";
+        private static final int WIDTH = 80;
+        private static final int DESCRIPTION_COLUMN = 26;
+        private static final String USAGE_PREFIX = "Usage: ";
+        private static final String CONTINUATION = " \\";
+
+        /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+        private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+        /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+        private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
+
+        static void install(CommandLine line) {
+            line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
+        }
+
+        @Override
+        public String render(CommandLine.Help help) {
+            CommandLine.Model.CommandSpec command = help.commandSpec();
+            CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
+
+            StringBuilder page = new StringBuilder();
+            if (texts.header().length > 0) {
+                page.append("Examples:\n");
+                expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+                page.append('\n');
+            }
+
+            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
+            if (texts.footer().length > 0) {
+                page.append('\n').append(wrap(texts.footer(), 0));
+            }
+            return page.toString().replace("\n", System.lineSeparator());
+        }
+
+        /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+        private static String fold(String example) {
+            if (example.length() <= WIDTH) {
+                return example.stripTrailing() + "\n";
+            }
+
+            var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+            if (!start.lookingAt()) {
+                return example + "\n";
+            }
+            return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+        }
+
+        private static String usage(CommandLine.Model.CommandSpec command) {
+            String[] custom = command.usageMessage().customSynopsis();
+            if (custom.length > 0) {
+                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+            }
+
+            StringJoiner usage = new StringJoiner(" ").add(command.name());
+            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
+            usage.add("[OPTION...]");
+            for (var parameter : command.positionalParameters()) {
+                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
+                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
+            }
+            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
+            return USAGE_PREFIX + wrapped.stripLeading();
+        }
+
+        private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
+            Map<String, String> rows = new LinkedHashMap<>();
+            for (var parameter : command.positionalParameters()) {
+                if (!parameter.hidden()) {
+                    rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+                }
+            }
+
+            Map<Class<?>, String> titles = new HashMap<>();
+            for (var option : command.options()) {
+                String title = DEFAULT_GROUP;
+                if (option.usageHelp() || option.versionHelp()) {
+                    title = COMMON_GROUP;
+                } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
+                    groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
+                    title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
+                }
+
+                if (!option.hidden()) {
+                    rows.merge(title, row(label(option), option.description()), String::concat);
+                }
+            }
+
+            // The common options come last, wherever the command declares them.
+            Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
+            return rows;
+        }
+
+        /** Each standalone script has its own copy of {@link Group}, and a command can mix in the options of any script. */
+        private static Optional<String> groupTitle(AnnotatedElement option) {
+            for (Annotation annotation : option.getAnnotations()) {
+                Class<?> type = annotation.annotationType();
+                if (type.getName().endsWith("HelpLayout$Group")) {
+                    try {
+                        return Optional.of((String) type.getMethod("value").invoke(annotation));
+                    } catch (ReflectiveOperationException e) {
+                        throw new IllegalStateException("Cannot read " + annotation, e);
+                    }
+                }
+            }
+            return Optional.empty();
+        }
+
+        private static String label(CommandLine.Model.OptionSpec option) {
+            String names = String.join(", ", option.names());
+            if (option.arity().max() == 0) {
+                return names;
+            }
+            return option.arity().min() == 0
+                    ? names + "[=" + option.paramLabel() + "]"
+                    : names + " " + option.paramLabel();
+        }
+
+        /** The description starts on the next line if the label is too long. */
+        private static String row(String label, String[] description) {
+            String start = "  " + label;
+            String text = wrap(description, DESCRIPTION_COLUMN);
+            boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
+            return fits ? start + text.substring(start.length()) : start + "\n" + text;
+        }
+
+        private static String wrap(String[] paragraphs, int indent) {
+            StringBuilder text = new StringBuilder();
+            for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
+                int textStart = hanging.lookingAt() ? hanging.end() : 0;
+                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
+                String separator = "";
+                for (String word : paragraph.substring(textStart).split(" ", -1)) {
+                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
+                        text.append(line.stripTrailing()).append('\n');
+                        line = " ".repeat(indent + textStart) + word;
+                    } else {
+                        line += separator + word;
+                    }
+                    separator = " ";
+                }
+                text.append(line.stripTrailing()).append('\n');
+            }
+            return text.toString();
+        }
+
+        /** The texts in picocli's annotations are format strings. */
+        private static String expand(String text) {
+            return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
+        }
+    }
+
+    /**
+     * Words advice so that the user can type it. Messages are written for the launcher, as in {@code ./jbang cluster up}.
+     * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
+     */
+    public static final class Invocation {
+        private static final String LAUNCHER = "./jbang";
+
+        /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
+        private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
+
+        private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
+
+        private Invocation() {}
+
+        /** Adapts the commands in a message for the screen. Don't use it for JSON or for text that is stored in a file. */
+        public static String adapt(String message) {
+            boolean needsChange = message.contains(LAUNCHER)
+                    && isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""));
+            return needsChange ? forCatalog(message) : message;
+        }
+
+        /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
+        static String command(String name, List<String> arguments) {
+            StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
+            for (String argument : arguments) {
+                command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+            }
+            return command.toString();
+        }
+
+        /**
+         * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
+         *
+         * @param javaCommand the main class of this JVM, followed by its arguments
+         */
+        static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
+            boolean isPlainJBang =
+                    environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
+            // A user who mentions the launcher in an argument has one, and messages must quote that argument unchanged.
+            return isPlainJBang && javaCommand.startsWith("scripts.") && !javaCommand.contains(LAUNCHER);
+        }
+
+        static String forCatalog(String message) {
+            return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
         }
     }
     // ---- End of what is common. ----

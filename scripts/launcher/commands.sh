@@ -41,6 +41,44 @@ command_names() {
   done
 }
 
+# This text must fit on a screen of 80 by 24 characters, together with the prompt.
+print_first_steps() {
+  printf '%s\n' \
+    'kraft-lab breaks a real Kafka cluster and shows you what happens.' \
+    '' \
+    'Start here. This runs the whole lab in about a minute:' \
+    '  ./jbang lab --timeouts fast --records 100000' \
+    '' \
+    'Or do the lab step by step, following docs/guides/tutorial.md:' \
+    '  ./jbang cluster up           Start a cluster of three nodes' \
+    '  ./jbang find-controller      Show the active controller' \
+    '  ./jbang create-topic         Create a topic' \
+    '  ./jbang perf                 Measure throughput and latency' \
+    '  ./jbang resilient-producer   Send records and log each acknowledgement' \
+    '  ./jbang watch-isr            Watch the in-sync replicas' \
+    '  ./jbang kill-node            Kill a node' \
+    '  ./jbang start-node           Start it again' \
+    '  ./jbang check-delivery       Check that no acknowledged record was lost' \
+    '  ./jbang cluster down         Stop the cluster' \
+    '' \
+    'List all commands:             ./jbang help' \
+    "Show a command's options:      ./jbang perf --help"
+}
+
+# Prints the command $1 and its description $2, which is wrapped between words to fit in 80 columns.
+print_command() {
+  local label=$1 rest=$2 line='' width=58
+  while ((${#rest} > width)); do
+    line=${rest:0:width + 1}
+    line=${line% *}
+    printf '  %-18s  %s\n' "$label" "$line"
+    label=''
+    rest=${rest:${#line}}
+    rest=${rest# }
+  done
+  printf '  %-18s  %s\n' "$label" "$rest"
+}
+
 # The catalog keeps the commands of a group together, so a heading is due whenever the group changes.
 list_commands() {
   local name='' group='' description=''
@@ -52,9 +90,26 @@ list_commands() {
     fi
     description=''
     if has_field "$name" description; then description=${BASH_REMATCH[1]}; fi
-    printf '  %-18s  %s\n' "$name" "$description"
+    print_command "$name" "$description"
   done
-  printf '\n%s\n' "'./jbang COMMAND --help' shows a command's options. Anything else goes to JBang: './jbang --help'."
+  printf '\n%s\n' "'./jbang COMMAND --help' shows the examples and options of a command."
+  printf '%s\n' "Any other command is passed to JBang. './jbang --help' lists those commands."
+}
+
+# Exits if $1 is a tool of Apache Kafka that has an equivalent here, unless the user has an alias with that name.
+reject_kafka_tool() {
+  local advice=''
+  case ${1%.sh} in
+    kafka-topics) advice="To create a topic, run './jbang create-topic'" ;;
+    kafka-producer-perf-test) advice="Run './jbang perf'" ;;
+    kafka-consumer-perf-test) advice="Run './jbang consumer-perf'" ;;
+    *) return 0 ;;
+  esac
+  if is_command_name "$1" && is_known_to_jbang "$1"; then return 0; fi
+
+  log "$1 is part of Apache Kafka, not of kraft-lab."
+  printf '%s\n' "$advice with the same options." >&2
+  exit 2
 }
 
 # Succeeds and sets kl_alias and kl_ref if $1 is one of our commands. Exits if JBang wouldn't know $1 either.
@@ -109,7 +164,7 @@ reject_unknown_command() {
   fi
 
   if ((${#kl_suggestions[@]} == 0)); then
-    log "unknown command $typed: ./jbang lists the commands"
+    log "unknown command $typed: ./jbang help lists the commands"
   else
     printf -v choices ', %s' "${kl_suggestions[@]}"
     choices=${choices#, }

@@ -117,6 +117,11 @@ jbang_directory() {
   printf '%s' "${JBANG_DIR:-$(system_home)/.jbang}"
 }
 
+# Without this variable, a script assumes that it was started from JBang's catalog, and words its advice accordingly.
+export_launcher_path() {
+  export KRAFT_LAB_LAUNCHER=$kl_self
+}
+
 export_jbang_variables() {
   # If the user isn't in the user database, as with 'docker run -u 12345', Java would create a home named "?".
   if [[ $UID != 0 && $(system_home) == / ]]; then

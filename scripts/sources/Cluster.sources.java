@@ -46,7 +46,9 @@
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/NodeName.java

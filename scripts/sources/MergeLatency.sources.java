@@ -5,7 +5,9 @@
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/FormerOptions.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/TextFile.java
 //FILES report/page_ru.json=../lib/analysis/report/web/page_ru.json

@@ -20,7 +20,9 @@
 //SOURCES ../lib/core/cli/ClientHints.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Printer.java

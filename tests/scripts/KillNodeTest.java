@@ -39,7 +39,8 @@ class KillNodeTest {
         TestCluster.Run help = TestCluster.run(KillNode::run, "--restore", "--help");
         assertEquals(0, help.code(), help.toString());
         String usage = "Usage: kill-node [OPTION...] NODE...\n       start-node [OPTION...] NODE...\n";
-        assertTrue(help.out().startsWith(usage), help.out());
+        assertTrue(help.out().contains(usage), help.out());
+        assertTrue(help.out().matches("(?s)Examples:\n  ./jbang kill-node .*\n  ./jbang start-node .*"), help.out());
     }
 
     @Test

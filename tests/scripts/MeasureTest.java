@@ -214,11 +214,11 @@ class MeasureTest {
     // ---- perf ----
 
     @Test
-    void perfsHelpFitsTwoScreens() {
+    void perfsHelpFitsIn80Columns() {
         List<String> help =
                 TestCluster.run(PerfTest::run, "--help").out().lines().toList();
-        assertTrue(help.size() <= 2 * 24, help.size() + " lines: " + String.join("\n", help));
-        assertTrue(help.stream().allMatch(line -> line.length() <= 100), String.join("\n", help));
+        assertEquals("Examples:", help.get(0));
+        assertTrue(help.stream().allMatch(line -> line.length() <= 80), String.join("\n", help));
     }
 
     /** A record that falls due while send() is blocked is late; it still counts when the time is over. */

@@ -367,10 +367,60 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
-    void aloneItListsTheCommandsAsTheCatalogHasThem() throws Exception {
-        Ended listed = runWithoutJava();
+    void withoutArgumentsShowsTheFirstStepsOnOneScreen() throws Exception {
+        Ended shown = runWithoutJava();
+
+        assertEquals(List.of(0, ""), List.of(shown.code(), shown.err()));
+        assertTrue(shown.out().lines().count() <= 22, "The command and the next prompt need two of the 24 lines.");
+        assertTrue(shown.out().lines().allMatch(line -> line.length() < 80), shown.out());
+
+        List<String> commands = Pattern.compile("\\./jbang ([a-z-]+)")
+                .matcher(shown.out())
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+        assertEquals("lab", commands.get(0));
+        List<String> aliases =
+                ContractTest.aliases().stream().map(ContractTest.Alias::name).toList();
+        assertEquals(
+                List.of("help"),
+                commands.stream().filter(name -> !aliases.contains(name)).toList());
+
+        String tutorial = "docs/guides/tutorial.md";
+        assertTrue(shown.out().contains(tutorial) && Files.exists(Repository.ROOT.resolve(tutorial)), shown.out());
+    }
+
+    @Test
+    void kafkasToolsPointToTheirEquivalents() throws Exception {
+        Map<String, String> equivalents = Map.of(
+                "kafka-topics", "create-topic",
+                "kafka-producer-perf-test", "perf",
+                "kafka-consumer-perf-test", "consumer-perf");
+        for (var tool : equivalents.entrySet()) {
+            for (String name : List.of(tool.getKey(), tool.getKey() + ".sh")) {
+                Ended ended = runWithoutJava(name, "--topic", "t");
+
+                assertEquals(List.of(2, ""), List.of(ended.code(), ended.out()), ended.err());
+                assertTrue(ended.err().contains("'./jbang " + tool.getValue() + "' with the same"), ended.err());
+            }
+        }
+    }
+
+    @Test
+    void tellsTheScriptThatTheLauncherStartedIt() throws Exception {
+        String launcher = repo.resolve("jbang").toString();
+        assertEquals(launcher, run("tiny", "env", "KRAFT_LAB_LAUNCHER").out());
+
+        Path installed = Files.createDirectories(temp.resolve("prints-launcher"));
+        executable(installed.resolve("jbang"), "#!/usr/bin/env bash\n# not ours\nprintenv KRAFT_LAB_LAUNCHER\n");
+        Ended handedOver = run(Map.of("PATH", installed + ":" + tools), "", link.toString(), "tiny");
+        assertEquals(launcher + "\n", handedOver.out());
+    }
+
+    @Test
+    void helpListsTheCommandsAsTheCatalogHasThem() throws Exception {
+        Ended listed = runWithoutJava("help");
         assertEquals(List.of(0, ""), List.of(listed.code(), listed.err()));
-        assertEquals(listed.out(), runWithoutJava("help").out(), "./jbang help");
         assertEquals(listed.out(), runWithoutJava("help", ".*").out(), "./jbang help for what is no command");
         Map<String, String> descriptions = new HashMap<>();
         for (ContractTest.Alias alias : ContractTest.aliases()) descriptions.put(alias.name(), alias.description());
@@ -384,13 +434,14 @@ class LauncherTest extends LauncherFixture {
             }
         }
         assertEquals(descriptions.keySet().stream().sorted().toList(), List.copyOf(names), "the aliases in the groups");
-        assertTrue(listed.out().startsWith(expected + "\n'./jbang COMMAND --help' shows"), listed.out());
+        String unwrapped = listed.out().replaceAll("\n {22}", " ");
+        assertTrue(unwrapped.startsWith(expected + "\n'./jbang COMMAND --help' shows"), listed.out());
         assertEquals(
                 List.of(),
-                listed.out().lines().filter(line -> line.length() > 100).toList(),
-                "over 100 columns");
+                listed.out().lines().filter(line -> line.length() > 80).toList(),
+                "over 80 columns");
         assertEquals(
-                List.of("The six steps", "The lab"),
+                List.of("Standalone scripts", "Run the lab"),
                 List.copyOf(groups().keySet()).subList(0, 2));
     }
 
@@ -422,7 +473,7 @@ class LauncherTest extends LauncherFixture {
         for (String word : List.of("xyzzy", "x", "scenario")) {
             Ended e = runWithoutJava(word);
             assertEquals(2, e.code(), word);
-            assertOneLine(e, "unknown command " + word + ": ./jbang lists the commands\n");
+            assertOneLine(e, "unknown command " + word + ": ./jbang help lists the commands\n");
         }
     }
 

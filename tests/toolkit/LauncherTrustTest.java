@@ -22,6 +22,7 @@ class LauncherTrustTest extends LauncherFixture {
     private static final Set<String> OTHERS = Set.of(
             "IFS",
             "KRAFT_LAB_HOME",
+            "KRAFT_LAB_LAUNCHER",
             "CDPATH",
             "CLICOLOR_FORCE",
             "JBANG_STDIN_NOTTY",

@@ -82,33 +82,47 @@ public class Cli {
                 System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab"),
                 "cluster/client.properties");
 
+        /** Matches the error for the host names of compose.yaml. Group 1 is the list of addresses. */
+        private static final String UNKNOWN_DOCKER_HOSTS =
+                "No cluster at ((?:kafka0\\d:\\d+[, ]*)+?)(?: with .*)?: no such host\\.";
+
+        private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
+
         @HelpLayout.Group(HelpLayout.COMMON_GROUP)
-        @Option(names = "--json", description = "Print one JSON object per line.")
+        @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
 
-        @Option(names = "--events", paramLabel = "FILE", description = "Append events to this JSON Lines file.")
+        @Option(
+                names = "--events",
+                paramLabel = "FILE",
+                description = "Append the events of this command to a JSON Lines file.")
         public File events;
 
         @Option(
                 names = {"-v", "--verbose"},
-                description = "Show stack traces and the client's own log.")
+                description = "Show stack traces and the log of the Kafka client.")
         public boolean verbose;
 
         @Option(
                 names = {"-b", "--bootstrap-server"},
                 paramLabel = "HOST:PORT,...",
-                description = "The cluster (default: $$KAFKA_BOOTSTRAP, else the lab's three nodes).",
+                description = "The brokers to connect to (default: $$KAFKA_BOOTSTRAP if it is set, otherwise the "
+                        + "lab's cluster).",
                 defaultValue = "${KAFKA_BOOTSTRAP:-" + LAB_NODES + "}")
         public String bootstrapServer;
 
         @Option(
                 names = "--command-config",
                 paramLabel = "FILE",
-                description = "Client properties for TLS and SASL (default: $$KAFKA_COMMAND_CONFIG).",
+                description = "Read client properties, such as TLS and SASL settings, from this file (default: "
+                        + "$$KAFKA_COMMAND_CONFIG).",
                 defaultValue = "${KAFKA_COMMAND_CONFIG:-" + Option.NULL_VALUE + "}")
         public Path commandConfig;
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "Give up after this long (default: 30s).")
+        @Option(
+                names = "--timeout",
+                paramLabel = "DURATION",
+                description = "How long to wait before giving up, such as 500ms or 2m (default: 30s).")
         public Duration timeout = Duration.ofSeconds(30);
 
         @Spec(Spec.Target.MIXEE)
@@ -173,8 +187,48 @@ public class Cli {
         private int explain(Exception problem) {
             if (verbose) Utils.stackTrace(problem).lines().forEach(line -> err.println(printable(line)));
             Exit exit = exit(problem);
-            err.println(printable(exit.getMessage()));
+            say("%s", exit.getMessage());
+
+            var dockerHosts = Pattern.compile(UNKNOWN_DOCKER_HOSTS).matcher("" + exit.getMessage());
+            if (dockerHosts.matches() && isLabRunning()) {
+                suggestLabAddresses(dockerHosts.group(1));
+            }
             return exit.code;
+        }
+
+        /** Nodes in Docker have no node.json, so their ports are probed unless the user has chosen a home. */
+        private static boolean isLabRunning() {
+            if (hasRunningNode()) {
+                return true;
+            }
+            return System.getenv("KRAFT_LAB_HOME") == null
+                    && Endpoint.obstacles(nodes(LAB_NODES), LAB_PROBE_TIMEOUT_MS, Endpoint.ANY)
+                            .containsKey("");
+        }
+
+        /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
+        private void suggestLabAddresses(String dockerAddresses) {
+            String labAddresses = labAddresses();
+            List<String> typed = spec.commandLine().getParseResult().expandedArgs();
+            List<String> corrected = new ArrayList<>(typed);
+            corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
+            if (corrected.equals(typed)) {
+                // The addresses came from a file or a variable. The option overrides both.
+                corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
+            }
+
+            say("These host names work only inside Docker. The lab's cluster is running on this");
+            say("machine, and this command uses it:");
+            say("  %s", Invocation.command(spec.name(), corrected));
+        }
+
+        private static String labAddresses() {
+            try {
+                return InputParser.readProperties(LAB_CLIENT).getProperty("bootstrap.servers", LAB_NODES);
+            } catch (IOException e) {
+                // A cluster with the default ports doesn't need this file.
+                return LAB_NODES;
+            }
         }
 
         /** Returns how a script ends that an exception has ended. */
@@ -206,7 +260,8 @@ public class Cli {
 
         /** Prints a line of progress or a warning to stderr. */
         public void say(String format, Object... args) {
-            err.println(printable(args.length == 0 ? format : String.format(Locale.ROOT, format, args)));
+            String message = args.length == 0 ? format : String.format(Locale.ROOT, format, args);
+            err.println(Invocation.adapt(printable(message)));
         }
 
         void sayOnce(String warning) {
@@ -292,9 +347,12 @@ public class Cli {
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
         static boolean isHomeDown() {
+            return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
+        }
+
+        private static boolean hasRunningNode() {
             File[] nodes = LAB_CLIENT.getParent().toFile().listFiles();
-            boolean isChosen = System.getenv("KRAFT_LAB_HOME") != null;
-            return isChosen && (nodes == null || Arrays.stream(nodes).noneMatch(Common::runs));
+            return nodes != null && Arrays.stream(nodes).anyMatch(Common::runs);
         }
 
         private static boolean runs(File node) {

@@ -2,9 +2,13 @@
 
 package scripts.lib.core.cli;
 
-import java.lang.annotation.*;
-import java.lang.reflect.*;
+import java.lang.annotation.Annotation;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Member;
 import java.util.*;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /**
@@ -23,6 +27,14 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     private static final String DEFAULT_GROUP = "Options";
     private static final int WIDTH = 80;
     private static final int DESCRIPTION_COLUMN = 26;
+    private static final String USAGE_PREFIX = "Usage: ";
+    private static final String CONTINUATION = " \\";
+
+    /** Matches the indentation of a paragraph, and its first cell if it is a table row. */
+    private static final String HANGING_INDENT = " *(\\S+( \\S+)? {2,}(?=\\S))?";
+
+    /** Matches as much of a command as possible, up to an option that is outside quotes and comments. */
+    private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
     static void install(CommandLine line) {
         line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
@@ -33,12 +45,14 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         CommandLine.Model.CommandSpec command = help.commandSpec();
         CommandLine.Model.UsageMessageSpec texts = command.usageMessage();
 
-        StringBuilder page = new StringBuilder("Examples:\n");
-        for (String example : texts.header()) {
-            page.append("  ").append(expand(example)).append('\n');
+        StringBuilder page = new StringBuilder();
+        if (texts.header().length > 0) {
+            page.append("Examples:\n");
+            expand(String.join("\n", texts.header())).lines().forEach(line -> page.append(fold("  " + line)));
+            page.append('\n');
         }
 
-        page.append('\n').append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+        page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
         rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
         if (texts.footer().length > 0) {
             page.append('\n').append(wrap(texts.footer(), 0));
@@ -46,26 +60,42 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         return page.toString().replace("\n", System.lineSeparator());
     }
 
+    /** An example can outgrow the line when it is adapted to the catalog. Its last options then move down. */
+    private static String fold(String example) {
+        if (example.length() <= WIDTH) {
+            return example.stripTrailing() + "\n";
+        }
+
+        var start = Pattern.compile(BEFORE_LAST_OPTION).matcher(example).region(0, WIDTH);
+        if (!start.lookingAt()) {
+            return example + "\n";
+        }
+        return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
+    }
+
     private static String usage(CommandLine.Model.CommandSpec command) {
         String[] custom = command.usageMessage().customSynopsis();
         if (custom.length > 0) {
-            return "Usage: " + expand(String.join("\n", custom)) + "\n";
+            return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
         }
 
-        StringJoiner usage = new StringJoiner(" ", "Usage: ", "\n").add(command.name());
+        StringJoiner usage = new StringJoiner(" ").add(command.name());
         command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
         usage.add("[OPTION...]");
         for (var parameter : command.positionalParameters()) {
             String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
             usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
         }
-        return usage.toString();
+        String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
+        return USAGE_PREFIX + wrapped.stripLeading();
     }
 
     private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
         Map<String, String> rows = new LinkedHashMap<>();
         for (var parameter : command.positionalParameters()) {
-            rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+            if (!parameter.hidden()) {
+                rows.merge("Arguments", row(parameter.paramLabel(), parameter.description()), String::concat);
+            }
         }
 
         Map<Class<?>, String> titles = new HashMap<>();
@@ -74,8 +104,7 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
             if (option.usageHelp() || option.versionHelp()) {
                 title = COMMON_GROUP;
             } else if (option.userObject() instanceof Member member && member instanceof AnnotatedElement element) {
-                Optional.ofNullable(element.getAnnotation(Group.class))
-                        .ifPresent(group -> titles.put(member.getDeclaringClass(), group.value()));
+                groupTitle(element).ifPresent(group -> titles.put(member.getDeclaringClass(), group));
                 title = titles.getOrDefault(member.getDeclaringClass(), DEFAULT_GROUP);
             }
 
@@ -87,6 +116,21 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         // The common options come last, wherever the command declares them.
         Optional.ofNullable(rows.remove(COMMON_GROUP)).ifPresent(common -> rows.put(COMMON_GROUP, common));
         return rows;
+    }
+
+    /** Each standalone script has its own copy of {@link Group}, and a command can mix in the options of any script. */
+    private static Optional<String> groupTitle(AnnotatedElement option) {
+        for (Annotation annotation : option.getAnnotations()) {
+            Class<?> type = annotation.annotationType();
+            if (type.getName().endsWith("HelpLayout$Group")) {
+                try {
+                    return Optional.of((String) type.getMethod("value").invoke(annotation));
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("Cannot read " + annotation, e);
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private static String label(CommandLine.Model.OptionSpec option) {
@@ -108,21 +152,26 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     private static String wrap(String[] paragraphs, int indent) {
         StringBuilder text = new StringBuilder();
         for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-            String line = "";
-            for (String word : paragraph.split(" ", -1)) {
-                if (!line.isEmpty() && indent + line.length() + 1 + word.length() > WIDTH) {
-                    text.append(" ".repeat(indent)).append(line).append('\n');
-                    line = "";
+            var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
+            int textStart = hanging.lookingAt() ? hanging.end() : 0;
+            String line = " ".repeat(indent) + paragraph.substring(0, textStart);
+            String separator = "";
+            for (String word : paragraph.substring(textStart).split(" ", -1)) {
+                if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
+                    text.append(line.stripTrailing()).append('\n');
+                    line = " ".repeat(indent + textStart) + word;
+                } else {
+                    line += separator + word;
                 }
-                line = line.isEmpty() ? word : line + " " + word;
+                separator = " ";
             }
-            text.append((" ".repeat(indent) + line).stripTrailing()).append('\n');
+            text.append(line.stripTrailing()).append('\n');
         }
         return text.toString();
     }
 
     /** The texts in picocli's annotations are format strings. */
     private static String expand(String text) {
-        return text.replace("%n", "\n").replace("%%", "%");
+        return Invocation.adapt(text.replace("%n", "\n").replace("%%", "%"));
     }
 }

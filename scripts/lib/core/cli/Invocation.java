@@ -1,0 +1,50 @@
+package scripts.lib.core.cli;
+
+import java.util.*;
+
+/**
+ * Words advice so that the user can type it. Messages are written for the launcher, as in {@code ./jbang cluster up}.
+ * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
+ */
+public final class Invocation {
+    private static final String LAUNCHER = "./jbang";
+
+    /** Matches the launcher and a command name, but not a longer path or a file name. Group 1 is the command. */
+    private static final String LAUNCHER_COMMAND = "(?<![\\w./-])\\./jbang ([a-z][a-z0-9-]*)(?![\\w@/-]|\\.\\w)";
+
+    private static final String NEEDS_NO_QUOTES = "[A-Za-z0-9_./:,@=+-]+";
+
+    private Invocation() {}
+
+    /** Adapts the commands in a message for the screen. Don't use it for JSON or for text that is stored in a file. */
+    public static String adapt(String message) {
+        boolean needsChange = message.contains(LAUNCHER)
+                && isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""));
+        return needsChange ? forCatalog(message) : message;
+    }
+
+    /** Returns the launcher's command line for a script, with the arguments quoted for a shell. */
+    static String command(String name, List<String> arguments) {
+        StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
+        for (String argument : arguments) {
+            command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+        }
+        return command.toString();
+    }
+
+    /**
+     * JBang's start scripts set JBANG_RUNTIME_SHELL, and only the launcher sets KRAFT_LAB_LAUNCHER.
+     *
+     * @param javaCommand the main class of this JVM, followed by its arguments
+     */
+    static boolean isFromCatalog(Map<String, String> environment, String javaCommand) {
+        boolean isPlainJBang =
+                environment.containsKey("JBANG_RUNTIME_SHELL") && !environment.containsKey("KRAFT_LAB_LAUNCHER");
+        // A user who mentions the launcher in an argument has one, and messages must quote that argument unchanged.
+        return isPlainJBang && javaCommand.startsWith("scripts.") && !javaCommand.contains(LAUNCHER);
+    }
+
+    static String forCatalog(String message) {
+        return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
+    }
+}

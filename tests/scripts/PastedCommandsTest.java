@@ -1,0 +1,126 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
+import support.ChildArchive;
+import support.PlantedBrokers;
+import support.TestCluster;
+
+/** Tests commands that are pasted from a lab that uses Apache Kafka's tools inside Docker. */
+class PastedCommandsTest {
+    private static final String DOCKER_NODES = "kafka01:9092,kafka02:9092,kafka03:9092";
+    private static final String UNKNOWN_HOSTS = "No cluster at " + DOCKER_NODES + ": no such host.\n";
+
+    @TempDir
+    Path home;
+
+    @Test
+    void createTopicAcceptsTheOptionsOfKafkaTopics() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            brokers.takesTopics = true;
+            String options = "--create --topic pasted --partitions 3 --replication-factor 3 --if-not-exists"
+                    + " --config min.insync.replicas=2";
+
+            TestCluster.Run run = createTopic(brokers, options).exits(Cli.OK);
+
+            assertTrue(run.err().contains("Created topic pasted"), run.err());
+        }
+    }
+
+    @Test
+    void anAssignmentIsRequestedAndCompared() {
+        CreateTopic script = new CreateTopic();
+        script.common.configure(script, TestCluster.quiet(), event -> {}, List.of("--replica-assignment", "1:2,2:3"));
+        CreateTopic.Wanted wanted = script.wantedTopics().get(0);
+        var first = new CreateTopic.Partition(0, 1, List.of(1, 2), List.of(1, 2));
+        var second = new CreateTopic.Partition(1, 2, List.of(2, 3), List.of(2, 3));
+
+        assertEquals(
+                Map.of(0, List.of(1, 2), 1, List.of(2, 3)), wanted.toNewTopic().replicasAssignments());
+        assertEquals("", wanted.difference(List.of(first, second), Map.of()));
+        assertEquals(
+                "replicas expected [[1, 2], [2, 3]], found [[1, 2], [1, 2]]",
+                wanted.difference(List.of(first, first), Map.of()));
+    }
+
+    @Test
+    void invalidOptionsAreExplainedBeforeAnyTopicIsCreated() throws Exception {
+        Map<String, String> explanations = Map.of(
+                "--describe --topic t", "For --describe and --list, use Apache Kafka's kafka-topics.sh.",
+                "--list", "For --describe and --list",
+                "--delete --topic t", "For --delete and --alter, use Apache Kafka's kafka-topics.sh.",
+                "--alter --topic t --partitions 9", "For --delete and --alter",
+                "--replica-assignment 1:2,", "is not a replica assignment",
+                "--replica-assignment 1:2 --partitions 1", "can't be combined");
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            brokers.asked.clear();
+            explanations.forEach((options, explanation) -> {
+                TestCluster.Run run = createTopic(brokers, options).exits(Cli.USAGE);
+                assertTrue(run.err().contains(explanation), run.err());
+            });
+
+            assertEquals(List.of(), brokers.asked);
+        }
+    }
+
+    @Test
+    void dockerHostNamesAreExplainedIfTheLabIsRunning() throws Exception {
+        try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, 0)) {
+            Path node = Files.createDirectories(home.resolve("cluster/kafka01"));
+            Files.writeString(
+                    node.resolve("node.json"),
+                    "{\"pid\":" + ProcessHandle.current().pid() + "}");
+            Files.writeString(node.resolveSibling("client.properties"), "bootstrap.servers=" + brokers.address());
+            String load = "--topic t --num-records 1 --throughput -1 --record-size 1 --producer-props acks=1"
+                    + " bootstrap.servers=";
+
+            String perf = runUnreachable(PerfTest.class, load + DOCKER_NODES);
+            assertTrue(perf.contains("no such host.\nThese host names work only inside Docker."), perf);
+            assertTrue(perf.endsWith("\n  ./jbang perf " + load + brokers.address() + "\n"), perf);
+
+            Path file = Files.writeString(home.resolve("docker.properties"), "bootstrap.servers=" + DOCKER_NODES);
+            String fromFile = runUnreachable(CreateTopic.class, "--command-config " + file);
+            assertTrue(fromFile.contains("create-topic --bootstrap-server " + brokers.address() + " --"), fromFile);
+
+            String other = runUnreachable(CreateTopic.class, "-b elsewhere.invalid:9092");
+            assertEquals("No cluster at elsewhere.invalid:9092: no such host.\n", other);
+        }
+    }
+
+    @Test
+    void dockerHostNamesGetNoAdviceIfTheLabIsDown() throws Exception {
+        assertEquals(UNKNOWN_HOSTS, runUnreachable(CreateTopic.class, "--create --bootstrap-server " + DOCKER_NODES));
+    }
+
+    private static TestCluster.Run createTopic(PlantedBrokers brokers, String options) {
+        String[] args = TestCluster.with(options.split(" "), "-b", brokers.address(), TestCluster.PATIENT);
+        return TestCluster.run(CreateTopic::run, args);
+    }
+
+    /** Runs a script in a JVM that resolves host names from a file, so that no name server is queried. */
+    private String runUnreachable(Class<?> script, String options) throws Exception {
+        Path hosts = Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n");
+        List<String> command = new ArrayList<>(ChildArchive.java());
+        command.addAll(List.of("-Djdk.net.hosts.file=" + hosts, script.getName()));
+        command.addAll(List.of(options.split(" ")));
+
+        Path output = home.resolve("output");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().put("KRAFT_LAB_HOME", home.toString());
+        builder.environment().put("KRAFT_LAB_LAUNCHER", "jbang");
+
+        int exitCode = builder.start().waitFor();
+        assertEquals(Cli.UNREACHABLE, exitCode, Files.readString(output));
+        return Files.readString(output);
+    }
+}

@@ -1,0 +1,132 @@
+package scripts.lib.core.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import scripts.CreateTopic;
+import scripts.FindController;
+import scripts.KillNode;
+import scripts.PerfTest;
+import scripts.ResilientProducer;
+import scripts.WatchIsr;
+import support.TestCluster;
+
+/** Tests the layout of {@code --help}. */
+class HelpLayoutTest {
+    @Command(
+            name = "demo",
+            header = {
+                "./jbang demo a.txt",
+                "./jbang demo a.txt --topic a_topic_with_a_long_name --note 'first -second third fourth'"
+            },
+            description = "Reads 100%% of a file.",
+            footer = "The end.")
+    static class Demo {
+        @Parameters(paramLabel = "FILE", description = "The file.")
+        String file;
+
+        @Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show the help.")
+        boolean help;
+
+        @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "Default: ${DEFAULT-VALUE}.")
+        String topic = "orders";
+
+        @HelpLayout.Group("Output")
+        @Option(
+                names = "--note",
+                paramLabel = "TEXT",
+                description = {
+                    "The description wraps before a word such as under-replicated.",
+                    "short  A table row wraps too, and it stays in its own column."
+                })
+        String note;
+
+        @Option(names = "--secret", hidden = true, description = "Hidden.")
+        boolean secret;
+
+        @Mixin
+        Foreign foreign = new Foreign();
+
+        @Option(names = "--an-option-with-a-long-name", description = "Continues the group.")
+        boolean continues;
+    }
+
+    /** Uses the copy of the annotation in a standalone script. */
+    static class Foreign {
+        @KillNode.HelpLayout.Group("Nodes")
+        @Option(names = "--node", paramLabel = "ID", description = "The node.")
+        int node;
+
+        @KillNode.HelpLayout.Group("Output")
+        @Option(names = "--quiet", description = "Print less.")
+        boolean quiet;
+    }
+
+    @Test
+    void laysOutExamplesAndGroupsOfOptions() {
+        CommandLine line = new CommandLine(new Demo());
+        HelpLayout.install(line);
+
+        assertEquals("""
+            Examples:
+              ./jbang demo a.txt
+              ./jbang demo a.txt --topic a_topic_with_a_long_name \\
+                  --note 'first -second third fourth'
+
+            Reads 100% of a file.
+
+            Usage: demo --topic TOPIC [OPTION...] FILE
+
+            Arguments:
+              FILE                    The file.
+
+            Options:
+              --topic TOPIC           Default: orders.
+
+            Output:
+              --note TEXT             The description wraps before a word such as
+                                      under-replicated.
+                                      short  A table row wraps too, and it stays in its own
+                                             column.
+              --quiet                 Print less.
+              --an-option-with-a-long-name
+                                      Continues the group.
+
+            Nodes:
+              --node ID               The node.
+
+            Common options:
+              -h, --help              Show the help.
+
+            The end.
+            """, line.getUsageMessage());
+    }
+
+    @Test
+    void standaloneScriptsStartWithExamplesAndFitIn80Columns() {
+        List<TestCluster.Script> scripts = List.of(
+                CreateTopic::run,
+                FindController::run,
+                KillNode::run,
+                PerfTest::run,
+                ResilientProducer::run,
+                WatchIsr::run);
+        for (TestCluster.Script script : scripts) {
+            String help = TestCluster.run(script, "--help").exits(Cli.OK).out();
+
+            assertTrue(help.startsWith("Examples:\n  ./jbang "), help);
+            assertTrue(help.contains("\nCommon options:\n") && help.contains(" $KAFKA_BOOTSTRAP"), help);
+            assertTrue(help.lines().allMatch(line -> line.length() <= 80), help);
+        }
+    }
+}

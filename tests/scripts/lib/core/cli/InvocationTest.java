@@ -1,0 +1,71 @@
+package scripts.lib.core.cli;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.CreateTopic;
+import support.ChildArchive;
+
+/** Tests that advice names the command that the user can type. */
+class InvocationTest {
+    private static final Map<String, String> CATALOG = Map.of("JBANG_RUNTIME_SHELL", "bash");
+    private static final Map<String, String> LAUNCHER =
+            Map.of("JBANG_RUNTIME_SHELL", "bash", "KRAFT_LAB_LAUNCHER", "/clone/jbang");
+
+    @TempDir
+    Path temp;
+
+    @Test
+    void onlyAScriptThatJBangStartedDirectlyIsFromTheCatalog() {
+        assertTrue(Invocation.isFromCatalog(CATALOG, "scripts.Cluster up"));
+
+        assertFalse(Invocation.isFromCatalog(LAUNCHER, "scripts.Cluster up"));
+        assertFalse(Invocation.isFromCatalog(Map.of(), "scripts.Cluster up"));
+        assertFalse(Invocation.isFromCatalog(CATALOG, "AllTests"));
+        assertFalse(Invocation.isFromCatalog(CATALOG, "scripts.KillNode 1 --start-command ./jbang start-node {id}"));
+    }
+
+    @Test
+    void rewritesCommandsButNotPaths() {
+        assertEquals(
+                "Run 'jbang cluster@kraft-lab up', then jbang find-controller@kraft-lab.",
+                Invocation.forCatalog("Run './jbang cluster up', then ./jbang find-controller."));
+
+        String paths = "../jbang lab, a/./jbang lab, ./jbang app.java, ./jbang tests/x, ./jbang perf@mine";
+        assertEquals(paths, Invocation.forCatalog(paths));
+    }
+
+    @Test
+    void errorsAndExamplesFollowTheWayTheScriptWasStarted() throws Exception {
+        String error = createTopic(CATALOG, "--list");
+        assertTrue(error.contains("'jbang watch-isr@kraft-lab --once'"), error);
+
+        String help = createTopic(CATALOG, "--help");
+        assertTrue(help.startsWith("Examples:\n  jbang create-topic@kraft-lab test_topic"), help);
+        assertFalse(help.contains("./jbang"), help);
+
+        String launcherError = createTopic(LAUNCHER, "--list");
+        assertTrue(launcherError.contains("'./jbang watch-isr --once'"), launcherError);
+    }
+
+    private String createTopic(Map<String, String> environment, String option) throws Exception {
+        List<String> command = new ArrayList<>(ChildArchive.java());
+        command.addAll(List.of(CreateTopic.class.getName(), option));
+        Path output = temp.resolve("output");
+        ProcessBuilder builder =
+                new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
+        builder.environment().remove("KRAFT_LAB_LAUNCHER");
+        builder.environment().putAll(environment);
+
+        builder.start().waitFor();
+        return Files.readString(output);
+    }
+}

@@ -1580,7 +1580,7 @@ public class WatchIsr implements Callable<Integer> {
             return rows;
         }
 
-        /** Each standalone script has its own copy of {@link Group}, and a command can mix in the options of any script. */
+        /** Each standalone script has its own copy of {@link Group}, and commands share their options. */
         private static Optional<String> groupTitle(AnnotatedElement option) {
             for (Annotation annotation : option.getAnnotations()) {
                 Class<?> type = annotation.annotationType();
@@ -1641,7 +1641,7 @@ public class WatchIsr implements Callable<Integer> {
     }
 
     /**
-     * Words advice so that the user can type it. Messages are written for the launcher, as in {@code ./jbang cluster up}.
+     * Words advice so that the user can type it. Messages use the launcher, as in {@code ./jbang cluster up}.
      * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
      */
     public static final class Invocation {
@@ -1654,7 +1654,7 @@ public class WatchIsr implements Callable<Integer> {
 
         private Invocation() {}
 
-        /** Adapts the commands in a message for the screen. Don't use it for JSON or for text that is stored in a file. */
+        /** Adapts the commands in a message for the screen. Don't use it for JSON or for stored text. */
         public static String adapt(String message) {
             boolean needsChange = message.contains(LAUNCHER)
                     && isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""));

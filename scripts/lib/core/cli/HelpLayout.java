@@ -118,7 +118,7 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         return rows;
     }
 
-    /** Each standalone script has its own copy of {@link Group}, and a command can mix in the options of any script. */
+    /** Each standalone script has its own copy of {@link Group}, and commands share their options. */
     private static Optional<String> groupTitle(AnnotatedElement option) {
         for (Annotation annotation : option.getAnnotations()) {
             Class<?> type = annotation.annotationType();

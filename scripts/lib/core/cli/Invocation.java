@@ -3,7 +3,7 @@ package scripts.lib.core.cli;
 import java.util.*;
 
 /**
- * Words advice so that the user can type it. Messages are written for the launcher, as in {@code ./jbang cluster up}.
+ * Words advice so that the user can type it. Messages use the launcher, as in {@code ./jbang cluster up}.
  * A user of JBang's catalog has no launcher, and types {@code jbang cluster@kraft-lab up} instead.
  */
 public final class Invocation {
@@ -16,7 +16,7 @@ public final class Invocation {
 
     private Invocation() {}
 
-    /** Adapts the commands in a message for the screen. Don't use it for JSON or for text that is stored in a file. */
+    /** Adapts the commands in a message for the screen. Don't use it for JSON or for stored text. */
     public static String adapt(String message) {
         boolean needsChange = message.contains(LAUNCHER)
                 && isFromCatalog(System.getenv(), System.getProperty("sun.java.command", ""));

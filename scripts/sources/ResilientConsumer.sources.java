@@ -22,6 +22,7 @@
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
+//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Printer.java

@@ -29,7 +29,7 @@ import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /**
  * Records a student's guesses in the event file of a run, and later grades them against the other events in that file.
- * An estimate is correct if it is off by less than a third. If a question has several guesses, the last guess
+ * An estimate is correct if it is off by at most 30 percent. If a question has several guesses, the last guess
  * recorded before the corresponding step counts.
  *
  * <pre>guess controller=3 wait=4s --events events.jsonl

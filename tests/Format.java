@@ -173,7 +173,7 @@ class Format implements Callable<Integer> {
             String end = "    // ---- End of what is common. ----";
             String source = format(Files.readString(master));
             String classes = "";
-            for (String type : List.of("InputParser", "Endpoint", "EventRecords", "HelpLayout")) {
+            for (String type : List.of("InputParser", "Endpoint", "EventRecords", "HelpLayout", "Invocation")) {
                 String other = format(Files.readString(CLI.resolve(type + ".java")));
                 source = imports(other) + source;
                 classes += "\n" + asNested(other);

@@ -118,6 +118,8 @@ public class TestLane {
 
         ProcessBuilder builder = new ProcessBuilder(command).redirectInput(new File("/dev/null"));
         builder.redirectError(ProcessBuilder.Redirect.INHERIT);
+        // The tests expect advice for the launcher, even if an installed JBang started them.
+        builder.environment().putIfAbsent("KRAFT_LAB_LAUNCHER", "./jbang");
         // Other lanes must not mistake the containers of the Docker lane for their own cluster.
         if (Tags.CLUSTER.contains(lane) || lane.startsWith("!processes")) {
             builder.environment().put("DOCKER_HOST", "unix:///no/engine/in/this/lane");

@@ -13,6 +13,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
@@ -117,7 +118,7 @@ public class LabJournal implements Closeable {
         } else if (isStdoutReserved) {
             common.say("%s", lines.strip());
         } else {
-            common.out.println(lines);
+            common.out.println(Invocation.adapt(lines));
         }
     }
 

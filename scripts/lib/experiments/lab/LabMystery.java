@@ -11,6 +11,7 @@ import scripts.lib.cluster.embedded.HiddenFaults;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.teaching.mystery.MysteryAnswers;
@@ -119,7 +120,7 @@ public final class LabMystery {
     }
 
     private static void printIndented(PrintWriter out, String text) {
-        out.println("   " + text);
+        out.println("   " + Invocation.adapt(text));
     }
 
     /** Runs the lab step that grades the answers, and stores the graded answers in the verdict. */

@@ -6,6 +6,7 @@ import java.util.*;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.ChecksumFile;
 import scripts.lib.core.os.OwnFiles;
@@ -109,13 +110,14 @@ public final class LabReport {
         String summary = journal.text("ended.took", time) + "\n" + journal.text("ended.run", folder) + "\n"
                 + journal.text("ended.page", folder.file("report.html"));
         if (width != TerminalWidth.NO_LIMIT) {
+            String lastLine = Invocation.adapt(verdict.withoutCounts(ended, journal.words));
             String text = new LabSummary(journal.words, width, account.incidents())
-                    .text(Cli.printable(verdict.withoutCounts(ended, journal.words)), verdict.checks(journal.words));
+                    .text(Cli.printable(lastLine), verdict.checks(journal.words));
             common.out.printf(Locale.ROOT, "%n%s%n%n%s%n", text, summary);
             return;
         }
         String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);
-        common.out.printf(Locale.ROOT, "%n%s%n%s%n%s%n", table, summary, Cli.printable(ended));
+        common.out.printf(Locale.ROOT, "%n%s%n%s%n%s%n", table, summary, Cli.printable(Invocation.adapt(ended)));
         if (common.out.checkError()) { // nobody reads the pipe any more
             (summary + "\n" + ended).lines().forEach(line -> common.say("%s", line));
         }

@@ -16,6 +16,7 @@
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageCauses.java
+//SOURCES ../lib/analysis/outage/OutageChart.java
 //SOURCES ../lib/analysis/outage/OutageFindings.java
 //SOURCES ../lib/analysis/outage/OutageMoments.java
 //SOURCES ../lib/analysis/outage/OutageStream.java
@@ -159,6 +160,8 @@
 //SOURCES ../lib/checks/reported/TopicMatches.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/Quantity.java
+//SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
@@ -234,6 +237,7 @@
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/embedded/QuorumRerouting.java
 //SOURCES ../lib/cluster/embedded/RunData.java
+//SOURCES ../lib/cluster/embedded/StartProgress.java
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/embedded/VersionUpgrade.java
 //SOURCES ../lib/cluster/embedded/VoterChange.java
@@ -275,6 +279,7 @@
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Jvm.java
@@ -334,6 +339,7 @@
 //SOURCES ../lib/experiments/lab/LabMystery.java
 //SOURCES ../lib/experiments/lab/LabNotebook.java
 //SOURCES ../lib/experiments/lab/LabOptions.java
+//SOURCES ../lib/experiments/lab/LabPlan.java
 //SOURCES ../lib/experiments/lab/LabProducer.java
 //SOURCES ../lib/experiments/lab/LabReport.java
 //SOURCES ../lib/experiments/lab/LabScreen.java

@@ -298,7 +298,7 @@ public class ScreenTest {
     void aTableThatIsTooWideIsTurned() throws Exception {
         Path events = PlantedRun.controllerKilled().write(TestCluster.HOME.resolve("screen"));
         for (int width : new int[] {80, 200}) {
-            terminal = Terminal.of(width, "NO_COLOR=", "", Outages.class, events.toString());
+            terminal = Terminal.of(width, "NO_COLOR=", "", Outages.class, events.toString(), "--long");
             terminal.await("its end", s -> s.contains("EXIT 0"));
             String text = terminal.history();
             assertTrue(text.contains(width == 80 ? "\nFAULT " : "#  FAULT "), text);
@@ -373,7 +373,7 @@ public class ScreenTest {
         for (int step = 1; step <= 18; step++)
             assertEquals(
                     1,
-                    Pattern.compile("(?m)^" + step + "\\. \\S")
+                    Pattern.compile("(?m)^" + step + " \u0438\u0437 \\d+\\. \\S")
                             .matcher(all)
                             .results()
                             .count(),

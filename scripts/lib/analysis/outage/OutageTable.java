@@ -211,6 +211,13 @@ public final class OutageTable {
                 remarks.add(words.text("outages.remark", outage.number(), note.in(words)));
             }
         }
+        remarks.addAll(generalRemarks());
+        return remarks;
+    }
+
+    /** Returns the remarks that don't belong to a single fault. */
+    List<String> generalRemarks() {
+        List<String> remarks = new ArrayList<>();
         if (findings.availability() != null) remarks.add(findings.availability().sentence(words));
         if (!findings.unattributed().isEmpty()) {
             remarks.add(unexplained(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -52,6 +53,16 @@ public record ConsumerVerdict(
         return List.of(
                 Verdict.table(outcome.findings().partitions(), columns),
                 Verdict.table(outcome.findings().rows(), Findings.columns().with("TIME", "timestamp")));
+    }
+
+    @Override
+    public String headline() {
+        String scope = " in " + topic + " (" + Quantity.of(committed, "committed offset") + ")";
+        return switch (outcome.result()) {
+            case PASS -> "group " + group + " received every record that it committed" + scope;
+            case FAIL -> "group " + group + " committed records that it didn't receive" + scope;
+            case INCOMPLETE -> "the check is inconclusive for group " + group + scope;
+        };
     }
 
     @Override

@@ -4,6 +4,8 @@ import java.time.Instant;
 import java.util.*;
 import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.ShortVerdict;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -200,6 +202,45 @@ public record DeliveryVerdict(
     private static String sinceFault(Map<?, ?> fault) {
         double seconds = (Long) fault.get("sinceMs") / 1e3;
         return String.format(Locale.ROOT, "%s %s %+.2f s", fault.get("mode"), fault.get("node"), seconds);
+    }
+
+    @Override
+    public String headline() {
+        String records = Quantity.of(acknowledged(), "acknowledged record");
+        if (count(Anomaly.LOST) > 0) {
+            return topic() + " lost " + Quantity.of(count(Anomaly.LOST)) + " of " + records;
+        }
+
+        boolean isFlawless = outcome.findings().found(kind -> true).isEmpty() && log.deleted == 0 && log.equal == 0;
+        return switch (outcome.result()) {
+            case PASS ->
+                isFlawless && acknowledged() > 1
+                        ? "all " + records + " are in " + topic() + ", once and in order"
+                        : "the check found no loss in " + topic() + " (" + records + ")";
+            case FAIL -> topic() + " doesn't match the ledger (" + records + ")";
+            case INCOMPLETE -> "the check of " + topic() + " is inconclusive (" + records + ")";
+        };
+    }
+
+    @Override
+    public List<String> remarks() {
+        List<String> remarks = new ArrayList<>(ShortVerdict.abridge(faults.entrySet().stream()
+                .filter(fault -> fault.getValue() > 0)
+                .map(fault -> "Anomalies during " + fault.getKey().name() + ": " + Quantity.of(fault.getValue()) + ".")
+                .toList()));
+
+        if (log.equal > 0) {
+            remarks.add("The log has " + Quantity.of(log.equal, "record") + " with the same content as another record."
+                    + " The check can't tell whether such a record is a duplicate.");
+        }
+        if (log.deleted > 0) {
+            remarks.add("A client deleted " + Quantity.of(log.deleted, "acknowledged record") + ".");
+        }
+        if (inVain() > 0) {
+            remarks.add("The log doesn't contain " + Quantity.of(inVain(), "unacknowledged record")
+                    + ", which doesn't count as a loss.");
+        }
+        return remarks;
     }
 
     @Override

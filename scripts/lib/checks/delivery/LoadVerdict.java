@@ -2,6 +2,7 @@ package scripts.lib.checks.delivery;
 
 import java.util.*;
 import java.util.stream.Collectors;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -56,6 +57,17 @@ public record LoadVerdict(
                         + " on\n")
                 .collect(Collectors.joining());
         return List.of(DeliveryVerdict.partitions(outcome.findings()), examples);
+    }
+
+    @Override
+    public String headline() {
+        String records = " of the load test's " + Quantity.of(counts.acknowledged, "acknowledged record");
+        if (lost() > 0) {
+            return topic + " lost " + Quantity.of(lost()) + records;
+        }
+
+        boolean hasAll = counts.found == counts.acknowledged && counts.found > 1;
+        return "the check found " + (hasAll ? "all" : Quantity.of(counts.found)) + records + " in " + topic;
     }
 
     @Override

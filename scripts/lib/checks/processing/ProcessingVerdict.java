@@ -2,6 +2,7 @@ package scripts.lib.checks.processing;
 
 import java.util.*;
 import scripts.lib.checks.verdict.Findings;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -44,6 +45,23 @@ public record ProcessingVerdict(
         EventFields example = Findings.columns().with("KEY", "key").with("MEMBERS", "members");
         return List.of(
                 counts(head.topic(), numbers), Verdict.table(outcome.findings().rows(), example));
+    }
+
+    @Override
+    public String headline() {
+        String group = "group " + head.group();
+        String records = Quantity.of(counts.committed, "committed record") + " of " + head.topic();
+        boolean isFlawless = outcome.findings().found(kind -> true).isEmpty();
+        if (outcome.result() == Verdict.Result.PASS && isFlawless && counts.committed > 1) {
+            return group + " processed all " + records + (head.isShareGroup() ? " once" : ", once and in order");
+        }
+
+        String check = "the check for " + head.mode() + " mode";
+        return switch (outcome.result()) {
+            case PASS -> group + " passed " + check + " (" + records + ")";
+            case FAIL -> group + " failed " + check + " (" + records + ")";
+            case INCOMPLETE -> "the check of " + group + " is inconclusive (" + records + ")";
+        };
     }
 
     @Override

@@ -2,6 +2,8 @@ package scripts.lib.checks.replicas;
 
 import java.util.*;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.ShortVerdict;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 
@@ -88,6 +90,25 @@ public final class ReplicaVerdict {
         }
         lines.add(result() + ": " + sentence());
         return lines;
+    }
+
+    /** Returns the form that a terminal shows. */
+    public ShortVerdict shortForm() {
+        List<String> details = new ArrayList<>(ShortVerdict.abridge(
+                findings.stream().map(finding -> finding.sentence() + ".").toList()));
+        if (unknown > 0) {
+            details.add("The check skipped " + Quantity.of(unknown, "partition") + " without a leader.");
+        }
+        if (isDamaged()) {
+            details.add("To repair a replica, first move the leadership to another node. Then stop the replica's node,"
+                    + " delete the partition's directory, and restart the node. It copies the partition from the"
+                    + " leader.");
+        }
+
+        String matching = same == replicas && replicas > 1 ? "all " : Quantity.of(same) + " of ";
+        String headline = matching + Quantity.of(replicas, "replica") + " matched up to the high watermark ("
+                + Quantity.of(partitions, "partition") + ")";
+        return new ShortVerdict(result(), headline, details);
     }
 
     private String sentence() {

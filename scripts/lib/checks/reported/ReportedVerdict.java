@@ -2,6 +2,8 @@ package scripts.lib.checks.reported;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -36,6 +38,24 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         columns.with("SAID IN LINE", "line").with("AT", "at");
 
         return List.of(Verdict.table(outcome.findings().rows(), columns));
+    }
+
+    @Override
+    public String headline() {
+        String scope = " (" + Quantity.of(reportedCount, "record") + " reported as "
+                + (group == null ? "stored" : "processed") + ")";
+        String topics = topic.isEmpty() ? "any topic" : topic;
+        return switch (outcome.result()) {
+            case PASS -> "every record that the program reported is in " + topics + scope;
+            case FAIL -> "the program's output doesn't match " + topics + scope;
+            case INCOMPLETE -> "the check of the program's output is inconclusive" + scope;
+        };
+    }
+
+    @Override
+    public String describeExample(Map<String, Object> example) {
+        String line = example.get("line") == null ? "" : " in line " + example.get("line");
+        return "record " + example.get("id") + line;
     }
 
     @Override

@@ -3,6 +3,7 @@ package scripts.lib.checks.topic;
 import java.util.*;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.events.EventFields;
 
@@ -106,6 +107,40 @@ public record TopicVerdict(
         return List.of(
                 Verdict.table(outcome.findings().partitions(), partition),
                 Verdict.table(outcome.findings().rows(), example));
+    }
+
+    @Override
+    public String headline() {
+        String scope = topic + " (" + Quantity.of(counts.read, "record") + ")";
+        return switch (outcome.result()) {
+            case PASS -> "the check found no violation in " + scope;
+            case FAIL -> "the check found records that are duplicated or out of order in " + scope;
+            case INCOMPLETE -> "the check is inconclusive for " + scope;
+        };
+    }
+
+    @Override
+    public List<String> remarks() {
+        List<String> remarks = new ArrayList<>();
+        if (counts.numbered < counts.read) {
+            remarks.add("The check found no sequence number in " + Quantity.of(counts.read - counts.numbered, "record")
+                    + ".");
+        }
+        if (compacted && count(Finding.GAP) > 0) {
+            remarks.add("The topic is compacted, so offsets without a record are expected.");
+        }
+        if (counts.aborted + counts.open > 0) {
+            remarks.add("The check skipped " + Quantity.of(counts.aborted + counts.open, "record")
+                    + " in aborted or open transactions.");
+        }
+
+        long trimmedPartitions = outcome.findings().partitions().stream()
+                .filter(partition -> !partition.get("from").equals(0L))
+                .count();
+        if (trimmedPartitions > 0) {
+            remarks.add("The log starts after offset 0 in " + Quantity.of(trimmedPartitions, "partition") + ".");
+        }
+        return remarks;
     }
 
     @Override

@@ -102,6 +102,11 @@ public final class Findings<K extends Enum<K> & Findings.Kind> {
                 .toList();
     }
 
+    /** Returns the JSON fields of the first example of a kind, if the check kept one. */
+    Optional<Map<String, Object>> firstExample(K kind) {
+        return examples.getOrDefault(kind, List.of()).stream().min(BY_PLACE);
+    }
+
     /** Returns the columns that all tables of examples have. */
     public static EventFields columns() {
         return new EventFields()

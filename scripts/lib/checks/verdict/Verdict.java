@@ -3,6 +3,7 @@ package scripts.lib.checks.verdict;
 import java.io.PrintWriter;
 import java.util.*;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
 import scripts.lib.core.events.EventFields;
 
@@ -62,10 +63,30 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         return "";
     }
 
+    /** Returns the sentence that follows the result on a terminal. The findings are listed below it. */
+    default String headline() {
+        return sentence();
+    }
+
+    /** Returns sentences for a terminal about counts that matter although they aren't findings. */
+    default List<String> remarks() {
+        return List.of();
+    }
+
+    /** Returns the words that follow "for example" on a terminal, given the JSON fields of an example. */
+    default String describeExample(Map<String, Object> example) {
+        return "at offset " + example.get("offset") + " of partition " + example.get("partition");
+    }
+
     default void print(PrintWriter out) {
+        print(out, TerminalWidth.NO_LIMIT);
+    }
+
+    /** Prints the tables, followed by the sentences, which are wrapped to the width. */
+    default void print(PrintWriter out, int width) {
         tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
-        out.println(outcome().result + ": " + Cli.printable(sentence()) + ".");
-        limits().lines().forEach(out::println);
+        out.println(TerminalWidth.wrap(outcome().result + ": " + Cli.printable(sentence()) + ".", width));
+        limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
     }
 
     default String verdict() {

@@ -7,6 +7,7 @@ import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.ParseResult;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.NodeEvent;
@@ -25,6 +26,9 @@ public final class EmbeddedCluster {
     /** Whether ending the nodes has begun to archive their classes. */
     private boolean isArchiving;
 
+    /** Receives the ports of all nodes just before the missing nodes start. */
+    private Consumer<List<Integer>> portListener = ports -> {};
+
     public EmbeddedCluster(Path dataDir, ClusterOptions options, Cli.Common common) {
         this.options = options;
         this.common = common;
@@ -37,6 +41,14 @@ public final class EmbeddedCluster {
     }
 
     // ---- up ----
+
+    /** Does the same as {@link #up}, and shows the progress if stderr is a terminal. */
+    public Up upWithProgress() throws Exception {
+        try (StartProgress progress = StartProgress.show(common)) {
+            portListener = progress::watch;
+            return up();
+        }
+    }
 
     /**
      * Starts the nodes that do not run, and returns when all brokers are registered and unfenced. If that fails, the
@@ -125,6 +137,7 @@ public final class EmbeddedCluster {
                 cluster.links().start(cluster.shape(), common);
                 QuorumRerouting.scheduleIfNeeded(cluster);
             }
+            portListener.accept(cluster.nodes().stream().map(node -> node.port).toList());
             new NodeStart(options.settings(cluster), common, cluster.nodes()).run(missing, limit());
             cluster.finish();
         } catch (Exception e) {

@@ -3,9 +3,11 @@ package scripts.lib.experiments.lab;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.KillNode;
 import scripts.WatchIsr;
@@ -15,21 +17,15 @@ import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.scenario.LabScenario;
-import scripts.lib.experiments.scenario.ScenarioAction;
 
 /** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
     private static final long POLL_INTERVAL_MS = 500;
 
-    /** The lab boots the cluster, creates the topics, runs the load test, and starts the producer and the consumers. */
-    private static final int SETUP_STEPS = 5;
-
-    /** The lab stops the producer and the consumers, explains the log of a surviving node, and runs four checks. */
-    private static final int FINAL_STEPS = 7;
-
     private final ReportRun run;
     private final LivePage page;
     private final LiveCluster liveCluster;
+    private final List<Future<?>> polls = new ArrayList<>();
 
     /** Throws {@code Cli.Exit} if the port is invalid or already in use. */
     LabDashboard(Path runDirectory, int port) throws IOException {
@@ -47,20 +43,7 @@ public final class LabDashboard implements Closeable {
      * leaves a fault in place.
      */
     public void plan(LabScenario scenario, StoredOptions storedOptions) {
-        int storedCheckSteps = storedOptions.stored == null ? 0 : 1;
-        run.planSteps(SETUP_STEPS + countSteps(scenario.actions) + FINAL_STEPS + storedCheckSteps);
-    }
-
-    private static int countSteps(List<ScenarioAction> actions) {
-        int steps = 0;
-        boolean isStepDue = true;
-        for (ScenarioAction action : actions) {
-            if (!action.isHeading() && (isStepDue || action.startsStep())) {
-                steps++;
-            }
-            isStepDue = action.isHeading();
-        }
-        return steps;
+        run.planSteps(LabPlan.countSteps(scenario, storedOptions));
     }
 
     public void show(WatchIsr.Snapshot snapshot) {
@@ -69,18 +52,23 @@ public final class LabDashboard implements Closeable {
 
     /** Polls the node processes and the quorum voters in the background, because snapshots don't include them. */
     public void watch(ExperimentCluster cluster, ExecutorService background) {
-        background.submit(() -> pollUntilInterrupted(() -> {
+        polls.add(background.submit(() -> pollUntilInterrupted(() -> {
             KillNode.NodeRuntime runtime = cluster.nodeRuntime();
             liveCluster.updateNodes(runtime.name(), runtime.nodes());
             return null;
-        }));
+        })));
 
-        background.submit(() -> pollUntilInterrupted(() -> {
+        polls.add(background.submit(() -> pollUntilInterrupted(() -> {
             try (Admin admin = cluster.common.admin()) {
                 liveCluster.watchVoters(admin);
             }
             return null;
-        }));
+        })));
+    }
+
+    /** Call this before the cluster stops. Otherwise the next poll would warn that no node is running. */
+    public void stopWatching() {
+        polls.forEach(poll -> poll.cancel(true));
     }
 
     private static Void pollUntilInterrupted(Callable<Void> poll) throws InterruptedException {

@@ -43,6 +43,7 @@ public class LabJournal implements Closeable {
 
     public final Messages words;
     public final List<Step> steps = new ArrayList<>();
+    public final LabPlan plan = new LabPlan();
     public final CpuSaturationMonitor machine = new CpuSaturationMonitor();
     public LabIdentity identity = LabIdentity.forNewRun("");
 
@@ -126,7 +127,7 @@ public class LabJournal implements Closeable {
     public void begin(String title, String command) {
         steps.add(new Step(title, command));
         emit("phase", "phase", title, "state", "start", "language", words.language);
-        print("\n" + steps.size() + ". " + Cli.printable(title) + "\n   $ " + Cli.printable(command));
+        print("\n" + plan.heading(words, steps.size(), Cli.printable(title)) + "\n   $ " + Cli.printable(command));
     }
 
     /** Says which question the step answers. */

@@ -3,6 +3,7 @@ package scripts.lib.experiments.lab;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
+import java.util.function.Consumer;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.core.cli.Cli;
@@ -25,6 +26,8 @@ public final class LabReport {
     /** Why a file could not be written, by its name. */
     private final Map<String, String> missing = new LinkedHashMap<>();
 
+    private Consumer<String> terminalSummaryPrinter;
+
     /** @param width how many columns a terminal has; else, there is no limit */
     public LabReport(Cli.Common common, LabJournal journal, LabFolder folder, LabNotebook.Run run, int width) {
         this.common = common;
@@ -33,6 +36,17 @@ public final class LabReport {
         this.run = run;
         this.width = width;
         account = ReportRun.ofEnded(folder.absolute());
+        terminalSummaryPrinter = text -> common.out.println(text);
+    }
+
+    /**
+     * Delays the summary on a terminal until the returned object is closed, so that the messages from the cleanup
+     * appear above the verdict. A pipe or a file still gets the verdict at once.
+     */
+    public AutoCloseable delayTerminalSummary() {
+        List<String> delayed = new ArrayList<>();
+        terminalSummaryPrinter = delayed::add;
+        return () -> delayed.forEach(common.out::println);
     }
 
     /** Writes the verdict and the notebook, and prints what each fault cost and the verdict, also without these. */
@@ -111,7 +125,7 @@ public final class LabReport {
         if (width != TerminalWidth.NO_LIMIT) {
             String text = new LabSummary(journal.words, width, account.incidents())
                     .text(Cli.printable(verdict.withoutCounts(ended, journal.words)), verdict.checks(journal.words));
-            common.out.printf(Locale.ROOT, "%n%s%n%n%s%n", text, summary);
+            terminalSummaryPrinter.accept("\n" + text + "\n\n" + summary);
             return;
         }
         String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);

@@ -1,9 +1,12 @@
 package scripts.lib.experiments.lab;
 
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.*;
 import java.util.function.UnaryOperator;
 import java.util.stream.*;
 import scripts.WatchIsr;
+import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.cli.Cli;
@@ -41,6 +44,9 @@ public final class LabScreen {
 
     private final LabClusterState cluster;
     private final LabLinks links;
+
+    private LabPlan plan = new LabPlan();
+    private boolean sharesTerminalWithErrors;
 
     private String step = "";
     private int steps;
@@ -140,6 +146,7 @@ public final class LabScreen {
         LabScreen view = new LabScreen(screen, words, records);
         if (screen.isOn()) {
             if (StatusArea.COLOR_ENABLED) screen.colorizer = view.painter();
+            view.sharesTerminalWithErrors = StatusArea.isTerminal(common.err);
             common.out = screen.writerAbove(common.out, view::printed);
             common.err = screen.writerAbove(common.err, line -> fold(line, screen.width()));
             Thread drawing = new Thread(view::draw, "screen");
@@ -147,6 +154,24 @@ public final class LabScreen {
             drawing.start();
         }
         return view;
+    }
+
+    /** Numbers the steps as "9 of 19" if the output is a terminal. */
+    public synchronized void showTotalSteps(LabPlan runPlan) {
+        plan = runPlan;
+        if (isTerminal) {
+            plan.showTotal();
+        }
+    }
+
+    /**
+     * Keeps the verdict last on a terminal. The error that ends a run would only repeat the verdict, but the stack
+     * trace that --verbose asks for is still printed.
+     */
+    public void discardFurtherErrors(Cli.Common common) {
+        if (sharesTerminalWithErrors && !common.verbose) {
+            common.err = new PrintWriter(Writer.nullWriter());
+        }
     }
 
     /** Returns how many columns a table may have. */
@@ -181,7 +206,7 @@ public final class LabScreen {
         if (!StatusArea.SUPPORTS_UNICODE) return line;
         String painted = line;
         for (int i = 0; i < BAR_COLOURS.length; i++) {
-            String part = LabSummary.BAR_SYMBOLS.charAt(i) + "+";
+            String part = OutageChart.BAR_SYMBOLS.charAt(i) + "+";
             painted = painted.replaceAll(part, "\033[" + BAR_COLOURS[i] + "m$0\033[m");
         }
         return painted;
@@ -192,7 +217,7 @@ public final class LabScreen {
         String silence = "(" + beginOf("screen.silent") + " [^|]*)";
         List<String> alarms = List.of(beginOf("screen.no-writes"), beginOf("screen.quorum-lost"));
         return line -> {
-            if (line.matches("\\d+\\. .*")) return line;
+            if (line.matches("\\d+( \\S+ \\d+)?\\. .*")) return line;
             if (alarms.stream().anyMatch(line::startsWith)) return "\033[1;31m" + line + "\033[m";
             return cluster.colorize(line).replaceAll(silence, "\033[31m$1\033[m");
         };
@@ -256,7 +281,7 @@ public final class LabScreen {
             return;
         }
         stepTook = -1;
-        step = ++steps + ". " + event.get("phase");
+        step = plan.heading(words, ++steps, String.valueOf(event.get("phase")));
         stepBegan = now;
         loaded = 0;
     }

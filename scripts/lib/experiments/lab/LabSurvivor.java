@@ -29,9 +29,11 @@ public final class LabSurvivor {
     /** Leaves the step out where no node is left, or its log is not at hand. */
     public void explain() throws Exception {
         Optional<Integer> survivor = survivor();
-        if (survivor.isPresent()) {
-            List<LogExplainer.Sentence> sentences = sentences(survivor.get());
-            if (!sentences.isEmpty()) print(survivor.get(), sentences);
+        List<LogExplainer.Sentence> sentences = survivor.isPresent() ? sentences(survivor.get()) : List.of();
+        if (sentences.isEmpty()) {
+            journal.plan.skipStep();
+        } else {
+            print(survivor.get(), sentences);
         }
     }
 

@@ -158,6 +158,7 @@ public final class ScenarioRun {
     public boolean recover() throws Exception {
         action = ScenarioAction.of(0, "start").withTarget("all");
         ScenarioAction inSync = ScenarioAction.of(0, "await").withTarget("in-sync");
+        journal.plan.expectRecoveryAfter(journal.steps.size());
         journal.begin(journal.text("scenario.recover"), texts.command(action, List.of(inSync)));
 
         if (!faults.links.faultedLinks().isEmpty()) {
@@ -207,6 +208,7 @@ public final class ScenarioRun {
                 ? ScenarioAction.of(0, "heal")
                 : ScenarioAction.of(0, "start").withTarget("all");
         ScenarioAction inSync = ScenarioAction.of(0, "await").withTarget("in-sync");
+        journal.plan.expectRecoveryAfter(journal.steps.size());
         journal.begin(journal.text("scenario.mend"), texts.command(action, List.of(inSync)));
         if (!isLink && !faults.links.faultedLinks().isEmpty()) perform(ScenarioAction.of(0, "heal"));
         perform(action);

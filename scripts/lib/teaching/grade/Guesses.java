@@ -3,6 +3,7 @@ package scripts.lib.teaching.grade;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.text.NumberFormat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -93,6 +94,25 @@ public final class Guesses {
             throw new Cli.Exit(Cli.USAGE, "'" + guess + "' does not answer '" + question.text + "'");
         }
         return Map.entry(question, guess);
+    }
+
+    /** Returns a sentence that repeats a valid guess, so that the student can see how it was understood. */
+    public static String confirmation(Question question, String guess) {
+        String prediction = switch (question) {
+            case RATE -> "the load test will reach " + formatNumber(question, guess) + " records/s";
+            case CONTROLLER -> "node " + NodeName.toId(guess) + " will be the active controller";
+            case WAIT -> "writes will wait for " + formatNumber(question, guess) + " s";
+            case PHASE -> "the " + expandPhaseName(guess) + " phase will be the longest";
+            case LOST ->
+                parseNumber(question, guess) == 1
+                        ? "1 acknowledged record will be lost"
+                        : formatNumber(question, guess) + " acknowledged records will be lost";
+        };
+        return "Noted: " + prediction + ".";
+    }
+
+    private static String formatNumber(Question question, String guess) {
+        return NumberFormat.getNumberInstance(Locale.ROOT).format(parseNumber(question, guess));
     }
 
     private static boolean isValid(Question question, String guess) {

@@ -1,0 +1,66 @@
+package scripts.lib.checks.verdict;
+
+import java.io.PrintWriter;
+import java.util.Comparator;
+import java.util.List;
+import picocli.CommandLine.Option;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.TerminalWidth;
+
+/** Prints verdicts. A terminal gets the short form unless --long is set, and a pipe or a file gets the full tables. */
+public final class VerdictOutput {
+    @Option(
+            names = "--long",
+            description = "Show every count and example. This is the default if the output isn't a terminal.")
+    boolean detailed;
+
+    private boolean hasPrintedShortForm;
+
+    /** Prints all verdicts of a command. The short form starts with the worst one, which decides the exit code. */
+    public void printAll(Cli.Common common, List<? extends Verdict<?>> verdicts) {
+        Comparator<Verdict<?>> worstFirst =
+                Comparator.comparing(verdict -> verdict.outcome().result(), Comparator.reverseOrder());
+        List<? extends Verdict<?>> ordered =
+                isShort(common) ? verdicts.stream().sorted(worstFirst).toList() : verdicts;
+
+        ordered.forEach(verdict -> print(common, verdict));
+        finish(common);
+    }
+
+    /** Prints one of several verdicts as soon as it is known. Call {@link #finish} after the last one. */
+    public void print(Cli.Common common, Verdict<?> verdict) {
+        if (isShort(common)) {
+            printShort(common.out, ShortVerdict.of(verdict));
+        } else if (!common.json) {
+            verdict.print(common.out, TerminalWidth.of(common.out));
+        }
+    }
+
+    /** Prints the only verdict of a command whose long form has sentences instead of tables. */
+    public void printOnly(Cli.Common common, ShortVerdict shortForm, List<String> longForm) {
+        if (isShort(common)) {
+            printShort(common.out, shortForm);
+        } else if (!common.json) {
+            int width = TerminalWidth.of(common.out);
+            longForm.forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
+        }
+
+        finish(common);
+    }
+
+    /** Points to --long if any verdict was shortened. */
+    public void finish(Cli.Common common) {
+        if (hasPrintedShortForm) {
+            common.out.println("--long shows every count.");
+        }
+    }
+
+    private boolean isShort(Cli.Common common) {
+        return !detailed && !common.json && TerminalWidth.of(common.out) != TerminalWidth.NO_LIMIT;
+    }
+
+    private void printShort(PrintWriter out, ShortVerdict verdict) {
+        out.println(verdict.text(TerminalWidth.of(out)));
+        hasPrintedShortForm = true;
+    }
+}

@@ -1,0 +1,33 @@
+package scripts.lib.checks.replicas;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Set;
+import org.apache.kafka.common.Node;
+import org.junit.jupiter.api.Test;
+
+/** Tests what check-replicas shows on a terminal. */
+class ReplicaHeadlineTest {
+    private static final int WIDTH = 79;
+
+    @Test
+    void verdictComesBeforeTheDifferences() {
+        List<Node> nodes = List.of(new Node(1, "localhost", 1), new Node(2, "localhost", 2));
+        ReplicaQuery.Partition partition =
+                new ReplicaQuery.Partition(new ReplicaComparison.Task("t-0", 10, 1, Set.of(1, 2)), null, nodes, false);
+        ReplicaVerdict verdict = new ReplicaVerdict();
+
+        verdict.add(partition, List.of(), 0);
+        assertEquals(
+                "PASS: all 2 replicas matched up to the high watermark (1 partition).",
+                verdict.shortForm().text(WIDTH));
+
+        verdict.add(partition, List.of(new ReplicaFinding("t-1", 2, ReplicaFinding.Kind.HOLE, 7, "0.log")), 0);
+        assertEquals(
+                List.of(
+                        "FAIL: 3 of 4 replicas matched up to the high watermark (2 partitions).",
+                        "  t-1: node 2 has a hole at offset 7 (0.log)."),
+                verdict.shortForm().text(WIDTH).lines().limit(2).toList());
+    }
+}

@@ -1,0 +1,43 @@
+package scripts.lib.experiments.lab;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import scripts.lib.checks.reported.StoredOptions;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.scenario.LabScenario;
+
+/** Tests how the lab numbers its steps. */
+class LabPlanTest {
+    private static final Messages ENGLISH = LabJournal.messages("en");
+
+    private final LabPlan plan = new LabPlan();
+
+    @BeforeEach
+    void planTheClassicLab() {
+        plan.expect(LabScenario.of("classic", ENGLISH, ClusterRoles.CLASSIC), new StoredOptions());
+    }
+
+    @Test
+    void totalAppearsOnlyOnRequest() {
+        assertEquals("9. Kill", plan.heading(ENGLISH, 9, "Kill"));
+
+        plan.showTotal();
+        assertEquals("9 of 19. Kill", plan.heading(ENGLISH, 9, "Kill"));
+        assertEquals("9 \u0438\u0437 19. Kill", plan.heading(LabJournal.messages("ru"), 9, "Kill"));
+    }
+
+    @Test
+    void totalFollowsTheRunAndIsNeverExceeded() {
+        plan.showTotal();
+        assertEquals("20 of 20. Check", plan.heading(ENGLISH, 20, "Check"));
+
+        plan.expectRecoveryAfter(7);
+        assertEquals("8 of 15. Recover", plan.heading(ENGLISH, 8, "Recover"));
+
+        plan.skipStep();
+        assertEquals("14 of 14. Check", plan.heading(ENGLISH, 14, "Check"));
+    }
+}

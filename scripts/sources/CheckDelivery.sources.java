@@ -55,7 +55,10 @@
 //SOURCES ../lib/checks/reported/TopicMatches.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/Quantity.java
+//SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
+//SOURCES ../lib/checks/verdict/VerdictOutput.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
@@ -67,6 +70,7 @@
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/Event.java

@@ -19,7 +19,10 @@
 //SOURCES ../lib/checks/processing/ProcessingVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/Quantity.java
+//SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
+//SOURCES ../lib/checks/verdict/VerdictOutput.java
 //SOURCES ../lib/clients/group/GroupOffsets.java
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
@@ -32,6 +35,7 @@
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Terminal.java
+//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/events/EventFields.java

@@ -16,6 +16,7 @@
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageCauses.java
+//SOURCES ../lib/analysis/outage/OutageChart.java
 //SOURCES ../lib/analysis/outage/OutageFindings.java
 //SOURCES ../lib/analysis/outage/OutageMoments.java
 //SOURCES ../lib/analysis/outage/OutageStream.java
@@ -160,6 +161,8 @@
 //SOURCES ../lib/checks/reported/TopicMatches.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/Quantity.java
+//SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
@@ -235,6 +238,7 @@
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/embedded/QuorumRerouting.java
 //SOURCES ../lib/cluster/embedded/RunData.java
+//SOURCES ../lib/cluster/embedded/StartProgress.java
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/embedded/VersionUpgrade.java
 //SOURCES ../lib/cluster/embedded/VoterChange.java
@@ -337,6 +341,7 @@
 //SOURCES ../lib/experiments/lab/LabMystery.java
 //SOURCES ../lib/experiments/lab/LabNotebook.java
 //SOURCES ../lib/experiments/lab/LabOptions.java
+//SOURCES ../lib/experiments/lab/LabPlan.java
 //SOURCES ../lib/experiments/lab/LabProducer.java
 //SOURCES ../lib/experiments/lab/LabReport.java
 //SOURCES ../lib/experiments/lab/LabScreen.java

@@ -9,9 +9,11 @@
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageCauses.java
+//SOURCES ../lib/analysis/outage/OutageChart.java
 //SOURCES ../lib/analysis/outage/OutageFindings.java
 //SOURCES ../lib/analysis/outage/OutageMoments.java
 //SOURCES ../lib/analysis/outage/OutageStream.java
+//SOURCES ../lib/analysis/outage/OutageSummary.java
 //SOURCES ../lib/analysis/outage/OutageTable.java
 //SOURCES ../lib/analysis/outage/OutageWaits.java
 //SOURCES ../lib/analysis/outage/Recovery.java
@@ -30,6 +32,7 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/StatusArea.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java

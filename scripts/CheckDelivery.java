@@ -35,6 +35,7 @@ import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
 
@@ -97,6 +98,9 @@ public class CheckDelivery implements Callable<Integer> {
     TopicFilter topics = new TopicFilter();
 
     @Mixin
+    VerdictOutput output = new VerdictOutput();
+
+    @Mixin
     JUnitReport junit = new JUnitReport();
 
     @Mixin
@@ -123,7 +127,7 @@ public class CheckDelivery implements Callable<Integer> {
         }
         junit.expect(() -> DeliveryTestCases.forLedgers("check-delivery", files(), topics));
         List<Verdict<?>> verdicts = junit.run("check-delivery", () -> check(isLoad));
-        if (!common.json) verdicts.forEach(verdict -> verdict.print(common.out));
+        output.printAll(common, verdicts);
         return Verdict.exitCode(verdicts);
     }
 
@@ -139,7 +143,7 @@ public class CheckDelivery implements Callable<Integer> {
                         "check-delivery",
                         () -> List.of(ReportedStoredCheck.run(common, said, word.recordId(), where, Map.of())))
                 .get(0);
-        if (!common.json) verdict.print(common.out);
+        output.printAll(common, List.of(verdict));
         return verdict.exitCode();
     }
 

@@ -22,6 +22,7 @@ import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
 
@@ -50,6 +51,9 @@ public class CheckProcessing implements Callable<Integer> {
     List<File> files;
 
     @Mixin
+    VerdictOutput output = new VerdictOutput();
+
+    @Mixin
     JUnitReport junit = new JUnitReport();
 
     @Mixin
@@ -74,10 +78,11 @@ public class CheckProcessing implements Callable<Integer> {
         List<ProcessingVerdict> verdicts = new ArrayList<>();
         for (List<File> ofGroup : ProcessingChecker.byGroup(files)) {
             ProcessingVerdict verdict = ProcessingChecker.check(common, ofGroup);
-            if (!common.json) verdict.print(common.out);
+            output.print(common, verdict);
             verdicts.add(verdict);
             if (verdict.outcome().interrupted()) break;
         }
+        output.finish(common);
         return verdicts;
     }
 }

@@ -19,6 +19,7 @@ import picocli.CommandLine.*;
 import scripts.lib.checks.replicas.ReplicaCheck;
 import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Terminal;
@@ -58,6 +59,9 @@ public class CheckReplicas implements Callable<Integer> {
     NodesFolder home = new NodesFolder();
 
     @Mixin
+    VerdictOutput output = new VerdictOutput();
+
+    @Mixin
     JUnitReport junit = new JUnitReport();
 
     @Mixin
@@ -78,7 +82,7 @@ public class CheckReplicas implements Callable<Integer> {
         ReplicaCheck check = new ReplicaCheck(common, topics, home.dataDir);
         junit.expect(() -> List.of(ReplicaVerdict.QUESTION));
         ReplicaVerdict verdict = junit.run("check-replicas", check::run, found -> found.addTo(junit));
-        if (!common.json) verdict.lines().forEach(common.out::println);
+        output.printOnly(common, verdict.shortForm(), verdict.lines());
         return verdict.exitCode();
     }
 }

@@ -25,6 +25,7 @@ import scripts.lib.checks.topic.TopicContents;
 import scripts.lib.checks.topic.TopicVerdict;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictOutput;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.cli.Terminal;
@@ -81,6 +82,9 @@ public class CheckTopic implements Callable<Integer> {
     boolean uniqueKeys;
 
     @Mixin
+    VerdictOutput output = new VerdictOutput();
+
+    @Mixin
     JUnitReport junit = new JUnitReport();
 
     @Mixin
@@ -107,10 +111,11 @@ public class CheckTopic implements Callable<Integer> {
         List<TopicVerdict> verdicts = new ArrayList<>();
         for (String topic : topics) {
             TopicVerdict verdict = check(topic);
-            if (!common.json) verdict.print(common.out);
+            output.print(common, verdict);
             verdicts.add(verdict);
             if (verdict.outcome().interrupted()) break;
         }
+        output.finish(common);
         return verdicts;
     }
 

@@ -11,8 +11,6 @@
 
 package scripts;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.*;
 import java.util.*;
 import java.util.concurrent.Callable;
@@ -28,6 +26,7 @@ import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.Terminal;
 
 /**
  * The embedded cluster: JVMs of the stock broker on loopback, by default three combined broker and controller nodes
@@ -106,7 +105,7 @@ public class Cluster implements Callable<Integer> {
     Cli.Common common = new Cli.Common();
 
     public static void main(String... args) {
-        System.exit(run(new PrintWriter(System.out, true, UTF_8), new PrintWriter(System.err, true, UTF_8), args));
+        System.exit(run(Terminal.OUT, Terminal.ERR, args));
     }
 
     /** Runs the script without a process. @return the exit code */
@@ -125,7 +124,7 @@ public class Cluster implements Callable<Integer> {
         EmbeddedCluster cluster = new EmbeddedCluster(home.dataDir, options, common);
         switch (action) {
             case UP -> {
-                EmbeddedCluster.Up up = cluster.up();
+                EmbeddedCluster.Up up = cluster.upWithProgress();
                 new RunData(cluster.local()).keep();
                 print(describe(up, cluster.local()));
             }

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Terminal;
+import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.teaching.grade.Guesses;
@@ -92,6 +93,9 @@ public class Guess implements Callable<Integer> {
                 arguments.stream().map(Guesses::parse).toList();
         for (Map.Entry<Guesses.Question, String> guess : guesses) {
             common.emit("guess", "question", guess.getKey().toString(), "guess", guess.getValue());
+            if (!common.json && Terminal.on(common.err).isOn()) {
+                common.say("%s", Guesses.confirmation(guess.getKey(), guess.getValue()));
+            }
         }
     }
 
@@ -120,7 +124,7 @@ public class Guess implements Callable<Integer> {
         String line =
                 hasSolution ? guess.describe(messages) : "Not known yet: " + guess.question() + " " + guess.answer();
         if (!common.json) {
-            common.out.println(Cli.printable(line));
+            common.out.println(TerminalWidth.wrap(Cli.printable(line), TerminalWidth.of(common.out)));
         }
 
         EventFields fields =

@@ -263,6 +263,11 @@ public class Lab implements Callable<Integer> {
         }
         screen = LabScreen.below(common, words, choice.records);
         journal.listen(screen::seen);
+        journal.plan.expect(scenario, choice.storedOptions);
+        if (riddle == null) {
+            // In a mystery, the number of steps would be a hint about the fault.
+            screen.showTotalSteps(journal.plan);
+        }
         faults = new Faults(cluster, List.of(LOAD, CRITICAL, PROBED));
         watch = new ClusterWatch(cluster, List.of(LOAD, CRITICAL), this::show);
         producer = new LabProducer(journal, CRITICAL, ownProducer, scenario.needsWitness());
@@ -396,6 +401,7 @@ public class Lab implements Callable<Integer> {
         scenario = scenario(journal.words, roles);
         scenario.requireNodes(roles);
         scenario.requireRacks(faults);
+        journal.plan.expect(scenario, choice.storedOptions);
         if (live != null) {
             live.plan(scenario, choice.storedOptions);
         }
@@ -501,9 +507,13 @@ public class Lab implements Callable<Integer> {
         producer.abort();
         consumers.abort();
         watch.stop();
+        if (live != null) {
+            live.stopWatching();
+        }
         LabReport report = new LabReport(common, journal, folder, run(), screen.width());
         // What is last here comes first, and whatever goes wrong in one leaves out none of the others.
         try (AutoCloseable ctrlC = interrupts;
+                AutoCloseable summary = report.delayTerminalSummary();
                 AutoCloseable others = this::release;
                 AutoCloseable page = report::writePage;
                 AutoCloseable tasks = background::shutdownNow;
@@ -513,6 +523,7 @@ public class Lab implements Callable<Integer> {
             verdict.addTo(junit, end.text());
             junit.write("lab");
         }
+        screen.discardFurtherErrors(common);
         return report.hasVerdict();
     }
 

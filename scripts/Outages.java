@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageStream;
+import scripts.lib.analysis.outage.OutageSummary;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.FormerOptions;
@@ -69,6 +70,12 @@ public class Outages implements Callable<Integer> {
 
     @Option(names = "--markdown", description = "Format the output as Markdown.")
     boolean markdown;
+
+    @Option(
+            names = "--long",
+            description =
+                    "Show the full tables instead of the bars. This is the default if the output isn't a terminal.")
+    boolean detailed;
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -131,8 +138,13 @@ public class Outages implements Callable<Integer> {
     }
 
     private String table(OutageFindings findings) {
+        int width = TerminalWidth.of(common.out);
+        if (width != TerminalWidth.NO_LIMIT && !detailed && !allPartitions && !markdown) {
+            return new OutageSummary(findings, width).text();
+        }
+
         OutageTable.Gaps gaps = allPartitions ? OutageTable.Gaps.ALL_PARTITIONS : OutageTable.Gaps.LONGEST;
         OutageTable table = new OutageTable(findings, gaps);
-        return markdown ? table.markdown() : table.text(TerminalWidth.of(common.out));
+        return markdown ? table.markdown() : table.text(width);
     }
 }

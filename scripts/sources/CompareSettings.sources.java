@@ -2,5 +2,6 @@
 //SOURCES ../PerfTest.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/HelpLayout.java
+//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/util/Spread.java

@@ -2,4 +2,5 @@
 //SOURCES ../PerfTest.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/HelpLayout.java
+//SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/events/EventFields.java

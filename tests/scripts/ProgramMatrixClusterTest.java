@@ -68,7 +68,8 @@ class ProgramMatrixClusterTest {
         assumeTrue(
                 Files.isDirectory(Path.of("/usr/lib/python3/dist-packages/confluent_kafka")),
                 "confluent_kafka isn't installed");
-        String command = "/usr/bin/python3 " + Repository.ROOT.resolve("examples/clients/confluent-kafka.py") + " {topic}";
+        String command =
+                "/usr/bin/python3 " + Repository.ROOT.resolve("examples/clients/confluent-kafka.py") + " {topic}";
         String programs = "plain: " + command + "\nidempotent: " + command + " enable.idempotence=true\n";
         Path programList = Files.writeString(directory.resolve("list"), programs);
 

@@ -37,7 +37,8 @@ final class WrittenReasons {
     private static final Pattern LAB_CELL_ID = Pattern.compile("cell-\\d+");
 
     /** Only the generated Jupyter notebook has charts as attachments, and a sentence that refers to the Jupyter lab. */
-    private static final Pattern JUPYTER_ONLY = Pattern.compile("attachment:chart\\.png|(docs|examples)/lab(-ru)?\\.ipynb");
+    private static final Pattern JUPYTER_ONLY =
+            Pattern.compile("attachment:chart\\.png|(docs|examples)/lab(-ru)?\\.ipynb");
 
     private WrittenReasons() {}
 

@@ -228,7 +228,8 @@ public class LabChartsTest {
         for (String language : List.of("en", "ru"))
             all.addAll(blocks(charts(PlantedRun.controllerKilled().lines(), LabJournal.messages(language))));
         for (String name : List.of("example-notebook.md", "example-notebook-ru.md"))
-            all.addAll(blocks(Files.readString(Repository.ROOT.resolve("examples").resolve(name))));
+            all.addAll(
+                    blocks(Files.readString(Repository.ROOT.resolve("examples").resolve(name))));
         all.forEach(LabChartsTest::check);
         assertTrue(all.size() >= 4);
         if (!drawn(all))

@@ -358,7 +358,8 @@ class ScenarioTest {
                 LabScenario.BUILT_IN.contains(name) && LabScenario.BUILT_IN.size() == 18,
                 LabScenario.BUILT_IN.toString());
         assertTrue(
-                Files.readString(Repository.ROOT.resolve("docs/guides/scenarios.md")).contains("| `" + name + "` |"),
+                Files.readString(Repository.ROOT.resolve("docs/guides/scenarios.md"))
+                        .contains("| `" + name + "` |"),
                 "docs/guides/scenarios.md");
     }
 

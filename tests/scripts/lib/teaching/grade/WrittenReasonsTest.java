@@ -26,7 +26,9 @@ class WrittenReasonsTest {
     Path run;
 
     private static String template(String name) throws IOException {
-        return Files.readString(Repository.ROOT.resolve(name.endsWith(".md") ? "docs/guides" : "examples").resolve(name));
+        return Files.readString(Repository.ROOT
+                .resolve(name.endsWith(".md") ? "docs/guides" : "examples")
+                .resolve(name));
     }
 
     private static List<String> texts(String name, String content) throws IOException {

@@ -153,6 +153,7 @@ public class Lab implements Callable<Integer> {
     private LabConsumers consumers;
     private LabDashboard live;
     private LabMystery mystery;
+    private volatile LabReport report;
     private KillNode.RuntimeKind runtime;
     private RunLock clusterLock;
     private Interrupts interrupts;
@@ -510,7 +511,7 @@ public class Lab implements Callable<Integer> {
         if (live != null) {
             live.stopWatching();
         }
-        LabReport report = new LabReport(common, journal, folder, run(), screen.width());
+        report = new LabReport(common, journal, folder, run(), screen.width());
         // What is last here comes first, and whatever goes wrong in one leaves out none of the others.
         try (AutoCloseable ctrlC = interrupts;
                 AutoCloseable summary = report.delayTerminalSummary();
@@ -570,6 +571,10 @@ public class Lab implements Callable<Integer> {
     /** Says what a second Ctrl-C leaves undone. */
     private void nameUndone() {
         RunningProgram.killAll();
+        if (report != null) {
+            report.printDelayedSummary();
+        }
+
         List<String> missing = folder.missing();
         if (!missing.isEmpty()) common.say("%s", text("ended.cut-off", folder, String.join(", ", missing)));
         if (cluster.isUp()) {

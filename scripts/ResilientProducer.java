@@ -987,6 +987,9 @@ public class ResilientProducer implements Callable<Integer> {
 
         private static final int LAB_PROBE_TIMEOUT_MS = 1_000;
 
+        /** Matches a client property with a secret, which must not be copied into a log. Group 1 is its name. */
+        private static final String SECRET_PROPERTY = "(?s)((?:password|secret|jaas\\.config|\\.key))=.*";
+
         @HelpLayout.Group(HelpLayout.COMMON_GROUP)
         @Option(names = "--json", description = "Print the results as JSON, one object per line.")
         public boolean json;
@@ -1108,13 +1111,14 @@ public class ResilientProducer implements Callable<Integer> {
         /** Prints the user's command again, with the addresses at which this machine reaches the lab's cluster. */
         private void suggestLabAddresses(String dockerAddresses) {
             String labAddresses = labAddresses();
-            List<String> typed = spec.commandLine().getParseResult().expandedArgs();
+            List<String> typed = spec.commandLine().getParseResult().originalArgs();
             List<String> corrected = new ArrayList<>(typed);
             corrected.replaceAll(argument -> argument.replace(dockerAddresses, labAddresses));
             if (corrected.equals(typed)) {
                 // The addresses came from a file or a variable. The option overrides both.
                 corrected.addAll(0, List.of("--bootstrap-server", labAddresses));
             }
+            corrected.replaceAll(argument -> argument.replaceFirst(SECRET_PROPERTY, "$1=..."));
 
             say("These host names work only inside Docker. The lab's cluster is running on this");
             say("machine, and this command uses it:");

@@ -94,6 +94,9 @@ public final class OutageSummary {
             longest(group.partitions())
                     .flatMap(stall -> describePhases("Group " + group.group(), stall))
                     .ifPresent(lines::add);
+            if (group.lags().values().stream().anyMatch(lag -> lag.behind() && lag.drained() == null)) {
+                lines.add(INDENT + "Group " + group.group() + " never caught up with its backlog.");
+            }
         }
 
         outage.notes().forEach(note -> lines.add(INDENT + note));

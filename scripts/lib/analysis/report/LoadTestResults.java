@@ -62,6 +62,14 @@ final class LoadTestResults {
                 translator.decimal(summary.number("p99Ms"), 0));
 
         long failed = Math.round(summary.number("failed"));
-        return failed == 0 ? figures : figures + "; " + translator.translate("{0} {0|send|sends} failed", failed);
+        if (failed > 0) {
+            figures += "; " + translator.translate("{0} {0|send|sends} failed", failed);
+        }
+
+        long outstanding = summary.value("outstanding") instanceof Number count ? count.longValue() : 0;
+        if (outstanding > 0) {
+            figures += "; " + translator.translate("{0} {0|send|sends} got no response", outstanding);
+        }
+        return figures;
     }
 }

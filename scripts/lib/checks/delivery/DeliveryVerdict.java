@@ -233,6 +233,9 @@ public record DeliveryVerdict(
             remarks.add("The log has " + Quantity.of(log.equal, "record") + " with the same content as another record."
                     + " The check can't tell whether such a record is a duplicate.");
         }
+        if (log.unknown > 0) {
+            remarks.add("The ledger has no entry for " + Quantity.of(log.unknown, "record") + " in the log.");
+        }
         if (log.deleted > 0) {
             remarks.add("A client deleted " + Quantity.of(log.deleted, "acknowledged record") + ".");
         }

@@ -94,8 +94,12 @@ public final class ReplicaVerdict {
 
     /** Returns the form that a terminal shows. */
     public ShortVerdict shortForm() {
-        List<String> details = new ArrayList<>(ShortVerdict.abridge(
-                findings.stream().map(finding -> finding.sentence() + ".").toList()));
+        Comparator<ReplicaFinding> damageFirst =
+                Comparator.comparing(finding -> !finding.kind().isDamage());
+        List<String> details = new ArrayList<>(ShortVerdict.abridge(findings.stream()
+                .sorted(damageFirst)
+                .map(finding -> finding.sentence() + ".")
+                .toList()));
         if (unknown > 0) {
             details.add("The check skipped " + Quantity.of(unknown, "partition") + " without a leader.");
         }

@@ -114,7 +114,7 @@ public record TopicVerdict(
         String scope = topic + " (" + Quantity.of(counts.read, "record") + ")";
         return switch (outcome.result()) {
             case PASS -> "the check found no violation in " + scope;
-            case FAIL -> "the check found records that are duplicated or out of order in " + scope;
+            case FAIL -> "the check found a violation in " + scope;
             case INCOMPLETE -> "the check is inconclusive for " + scope;
         };
     }

@@ -3,6 +3,7 @@ package scripts.lib.experiments.lab;
 import java.io.*;
 import java.time.Duration;
 import java.util.*;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.analysis.report.ReportRun;
@@ -27,6 +28,7 @@ public final class LabReport {
     /** Why a file could not be written, by its name. */
     private final Map<String, String> missing = new LinkedHashMap<>();
 
+    private final AtomicReference<String> delayedSummary = new AtomicReference<>();
     private Consumer<String> terminalSummaryPrinter;
 
     /** @param width how many columns a terminal has; else, there is no limit */
@@ -45,9 +47,13 @@ public final class LabReport {
      * appear above the verdict. A pipe or a file still gets the verdict at once.
      */
     public AutoCloseable delayTerminalSummary() {
-        List<String> delayed = new ArrayList<>();
-        terminalSummaryPrinter = delayed::add;
-        return () -> delayed.forEach(common.out::println);
+        terminalSummaryPrinter = delayedSummary::set;
+        return this::printDelayedSummary;
+    }
+
+    /** Prints the summary at most once. Call this early if the cleanup is cut short. */
+    public void printDelayedSummary() {
+        Optional.ofNullable(delayedSummary.getAndSet(null)).ifPresent(common.out::println);
     }
 
     /** Writes the verdict and the notebook, and prints what each fault cost and the verdict, also without these. */

@@ -188,6 +188,7 @@ class OutageConsumersTest extends OutageEvents {
         assertTrue(
                 group.lags().get(Gap.ALL).behind() && group.lags().get(Gap.ALL).drained() == null);
         assertTrue(new OutageTable(seen(), OutageTable.Gaps.LONGEST).text().contains("not drained"));
+        assertTrue(new OutageSummary(seen(), 79).text().contains("never caught up"));
     }
 
     @Test

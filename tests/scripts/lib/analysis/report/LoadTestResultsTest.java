@@ -53,6 +53,13 @@ class LoadTestResultsTest {
         assertEquals(List.of("Load test: " + FIGURES), loadTestLines(run));
     }
 
+    @Test
+    void countsSendsWithoutAResponse() throws Exception {
+        PlantedRun run = addLoadTest(new PlantedRun(), 1).with("outstanding", 12);
+
+        assertEquals(List.of("Load test: " + FIGURES + "; 12 sends got no response"), loadTestLines(run));
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         829ca37 | 57 records/s (0.05 MB/s), average latency 923.18 ms, 99th percentile 1,403 ms

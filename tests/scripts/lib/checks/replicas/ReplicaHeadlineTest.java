@@ -30,4 +30,20 @@ class ReplicaHeadlineTest {
                         "  t-1: node 2 has a hole at offset 7 (0.log)."),
                 verdict.shortForm().text(WIDTH).lines().limit(2).toList());
     }
+
+    @Test
+    void listsDamagedReplicasFirst() {
+        List<Node> nodes = List.of(new Node(1, "localhost", 1), new Node(2, "localhost", 2));
+        ReplicaQuery.Partition partition =
+                new ReplicaQuery.Partition(new ReplicaComparison.Task("t-0", 10, 1, Set.of(1, 2)), null, nodes, false);
+        ReplicaVerdict verdict = new ReplicaVerdict();
+        for (int i = 0; i < 6; i++) {
+            verdict.add(partition, List.of(new ReplicaFinding("t-" + i, 2, ReplicaFinding.Kind.UNREACHABLE, 0, "")), 0);
+        }
+        verdict.add(partition, List.of(new ReplicaFinding("t-9", 2, ReplicaFinding.Kind.HOLE, 7, "0.log")), 0);
+
+        assertEquals(
+                "  t-9: node 2 has a hole at offset 7 (0.log).",
+                verdict.shortForm().text(WIDTH).lines().toList().get(1));
+    }
 }

@@ -21,7 +21,7 @@ public final class Recording {
     /** One line of the output, and the seconds from the first line to its arrival. */
     public record Line(double seconds, String text) {}
 
-    private static final int COLUMNS = 100;
+    private static final int COLUMNS = 122;
     private static final int ROWS = 18;
     private static final int SPEED = 3;
 

@@ -16,7 +16,7 @@ import support.Recording;
 class RecordingTest {
     @Test
     void showsEachLineAtItsTimeWithoutSplittingWords() throws Exception {
-        String words = "word ".repeat(19) + "word";
+        String words = "word ".repeat(23) + "word";
         String svg = Recording.toSvg(
                 List.of(new Recording.Line(0, "a < b & c"), new Recording.Line(18, words + " another")));
 

@@ -115,6 +115,17 @@ class HealthEvidenceTest {
     }
 
     @Test
+    void reportsABrokerAsDeadIfAnotherProgramHasTakenItsPort() throws Exception {
+        brokers.voters = List.of(2);
+        brokers.lastFetchMs.put(3, 0L);
+
+        try (ReachTest.Planted other = new ReachTest.Planted(ReachTest.Kind.LOST)) {
+            brokers.portOfThird = OptionalInt.of(other.server.getLocalPort());
+            assertOutput(Cli.MISSED, "Broker 3 is dead", health());
+        }
+    }
+
+    @Test
     void usesTheHighestDefaultMinIsrOfAllBrokers() {
         brokers.minInSyncByBroker.put("3", 3);
 

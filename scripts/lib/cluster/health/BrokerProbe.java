@@ -2,6 +2,7 @@ package scripts.lib.cluster.health;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Objects;
@@ -30,7 +31,7 @@ final class BrokerProbe {
         SILENT,
         /** The host neither accepts nor refuses connections, or its name is unknown. */
         NO_ROUTE,
-        /** The port refuses connections, or a broker of another cluster has taken it. */
+        /** The port refuses connections, or another program or cluster has taken it. */
         CLOSED,
         /** The TLS handshake or the authentication failed. */
         REJECTS
@@ -62,6 +63,8 @@ final class BrokerProbe {
             return isOtherCluster ? Response.CLOSED : Response.RESPONDS;
         } catch (AuthenticationException e) {
             return Response.REJECTS;
+        } catch (ProtocolException e) {
+            return Response.CLOSED;
         } catch (IOException e) {
             return Response.SILENT;
         }
@@ -111,7 +114,13 @@ final class BrokerProbe {
             throw new SocketTimeoutException("The broker didn't respond in time.");
         }
 
-        List<ClientResponse> responses = client.poll(POLL_MS, Time.SYSTEM.milliseconds());
+        List<ClientResponse> responses;
+        try {
+            responses = client.poll(POLL_MS, Time.SYSTEM.milliseconds());
+        } catch (RuntimeException e) {
+            throw new ProtocolException("The response is invalid: " + e.getMessage());
+        }
+
         if (client.authenticationException(node) != null) {
             throw client.authenticationException(node);
         }

@@ -116,6 +116,7 @@ class HealthEvidenceTest {
 
     @Test
     void reportsABrokerAsDeadIfAnotherProgramHasTakenItsPort() throws Exception {
+        fenceThirdBroker();
         brokers.voters = List.of(2);
         brokers.lastFetchMs.put(3, 0L);
 

@@ -20,6 +20,7 @@ import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ClusterNodes;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.RunLock;
@@ -156,9 +157,7 @@ public abstract class ExperimentCluster {
     /** Asks the running cluster who is a broker and who votes. */
     public void askRoles() throws Exception {
         try (Admin admin = common.admin()) {
-            Set<Integer> brokers = admin.describeCluster().nodes().get().stream()
-                    .map(Node::id)
-                    .collect(Collectors.toCollection(TreeSet::new));
+            Set<Integer> brokers = isFound() ? unfencedBrokers(admin) : registeredBrokers(admin, common.timeout);
             Set<Integer> voters = admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
                     .map(QuorumInfo.ReplicaState::replicaId)
                     .collect(Collectors.toCollection(TreeSet::new));
@@ -169,6 +168,21 @@ public abstract class ExperimentCluster {
             }
             throw e;
         }
+    }
+
+    /** A cluster that was already running may list a retired broker, which the experiment must not use. */
+    private static Set<Integer> unfencedBrokers(Admin admin) throws ExecutionException, InterruptedException {
+        return ids(admin.describeCluster().nodes().get());
+    }
+
+    /** Right after the start, the broker that responds may not know yet that the others have been unfenced. */
+    static Set<Integer> registeredBrokers(Admin admin, Duration timeout)
+            throws ExecutionException, InterruptedException {
+        return ids(ClusterNodes.brokers(admin, (int) timeout.toMillis()));
+    }
+
+    private static Set<Integer> ids(Collection<Node> nodes) {
+        return nodes.stream().map(Node::id).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns where the nodes' disks are, if this process can read them. */

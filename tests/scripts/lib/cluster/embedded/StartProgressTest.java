@@ -26,7 +26,7 @@ public class StartProgressTest {
         public static void main(String... args) throws IOException {
             Cli.Common common = new Cli.Common();
             common.err = scripts.lib.core.cli.Terminal.ERR;
-            InetAddress loopback = InetAddress.getByName("127.0.0.1");
+            InetAddress loopback = InetAddress.getLoopbackAddress();
 
             try (ServerSocket first = new ServerSocket(0, BACKLOG, loopback);
                     ServerSocket second = new ServerSocket(0, BACKLOG, loopback);

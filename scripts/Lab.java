@@ -45,6 +45,7 @@ import scripts.lib.experiments.lab.LabDashboard;
 import scripts.lib.experiments.lab.LabFolder;
 import scripts.lib.experiments.lab.LabIdentity;
 import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabLoadTest;
 import scripts.lib.experiments.lab.LabMystery;
 import scripts.lib.experiments.lab.LabNotebook;
 import scripts.lib.experiments.lab.LabOptions;
@@ -90,8 +91,6 @@ public class Lab implements Callable<Integer> {
     private static final String PROBED = "probe_topic";
     private static final List<String> TOPICS = List.of(LOAD, CRITICAL, PROBED, TransactionalProducer.TOPIC);
     private static final int INTERRUPTED = 130;
-    private static final String LOAD_OPTIONS =
-            " --throughput -1 --record-size 1000 --command-property" + " batch.size=16384 acks=1 linger.ms=50";
 
     @Mixin
     public LabOptions choice = new LabOptions();
@@ -347,7 +346,7 @@ public class Lab implements Callable<Integer> {
         bootCluster();
         journal.machine.stopEvaluating();
         createTopics();
-        loadTest();
+        new LabLoadTest(cluster, journal, folder).run(LOAD, choice.records);
         consumers.leaveOutEarlierRecords(cluster);
         ReportedStoredStep word = new ReportedStoredStep(choice.storedOptions, journal);
         word.start(cluster);
@@ -501,28 +500,8 @@ public class Lab implements Callable<Integer> {
         journal.end(text(kind, PROBED, replicas, cluster.roles().minInSync()));
     }
 
-    private void loadTest() throws Exception {
-        String options = "--topic " + LOAD + " --num-records " + choice.records + LOAD_OPTIONS;
-        journal.begin(text("load.title"), "perf " + options + " --hdr-log perf.hlog --ledger load-ledger.jsonl");
-        journal.ask("load.question");
-        List<String> args = new ArrayList<>(List.of(options.split(" ")));
-        args.addAll(List.of("--hdr-log", file("perf.hlog"), "--ledger", file("load-ledger.jsonl")));
-        PerfTest perf = new PerfTest();
-        perf.common.configure(perf, common.err, journal::record, cluster.reaching(args));
-        PerfTest.Summary summary = perf.measure();
-        if (summary.interrupted()) throw new InterruptedException();
-        if (summary.records() == 0) throw new Cli.Exit(Cli.ALL_FAILED, text("load.nothing"));
-        journal.line(summary.line(""));
-        if (summary.failed() > 0) journal.say("load.failed", summary.failed());
-        journal.end(text("load.means", summary.recordsPerSec(), summary.mbPerSec()));
-    }
-
     private String text(String key, Object... args) {
         return journal.text(key, args);
-    }
-
-    private String file(String name) {
-        return folder.file(name).toString();
     }
 
     // ---- The end, whatever it was ----

@@ -1461,7 +1461,7 @@ public class PerfTest implements Callable<Integer> {
             return latencies.getOrDefault(Kind.RESPONSE, service());
         }
 
-        long failed() {
+        public long failed() {
             return latencies.count(Kind.FAILED);
         }
 
@@ -1474,11 +1474,11 @@ public class PerfTest implements Callable<Integer> {
             return steady == null ? this : steady;
         }
 
-        double recordsPerSec() {
+        public double recordsPerSec() {
             return records() / seconds;
         }
 
-        double mbPerSec() {
+        public double mbPerSec() {
             return bytes / 1048576.0 / seconds;
         }
 
@@ -1506,7 +1506,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Returns the line that kafka-producer-perf-test prints at the end. */
-        String line(String state) {
+        public String line(String state) {
             return format("%d" + state + " records sent, %f records/sec (%.2f MB/sec), %.2f ms avg latency,"
                     + " %.2f ms max latency, %.0f ms 50th, %.0f ms 95th, %.0f ms 99th, %.0f ms 99.9th.");
         }

@@ -434,6 +434,7 @@
 //SOURCES ../lib/experiments/lab/LabJournal.java
 //SOURCES ../lib/experiments/lab/LabLatencies.java
 //SOURCES ../lib/experiments/lab/LabLinks.java
+//SOURCES ../lib/experiments/lab/LabLoadTest.java
 //SOURCES ../lib/experiments/lab/LabMystery.java
 //SOURCES ../lib/experiments/lab/LabNotebook.java
 //SOURCES ../lib/experiments/lab/LabOptions.java
@@ -446,12 +447,15 @@
 //SOURCES ../lib/experiments/lab/LabSurvivor.java
 //SOURCES ../lib/experiments/lab/LabTransactions.java
 //SOURCES ../lib/experiments/lab/LabVerdict.java
+//SOURCES ../lib/experiments/lab/LoadReplication.java
 //SOURCES ../lib/experiments/lab/ProbeMeaning.java
 //SOURCES ../lib/experiments/lab/ReportedProcessedStep.java
 //SOURCES ../lib/experiments/lab/ReportedStoredStep.java
 //SOURCES ../lib/experiments/lab/ScenarioExpectations.java
 //SOURCES ../lib/experiments/lab/ScenarioFailure.java
 //SOURCES ../lib/experiments/lab/ScenarioLinks.java
+//SOURCES ../lib/experiments/lab/ScenarioNodes.java
+//SOURCES ../lib/experiments/lab/ScenarioProbe.java
 //SOURCES ../lib/experiments/lab/ScenarioRun.java
 //SOURCES ../lib/experiments/lab/ScenarioTexts.java
 //SOURCES ../lib/experiments/lab/SetupReporter.java

@@ -52,6 +52,18 @@ class KnownFailuresTest {
         assertFailsAndIsFixed("late-abort", "--kafka 3.9.1", "", "1 committed transaction lost records");
 
         assertTrue(Files.readString(directory.resolve("affected.xml")).contains("1 transaction is torn"));
+        assertTrue(Files.readString(directory.resolve("fixed/notebook.md")).contains("have now copied these records"));
+    }
+
+    @Test
+    void aTransactionScenarioIsIncompleteIfItsFaultAffectsNoRequest() throws Exception {
+        Path scenario = Files.writeString(
+                directory.resolve("too-late.txt"),
+                "set records 1000\ntransaction write 0\ntransaction commit\ndelay EndTxn by 9s once\n");
+
+        String verdict = runLab(scenario.toString(), "", "missed", Cli.INCOMPLETE);
+
+        assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("affected no request"), verdict);
     }
 
     @Tag("soak")

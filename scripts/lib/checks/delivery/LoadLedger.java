@@ -2,6 +2,7 @@ package scripts.lib.checks.delivery;
 
 import java.io.*;
 import java.util.*;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
@@ -24,6 +25,21 @@ public final class LoadLedger {
     /** Returns whether a file begins as a ledger of perf does. */
     public static boolean isLoadLedger(File file) throws IOException {
         return LedgerReader.firstLine(file).containsKey("ranges");
+    }
+
+    /** Returns the offset after the last acknowledged record of each partition. */
+    public static Map<TopicPartition, Long> endOffsets(File file) throws IOException {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        try (BufferedReader in = TextFile.newReader(LedgerReader.open(file))) {
+            for (String text = in.readLine(); text != null; text = in.readLine()) {
+                Map<String, Object> line = LedgerReader.parse(text);
+                if (line.get("topic") instanceof String topic) {
+                    TopicPartition partition = new TopicPartition(topic, (int) LedgerReader.number(line, "partition"));
+                    ends.merge(partition, LedgerReader.number(line, "last") + 1, Math::max);
+                }
+            }
+        }
+        return ends;
     }
 
     /** Adds what a file says to the checks of its topics. Ledgers may have been joined in it, as by cat. */

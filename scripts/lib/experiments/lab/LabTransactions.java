@@ -51,6 +51,17 @@ public final class LabTransactions {
         journal.say("transaction.fault", fault);
     }
 
+    /** A scenario whose fault affected no request has tested nothing, so it must not pass. */
+    void requireFaultsHit() {
+        for (ActiveWireFault fault : wireFaults) {
+            if (fault.hits() == 0) {
+                throw new Cli.Exit(
+                        Cli.INCOMPLETE,
+                        journal.text("transaction.fault-missed", fault.fault().text()));
+            }
+        }
+    }
+
     /** An operation that Kafka rejects is a result of the experiment, so it doesn't fail the step. */
     void perform(ScenarioAction action) throws Exception {
         TransactionalProducer client = producer();

@@ -3,14 +3,10 @@ package scripts.lib.experiments.lab;
 import java.time.Duration;
 import java.util.*;
 import java.util.stream.*;
-import org.apache.kafka.common.TopicPartition;
 import scripts.KillNode;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.NodeSpec;
-import scripts.lib.cluster.probe.Probe;
-import scripts.lib.cluster.probe.ProbeAnswer;
-import scripts.lib.cluster.probe.ProbeTable;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -33,11 +29,6 @@ public final class ScenarioRun {
     /** The applications that use the cluster meanwhile. */
     public record LabClients(LabProducer producer, LabConsumers consumers, LabTransactions transactions) {}
 
-    /** How long a check of the probe may take where something is broken, so that it may hang. */
-    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
-    /** And where nothing is: then it is the machine that is slow. */
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
-
     private interface Handler {
         void accept(ScenarioAction action) throws Exception;
     }
@@ -53,7 +44,8 @@ public final class ScenarioRun {
     private final Faults faults;
     private final ScenarioLinks links;
     private final Duration wait;
-    private final String probedTopic;
+    private final ScenarioProbe probe;
+    private final ScenarioNodes nodes;
     /** The handler of each scenario keyword. {@code ScenarioReader} parses the keywords. */
     private final Map<String, Handler> words = new HashMap<>();
 
@@ -65,9 +57,6 @@ public final class ScenarioRun {
             "under-replicated", this::awaitUnderReplicated,
             "in-sync", this::awaitInSync,
             "caught-up", this::awaitCaughtUp);
-
-    /** The ids of nodes by the names that the scenario gave them. */
-    private final Map<String, List<Integer>> named = new HashMap<>();
 
     final ScenarioTexts texts;
 
@@ -91,10 +80,11 @@ public final class ScenarioRun {
         expectations = new ScenarioExpectations(journal, watch);
         faults = parts.faults;
         wait = parts.pause;
-        this.probedTopic = probedTopic;
-        texts = new ScenarioTexts(cluster, journal, consumers, faults, named, this::probeOptions);
+        probe = new ScenarioProbe(cluster, journal, watch, faults, probedTopic);
+        nodes = new ScenarioNodes(cluster, journal, watch, faults, this::resolveTarget);
+        texts = new ScenarioTexts(cluster, journal, consumers, faults, nodes.idsByName(), probe::options);
         links = new ScenarioLinks(
-                faults, journal, producer, target -> ids(target).get(0));
+                faults, journal, producer, target -> nodes.ids(target).get(0));
         faults.forecast = this::foresee;
         for (Faults.Kind kind : Faults.Kind.values()) words.put(kind.toString(), this::fault);
         ScenarioAction.CLUSTER_ACTIONS.forEach(change -> words.put(change, this::change));
@@ -103,13 +93,13 @@ public final class ScenarioRun {
         words.put("slow-link", this::slowLink);
         words.put("heal", this::heal);
         ScenarioAction.WIRE_ACTIONS.forEach(word -> words.put(word, this::wire));
-        words.put("start", a -> start(ids(a.target())));
+        words.put("start", a -> start(nodes.ids(a.target())));
         words.put("await", a -> conditions.get(a.target()).accept(a));
         words.put("wait", a -> watchFor(Objects.requireNonNullElse(a.duration(), wait)));
-        words.put("probe", a -> probe());
+        words.put("probe", a -> meaning.add(probe.run(expectations)));
         words.put("expect", this::expect);
         words.put("transaction", a -> transactions.perform(a));
-        words.put("name", this::name);
+        words.put("name", nodes::name);
         words.put("means", a -> meaning.add(a.text()));
         words.put("add-member", a -> member(a, consumers.group.addMember()));
         words.put("stop-member", a -> member(a, consumers.group.stopMember(a.target())));
@@ -149,6 +139,10 @@ public final class ScenarioRun {
             }
             perform(next);
         }
+
+        if (scenario.hasTransactions()) {
+            transactions.requireFaultsHit();
+        }
         endStep();
     }
 
@@ -159,13 +153,9 @@ public final class ScenarioRun {
 
     /** Restores what is broken, if anything is. */
     void restore() throws Exception {
-        if (hasActiveFault()) {
+        if (faults.isAnyActive()) {
             repair();
         }
-    }
-
-    private boolean hasActiveFault() {
-        return !faults.broken().isEmpty() || !faults.links.faultedLinks().isEmpty();
     }
 
     /**
@@ -265,9 +255,9 @@ public final class ScenarioRun {
         if (a.target().equals("majority")) {
             while (faults.hasMajority()) ids.addAll(apply(a, "controller"));
         } else {
-            ids.addAll(apply(a, node(a.target())));
+            ids.addAll(apply(a, nodes.killTarget(a.target())));
         }
-        if (a.name() != null) named.put(a.name(), ids);
+        nodes.remember(a, ids);
         if (a.duration() != null) {
             watchFor(a.duration());
             start(ids);
@@ -285,7 +275,7 @@ public final class ScenarioRun {
         at = System.nanoTime();
         ScenarioLinks.Cut cut = links.cut(a, cluster.roles());
         done = System.nanoTime();
-        if (a.name() != null) named.put(a.name(), List.of(cut.node()));
+        nodes.remember(a, List.of(cut.node()));
         if (a.duration() != null) {
             watchFor(a.duration());
             links.heal(cut.links());
@@ -348,7 +338,7 @@ public final class ScenarioRun {
         at = System.nanoTime();
         String node = null;
         if (a.target() != null) {
-            int id = ids(a.target()).get(0);
+            int id = nodes.ids(a.target()).get(0);
             faults.touch(id);
             node = "" + id;
         }
@@ -377,8 +367,8 @@ public final class ScenarioRun {
     }
 
     private void slow(ScenarioAction a) throws Exception {
-        int id = ids(a.target()).get(0);
-        if (a.name() != null) named.put(a.name(), List.of(id));
+        int id = nodes.ids(a.target()).get(0);
+        nodes.remember(a, List.of(id));
         LabLatencies before = new LabLatencies(producer.takeLatencies()).latest();
         at = System.nanoTime();
         List<Integer> inSync = new ArrayList<>();
@@ -480,75 +470,7 @@ public final class ScenarioRun {
         }
     }
 
-    private Duration probeTimeout() {
-        return hasActiveFault() ? PROBE_TIMEOUT : PATIENCE;
-    }
-
-    private String probeOptions() {
-        String all = cluster.isExternal() ? "" : " --all";
-        return "--topic " + probedTopic + all + " --check-timeout "
-                + probeTimeout().toSeconds() + "s";
-    }
-
-    /** Probes with a topic for it, since without a quorum none can be created; all may be asked of a lab's cluster. */
-    private void probe() throws Exception {
-        Cli.Common common = cluster.connection("probe", LabJournal.quiet(), journal::record);
-        List<ProbeAnswer> answers = new Probe(common, probedTopic, probeTimeout(), !cluster.isExternal()).run();
-        expectations.onProbe(answers);
-        ProbeTable.lines(answers).forEach(journal::line);
-        meaning.add(new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words).text());
-    }
-
-    private ProbeMeaning.ClusterState clusterState() {
-        if (!hasActiveFault()) {
-            return ProbeMeaning.ClusterState.NO_FAULT;
-        }
-
-        // Counting the voters misses a quorum that is lost to cut links, but the watcher sees that.
-        WatchIsr.Snapshot latest = watch.latest();
-        boolean isLostToLinks = !faults.links.faultedLinks().isEmpty() && latest != null && !latest.alive();
-        return faults.hasMajority() && !isLostToLinks
-                ? ProbeMeaning.ClusterState.FAULT
-                : ProbeMeaning.ClusterState.NO_QUORUM;
-    }
-
-    // ---- Words ----
-
-    private void name(ScenarioAction naming) throws Exception {
-        named.remove(naming.name());
-        int id = naming.target().equals(ScenarioAction.ANOTHER)
-                ? firstUnnamedBroker()
-                : ids(naming.target()).get(0);
-
-        named.put(naming.name(), List.of(id));
-        journal.say("done.name", naming.name(), id);
-    }
-
-    private int firstUnnamedBroker() {
-        return cluster.roles().brokers().stream()
-                .filter(id -> named.values().stream().noneMatch(ids -> ids.contains(id)))
-                .min(Comparator.naturalOrder())
-                .orElseThrow(() -> new Cli.Exit(Cli.USAGE, journal.text("scenario.all-named")));
-    }
-
-    /** Returns what kill-node takes: a node that a name stands for, the follower of a partition, or the word itself. */
-    private String node(String target) throws Exception {
-        if (named.containsKey(target)) return "" + named.get(target).get(0);
-        if (!target.startsWith("follower:")) return texts.resolveTarget(target);
-        String partition = ScenarioTexts.roleArgument(target);
-        int dash = partition.lastIndexOf('-');
-        int number = Integer.parseInt(partition.substring(dash + 1));
-        return "" + faults.followerOf(new TopicPartition(partition.substring(0, dash), number));
-    }
-
-    /** Returns the ids of what a target stands for that kill-node does not resolve. */
-    private List<Integer> ids(String target) throws Exception {
-        if (target.equals("controller")) {
-            return List.of(watch.await("controller", s -> s.controller() >= 0).controller());
-        }
-        if (target.equals("all")) return faults.broken();
-        if (named.containsKey(target)) return named.get(target);
-        String node = node(target).replace("kafka", "");
-        return List.of(node.matches("\\d+") ? Integer.parseInt(node) : faults.idOf(node));
+    private String resolveTarget(String target) {
+        return texts.resolveTarget(target);
     }
 }

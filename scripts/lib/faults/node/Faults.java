@@ -89,6 +89,11 @@ public class Faults {
 
     // ---- What is broken ----
 
+    /** Returns true if any node or link is affected by a fault. */
+    public boolean isAnyActive() {
+        return !broken().isEmpty() || !links.faultedLinks().isEmpty();
+    }
+
     public List<Integer> broken() {
         synchronized (broken) {
             Set<Integer> all = new LinkedHashSet<>(broken);

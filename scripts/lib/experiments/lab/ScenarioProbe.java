@@ -1,0 +1,69 @@
+package scripts.lib.experiments.lab;
+
+import java.time.Duration;
+import java.util.List;
+import scripts.WatchIsr;
+import scripts.lib.cluster.probe.Probe;
+import scripts.lib.cluster.probe.ProbeAnswer;
+import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.faults.node.Faults;
+
+/** Runs a scenario's "probe" action, which finds out which operations currently work. */
+final class ScenarioProbe {
+    /** During a fault, an operation that takes this long counts as hanging. */
+    private static final Duration TIMEOUT_DURING_FAULT = Duration.ofSeconds(3);
+
+    /** Without a fault, only a slow machine can delay an operation. */
+    private static final Duration TIMEOUT_WITHOUT_FAULT = Duration.ofSeconds(15);
+
+    private final ExperimentCluster cluster;
+    private final LabJournal journal;
+    private final ClusterWatch watch;
+    private final Faults faults;
+    private final String topic;
+
+    /** @param topic must already exist, because no topic can be created without a quorum */
+    ScenarioProbe(ExperimentCluster cluster, LabJournal journal, ClusterWatch watch, Faults faults, String topic) {
+        this.cluster = cluster;
+        this.journal = journal;
+        this.watch = watch;
+        this.faults = faults;
+        this.topic = topic;
+    }
+
+    /** Returns the options of the equivalent probe command. */
+    String options() {
+        String all = cluster.isExternal() ? "" : " --all";
+        return "--topic " + topic + all + " --check-timeout " + timeout().toSeconds() + "s";
+    }
+
+    /** Prints the results, passes them to the expectations, and returns their explanation. */
+    String run(ScenarioExpectations expectations) throws Exception {
+        Cli.Common common = cluster.connection("probe", LabJournal.quiet(), journal::record);
+        List<ProbeAnswer> answers = new Probe(common, topic, timeout(), !cluster.isExternal()).run();
+
+        expectations.onProbe(answers);
+        ProbeTable.lines(answers).forEach(journal::line);
+        return new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words).text();
+    }
+
+    private Duration timeout() {
+        return faults.isAnyActive() ? TIMEOUT_DURING_FAULT : TIMEOUT_WITHOUT_FAULT;
+    }
+
+    private ProbeMeaning.ClusterState clusterState() {
+        if (!faults.isAnyActive()) {
+            return ProbeMeaning.ClusterState.NO_FAULT;
+        }
+
+        // Counting the voters misses a quorum that is lost to cut links, but the watcher sees that.
+        WatchIsr.Snapshot latest = watch.latest();
+        boolean isLostToLinks = !faults.links.faultedLinks().isEmpty() && latest != null && !latest.alive();
+        return faults.hasMajority() && !isLostToLinks
+                ? ProbeMeaning.ClusterState.FAULT
+                : ProbeMeaning.ClusterState.NO_QUORUM;
+    }
+}

@@ -277,10 +277,9 @@ public final class LocalCluster {
 
     /** Has a script's clients connect to it, as its administrator: variables may name another cluster. */
     public void connect(Cli.Common common) {
-        common.bootstrapServer = shape.bootstrap();
         boolean isTyped = common.spec.commandLine().getParseResult().hasMatchedOption("--command-config");
         Path own = clientProperties();
-        if (own != null || !isTyped) common.commandConfig = own;
+        common.useOnly(shape.bootstrap(), own != null || !isTyped ? own : common.commandConfig);
     }
 
     /** Returns a client of its administrator. */

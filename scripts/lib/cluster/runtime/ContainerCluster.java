@@ -73,7 +73,7 @@ public class ContainerCluster extends ExperimentCluster {
     @Override
     public void up(Consumer<String> report) throws Exception {
         long began = System.nanoTime();
-        common.bootstrapServer = Cli.Common.LAB_NODES;
+        common.useOnly(Cli.Common.LAB_NODES, common.commandConfig);
         unpack();
         List<KillNode.Target> before = KillNode.containers();
         found = before.stream().anyMatch(n -> !n.state().equals("down"));

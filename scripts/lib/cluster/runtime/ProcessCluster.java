@@ -106,8 +106,7 @@ public class ProcessCluster extends ExperimentCluster {
         up = true;
         found = done.ranBefore();
         newData = done.newData();
-        common.commandConfig = cluster.local().clientProperties();
-        common.bootstrapServer = cluster.local().shape().bootstrap();
+        common.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
         report.accept(describe(done));
     }
 

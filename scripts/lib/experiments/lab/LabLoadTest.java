@@ -15,7 +15,7 @@ public final class LabLoadTest {
     private static final String LATENCY_LOG = "perf.hlog";
     private static final String LEDGER = "load-ledger.jsonl";
 
-    /** By default, a follower that doesn't catch up leaves the ISR after at most 45 s, which ends the wait. */
+    /** This exceeds the 45 s after which, by default, a follower that doesn't catch up has left the ISR. */
     private static final Duration REPLICATION_TIMEOUT = Duration.ofSeconds(60);
 
     private final ExperimentCluster cluster;

@@ -52,7 +52,7 @@ public final class LabTransactions {
     }
 
     /** A scenario whose fault affected no request has tested nothing, so it must not pass. */
-    void requireFaultsHit() {
+    private void requireFaultsHit() {
         for (ActiveWireFault fault : wireFaults) {
             if (fault.hits() == 0) {
                 throw new Cli.Exit(
@@ -112,6 +112,10 @@ public final class LabTransactions {
         String lossCauses = checkForLoss(common, verdict);
 
         boolean hasPassed = lossCauses.isEmpty() && checked.stream().allMatch(result -> result.exitCode() == Cli.OK);
+        if (hasPassed) {
+            requireFaultsHit();
+        }
+
         String causes =
                 checked.map(result -> result.describeCauses(journal.words)).orElse("") + " " + lossCauses;
         journal.end(hasPassed ? journal.text("check-transactions.pass") : causes.strip());

@@ -139,10 +139,6 @@ public final class ScenarioRun {
             }
             perform(next);
         }
-
-        if (scenario.hasTransactions()) {
-            transactions.requireFaultsHit();
-        }
         endStep();
     }
 

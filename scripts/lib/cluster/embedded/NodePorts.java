@@ -132,6 +132,11 @@ public final class NodePorts {
         return findFreeBase(NodeSpec.IDS);
     }
 
+    /** Does the same for these nodes. Dedicated controllers use ports far above the base. */
+    public static int findFreeBaseFor(Collection<NodeSpec> nodes) {
+        return findFreeBase(ids(nodes));
+    }
+
     private static int findFreeBase(Collection<Integer> nodeIds) {
         return IntStream.iterate(NodeSpec.PORT_BASE, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
                 .filter(base -> isFree(base + CLAIM_PORT_OFFSET))

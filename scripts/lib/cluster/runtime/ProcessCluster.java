@@ -150,7 +150,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     /** Chooses other ports for a new cluster where the usual ones are taken, as by the cluster of another user. */
     void choosePorts(ClusterOptions options, Consumer<String> report) {
-        int base = NodePorts.findFreeBase();
+        int base = NodePorts.findFreeBaseFor(options.make().nodes());
         if (base == NodeSpec.clientPort(1)) return;
         options.portBase = base;
         report.accept(words.text("cluster.ports", base));

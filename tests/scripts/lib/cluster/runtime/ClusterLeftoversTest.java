@@ -90,6 +90,13 @@ class ClusterLeftoversTest {
                             + " ports starting at "
                             + options.portBase + "."),
                     said);
+
+            // With a base 1000 below the default, the first dedicated controller would need the neighbour's port.
+            ClusterOptions dedicated = new ClusterOptions();
+            dedicated.brokers = 3;
+            dedicated.controllers = 3;
+            cluster().choosePorts(dedicated, said::add);
+            assertTrue(dedicated.portBase < usual - 1000, "the port base is " + dedicated.portBase);
         }
     }
 

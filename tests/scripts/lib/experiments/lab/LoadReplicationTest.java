@@ -26,7 +26,7 @@ class LoadReplicationTest {
     private static final String TOPIC = "load-replication";
 
     @Test
-    void waitsUntilAPausedFollowerHasTheAcknowledgedRecords(@TempDir Path directory) throws Exception {
+    void waitsUntilAStoppedFollowerHasTheAcknowledgedRecords(@TempDir Path directory) throws Exception {
         TestCluster.healthy();
         int leader = TestCluster.controller();
         int follower = TestCluster.follower();
@@ -40,7 +40,7 @@ class LoadReplicationTest {
             TestCluster.awaitInSync();
 
             try {
-                TestCluster.killNode("" + follower, "--mode", "pause", "--force")
+                TestCluster.killNode("" + follower, "--mode", "stop", "--force")
                         .exits(Cli.OK);
                 TestCluster.await(
                         "the follower to be fenced",

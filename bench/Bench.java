@@ -1,6 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
-//SOURCES Loads.java Commands.java WitnessCost.java ../scripts/Cluster.java ../scripts/WatchIsr.java
+//SOURCES Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
+//SOURCES ../scripts/Cluster.java ../scripts/WatchIsr.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
 package bench;
@@ -38,7 +39,11 @@ import scripts.lib.core.cli.Cli;
  * each prints it, CPU seconds of the client and its peak resident memory (VmHWM, Linux only).
  *
  * <p>{@code librdkafka}: as {@code perf}, against a small C program on librdkafka, the client of most other languages.
- * It needs a C compiler and librdkafka-dev.
+ * It needs a C compiler, and either librdkafka-dev or {@code --librdkafka}.
+ *
+ * <p>{@code stub}: the same three producers against {@link StubBroker}, which shows the limit of each client.
+ *
+ * <p>{@code lab}: the whole command {@code ./jbang lab}, against the revision that {@code --baseline} names.
  *
  * <p>{@code ledger}: the JVM of {@code resilient-producer} with and without --ledger, at --rate: records/s over the
  * time that it prints, and CPU of the process.
@@ -71,9 +76,11 @@ import scripts.lib.core.cli.Cli;
         mixinStandardHelpOptions = true,
         description = "Ratios of kraft-lab to what people use today; below 1 is better.")
 class Bench implements Callable<Integer> {
-    @Parameters(
-            paramLabel = "start|command|perf|librdkafka|ledger|consumer-ledger|check|consumer|witness|scale|soak",
-            description = "What to compare, or soak.")
+    private static final String BENCHMARKS =
+            "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale or"
+                    + " soak";
+
+    @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
     String what;
 
     @Option(names = "--rounds", defaultValue = "7", description = "Pairs of runs (default: ${DEFAULT-VALUE}).")
@@ -97,6 +104,22 @@ class Bench implements Callable<Integer> {
             description = "JVM options of both JVMs of check, such as those in the catalog for check-delivery.")
     String javaOptions;
 
+    @Option(
+            names = "--librdkafka",
+            paramLabel = "DIR",
+            description = "The directory in which librdkafka is installed, such as a conda environment.")
+    Path librdkafka;
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "REVISION",
+            defaultValue = "3b93e1d1",
+            description = "The revision that the lab benchmark compares with (default: ${DEFAULT-VALUE}).")
+    String baseline;
+
+    @Option(names = "--lab-options", defaultValue = "", description = "The options of both labs in the lab benchmark.")
+    String labOptions;
+
     /** Plain nodes have a static quorum, which needs no directory ids. */
     private static final String VOTERS = "1@127.0.0.1:29193,2@127.0.0.1:29293,3@127.0.0.1:29393";
 
@@ -117,8 +140,11 @@ class Bench implements Callable<Integer> {
             switch (what) {
                 case "start" -> compareStart();
                 case "command" -> compareCommand();
-                case "perf" -> loads("perf").comparePerf();
-                case "librdkafka" -> loads("perf").compareLibrdkafka();
+                case "lab" -> new LabTime(commands, labOptions).compare(baseline, rounds);
+                case "perf" -> producers(loads("perf")).withApacheOnCluster();
+                case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
+                case "stub" ->
+                    producers(new Loads(commands, rounds, records, javaOptions)).withBothOnStub();
                 case "ledger" -> loads("resilient-producer").compareLedger(rate);
                 case "consumer-ledger" ->
                     loads("resilient-producer", "resilient-consumer").compareConsumerLedger();
@@ -131,9 +157,7 @@ class Bench implements Callable<Integer> {
                     return soak();
                 }
                 default -> {
-                    System.err.println(
-                            "start, command, perf, librdkafka, ledger, consumer-ledger, check, consumer, witness, scale"
-                                    + " or soak?");
+                    System.err.println("Unknown benchmark '" + what + "'. Choose " + BENCHMARKS + ".");
                     return 2;
                 }
             }
@@ -149,6 +173,10 @@ class Bench implements Callable<Integer> {
         for (String script : scripts) commands.jbang(script, "--version");
         startOurs();
         return new Loads(commands, rounds, records, javaOptions);
+    }
+
+    private ProducerComparison producers(Loads loads) {
+        return new ProducerComparison(commands, loads, records, Optional.ofNullable(librdkafka));
     }
 
     private void compareStart() throws Exception {
@@ -272,8 +300,7 @@ class Bench implements Callable<Integer> {
     private void createArchive() throws Exception {
         startOurs();
         commands.time(commands.jbang() + " cluster down");
-        Path cache = commands.home.resolve("cache");
-        for (int i = 0; i < 600 && Stream.of(cache.toFile().list()).noneMatch(f -> f.endsWith(".jsa")); i++) {
+        for (int i = 0; i < 600 && !commands.hasBrokerArchive(); i++) {
             Thread.sleep(100);
         }
     }

@@ -42,6 +42,11 @@ class Commands {
         return text;
     }
 
+    /** Returns true once the class data sharing archive of the broker's classes exists. */
+    boolean hasBrokerArchive() {
+        return Stream.of(home.resolve("cache").toFile().list()).anyMatch(name -> name.endsWith(".jsa"));
+    }
+
     Path jbang() {
         return repository.resolve("jbang");
     }

@@ -19,6 +19,9 @@ class Loads {
             " -Xmx512M -server -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35"
                     + " -XX:+ExplicitGCInvokesConcurrent -Djava.awt.headless=true";
 
+    /** The producer settings of the original lab's load test. */
+    static final String PRODUCER_PROPERTIES = " batch.size=16384 acks=1 linger.ms=50";
+
     private final Commands commands;
     private final int rounds, records;
     private final String javaOptions;
@@ -34,39 +37,21 @@ class Loads {
     /** Records/s as printed; CPU microseconds per record and peak memory of the process. */
     record Loaded(double perSec, double cpuUs, double mb) {}
 
-    void comparePerf() throws Exception {
-        String ours = commands.jbang() + " perf" + load(Cli.Common.LAB_NODES);
-        String theirs = Commands.java() + THEIR_OPTIONS + " -cp " + clients() + ":" + commands.apacheTools()
-                + " org.apache.kafka.tools.ProducerPerformance" + load(Cli.Common.LAB_NODES);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) Cli.Common.LAB_NODES))) {
-            load(admin, ours); // the first run of a script compiles it, and archives its classes
-            interleave("perf", () -> load(admin, ours), "ProducerPerformance", () -> load(admin, theirs));
-        }
-    }
-
-    void compareLibrdkafka() throws Exception {
-        Path program = commands.home.resolve("load");
-        Path source = commands.repository.resolve("bench/librdkafka.c");
-        watch("cc -O2 -o " + program + " " + source + " -lrdkafka");
-        String servers = Cli.Common.LAB_NODES;
-        String theirs = program + " bench " + records + " 1000 bootstrap.servers=" + servers
-                + " batch.size=16384 acks=1 linger.ms=50";
-        String ours = commands.jbang() + " perf" + load(servers);
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) servers))) {
-            load(admin, ours); // the first run of a script compiles it, and archives its classes
-            interleave("perf", () -> load(admin, ours), "a C program on librdkafka", () -> load(admin, theirs));
-        }
+    /** Returns the command of one of Apache's tools, with the JVM options of its launch script. */
+    String apacheTool(String name) throws Exception {
+        return Commands.java() + THEIR_OPTIONS + " -cp " + clients() + ":" + commands.apacheTools()
+                + " org.apache.kafka.tools." + name;
     }
 
     /** Returns the command of perf on a cluster. */
     String perf(String servers) throws Exception {
-        return command("perf", "PerfTest") + load(servers);
+        return command("perf", "PerfTest") + perfOptions(servers);
     }
 
-    private String load(String servers) {
+    String perfOptions(String servers) {
         return " --topic bench --num-records " + records
                 + " --throughput -1 --record-size 1000 --command-property bootstrap.servers=" + servers
-                + " batch.size=16384 acks=1 linger.ms=50";
+                + PRODUCER_PROPERTIES;
     }
 
     /** Returns the java command of an alias: JBang's own class path and the catalog's options. */
@@ -100,6 +85,11 @@ class Loads {
     /** Loads a new topic, and watches the process until it ends. */
     Loaded load(Admin admin, String command) throws Exception {
         freshTopic(admin);
+        return send(command);
+    }
+
+    /** Runs a producer, and returns the throughput that it prints. */
+    Loaded send(String command) throws Exception {
         Loaded process = watch(command);
         String summary = Files.readAllLines(commands.home.resolve("out")).stream()
                 .filter(l -> l.startsWith(records + " records sent, "))
@@ -258,8 +248,7 @@ class Loads {
     void compareConsumer() throws Exception {
         String brokers = " --bootstrap-server " + Cli.Common.LAB_NODES;
         String ours = command("consumer-perf", "ConsumerPerf");
-        String theirs = Commands.java() + THEIR_OPTIONS + " -cp " + clients() + ":" + commands.apacheTools()
-                + " org.apache.kafka.tools.ConsumerPerformance";
+        String theirs = apacheTool("ConsumerPerformance");
         String read = " --topic bench --num-records " + records + brokers;
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) Cli.Common.LAB_NODES))) {
             load(

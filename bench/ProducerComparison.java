@@ -1,0 +1,89 @@
+package bench;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import scripts.lib.core.cli.Cli;
+
+/** Compares perf with Apache's ProducerPerformance and with librdkafka, on the lab's cluster or on a stub. */
+final class ProducerComparison {
+    private final Commands commands;
+    private final Loads loads;
+    private final int records;
+    private final Optional<Path> librdkafkaPrefix;
+
+    private interface Target {
+        Loads.Loaded send(String command) throws Exception;
+    }
+
+    /** @param librdkafkaPrefix the directory that contains lib and include; empty for the system's library */
+    ProducerComparison(Commands commands, Loads loads, int records, Optional<Path> librdkafkaPrefix) {
+        this.commands = commands;
+        this.loads = loads;
+        this.records = records;
+        this.librdkafkaPrefix = librdkafkaPrefix;
+    }
+
+    void withApacheOnCluster() throws Exception {
+        onCluster("ProducerPerformance", apache(Cli.Common.LAB_NODES));
+    }
+
+    void withLibrdkafkaOnCluster() throws Exception {
+        onCluster("librdkafka", librdkafka(Cli.Common.LAB_NODES));
+    }
+
+    void withBothOnStub() throws Exception {
+        try (StubBroker stub = new StubBroker()) {
+            String servers = stub.bootstrapServers();
+            Target target = command -> sendToStub(stub, command);
+            String librdkafka = librdkafka(servers);
+
+            compare(servers, target, "ProducerPerformance", apache(servers));
+            compare(servers, target, "librdkafka", librdkafka);
+        }
+    }
+
+    private void onCluster(String baselineName, String baseline) throws Exception {
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", (Object) Cli.Common.LAB_NODES))) {
+            compare(Cli.Common.LAB_NODES, command -> loads.load(admin, command), baselineName, baseline);
+        }
+    }
+
+    private void compare(String servers, Target target, String baselineName, String baseline) throws Exception {
+        String perf = commands.jbang() + " perf" + loads.perfOptions(servers);
+
+        // The first run of a script creates its class data sharing archive.
+        target.send(perf);
+        loads.interleave("perf", () -> target.send(perf), baselineName, () -> target.send(baseline));
+    }
+
+    private Loads.Loaded sendToStub(StubBroker stub, String command) throws Exception {
+        long before = stub.receivedRecords();
+        Loads.Loaded result = loads.send(command);
+
+        long received = stub.receivedRecords() - before;
+        if (received != records) {
+            throw new IOException("The stub received " + received + " of " + records + " records from " + command);
+        }
+        return result;
+    }
+
+    private String apache(String servers) throws Exception {
+        return loads.apacheTool("ProducerPerformance") + loads.perfOptions(servers);
+    }
+
+    /** Compiles the C program, and returns its command line. */
+    private String librdkafka(String servers) throws Exception {
+        Path program = commands.home.resolve("load");
+        String searchPaths = librdkafkaPrefix
+                .map(prefix -> String.format(" -I%1$s/include -L%1$s/lib -Wl,-rpath,%1$s/lib", prefix.toAbsolutePath()))
+                .orElse("");
+        loads.watch("cc -O2 -o " + program + " " + commands.repository.resolve("bench/librdkafka.c") + searchPaths
+                + " -lrdkafka");
+
+        return program + " " + StubBroker.TOPIC + " " + records + " 1000 bootstrap.servers=" + servers
+                + Loads.PRODUCER_PROPERTIES;
+    }
+}

@@ -28,6 +28,7 @@ import java.io.*;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.lang.management.ManagementFactory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
@@ -226,6 +227,7 @@ public class KillNode implements Callable<Integer> {
     record RestoredEvent(int node, String name, String runtime, Instant at) {}
 
     public static void main(String... args) {
+        Preloader.start(args);
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 
@@ -1775,6 +1777,7 @@ public class KillNode implements Callable<Integer> {
 
         /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
         public Properties client(Object... pairs) {
+            Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
             boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
@@ -2419,6 +2422,59 @@ public class KillNode implements Callable<Integer> {
 
         static String forCatalog(String message) {
             return message.replaceAll(LAUNCHER_COMMAND, "jbang $1@kraft-lab");
+        }
+    }
+
+    /**
+     * Initializes the slowest parts of the Kafka client on another core while the main thread parses the options. It
+     * opens no connection.
+     */
+    public static final class Preloader {
+        /** The logger reads its level only once, so it must not start early if an argument might turn out to be -v. */
+        private static final String POSSIBLY_VERBOSE = "(?s)-[a-zA-Z]*v.*|--v.*|@.*";
+
+        private static volatile CompletableFuture<Void> kafkaClasses = CompletableFuture.completedFuture(null);
+
+        private Preloader() {}
+
+        public static void start(String... args) {
+            if (mayEnableLogging(args)) {
+                return;
+            }
+
+            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
+            kafkaClasses = new CompletableFuture<>();
+            Thread thread = new Thread(Preloader::preload, "preloader");
+            thread.setDaemon(true);
+
+            // If something fails here, it fails again in the main thread, which reports it.
+            thread.setUncaughtExceptionHandler((failed, error) -> kafkaClasses.complete(null));
+            thread.start();
+        }
+
+        static boolean mayEnableLogging(String... args) {
+            for (String argument : args) {
+                if (argument.matches(POSSIBLY_VERBOSE)) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        /** Call this before using Kafka, because two threads that initialize the same classes can deadlock. */
+        static void awaitKafkaClasses() {
+            kafkaClasses.join();
+        }
+
+        private static void preload() {
+            ApiVersionsRequest request = new ApiVersionsRequest.Builder().build((short) 0);
+            request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "", 1));
+            new MetadataRequest.Builder(List.of(), true).build((short) 1).getErrorResponse(new IllegalStateException());
+            new AdminClientConfig(Map.of("bootstrap.servers", "localhost:0"));
+            kafkaClasses.complete(null);
+
+            // Every Kafka client registers itself with this server.
+            ManagementFactory.getPlatformMBeanServer();
         }
     }
 

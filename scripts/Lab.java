@@ -346,7 +346,9 @@ public class Lab implements Callable<Integer> {
         bootCluster();
         journal.machine.stopEvaluating();
         createTopics();
+        watch.pollRarely();
         new LabLoadTest(cluster, journal, folder).run(LOAD, choice.records);
+        watch.pollClosely();
         consumers.leaveOutEarlierRecords(cluster);
         ReportedStoredStep word = new ReportedStoredStep(choice.storedOptions, journal);
         word.start(cluster);
@@ -414,6 +416,7 @@ public class Lab implements Callable<Integer> {
     private void check(LabChecks checks, LabSurvivor survivor) throws Exception {
         verdict.sent = producer.end();
         screen.writesEnd();
+        watch.pollRarely();
         verdict.program = producer.report();
 
         checks.run(clients(), survivor, List.of(LOAD, CRITICAL));
@@ -463,10 +466,19 @@ public class Lab implements Callable<Integer> {
         return switch (runtime) {
             case DOCKER -> new ContainerCluster(settings(), common, words);
             case EXTERNAL -> new FoundCluster(settings(), common, words);
-            default ->
-                new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
-                        .require(scenario.settings.clusterRequest(choice.settings.kafka));
+            default -> embeddedCluster(words);
         };
+    }
+
+    private ProcessCluster embeddedCluster(Messages words) {
+        ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
+                .require(scenario.settings.clusterRequest(choice.settings.kafka));
+
+        // A cluster that outlives the run must not affect the user's later experiments.
+        if (choice.allowsBatchedReplication() && !keep) {
+            embedded.batchReplicationIfStopped();
+        }
+        return embedded;
     }
 
     private ExperimentCluster.Settings settings() {

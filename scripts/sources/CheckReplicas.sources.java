@@ -1,5 +1,6 @@
 // Generated for scripts/CheckReplicas.java by './jbang format'. Do not edit.
 //SOURCES ../lib/checks/log/NodeConnection.java
+//SOURCES ../lib/checks/replicas/BatchChecksum.java
 //SOURCES ../lib/checks/replicas/CompactedComparison.java
 //SOURCES ../lib/checks/replicas/CompactedReplica.java
 //SOURCES ../lib/checks/replicas/ContainerDisks.java
@@ -58,6 +59,7 @@
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
+//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TerminalWidth.java

@@ -148,6 +148,7 @@
 //SOURCES ../lib/checks/processing/ProcessingAnomaly.java
 //SOURCES ../lib/checks/processing/ProcessingChecker.java
 //SOURCES ../lib/checks/processing/ProcessingVerdict.java
+//SOURCES ../lib/checks/replicas/BatchChecksum.java
 //SOURCES ../lib/checks/replicas/CompactedComparison.java
 //SOURCES ../lib/checks/replicas/CompactedReplica.java
 //SOURCES ../lib/checks/replicas/ContainerDisks.java
@@ -340,6 +341,7 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
+//SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
@@ -371,6 +373,7 @@
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Plurals.java
+//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/Printer.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/Standalone.java
@@ -420,6 +423,7 @@
 //SOURCES ../lib/experiments/explore/Trials.java
 //SOURCES ../lib/experiments/lab/CpuSaturationMonitor.java
 //SOURCES ../lib/experiments/lab/DiskSpaceCheck.java
+//SOURCES ../lib/experiments/lab/EarlyReplicaCheck.java
 //SOURCES ../lib/experiments/lab/LabAlarm.java
 //SOURCES ../lib/experiments/lab/LabCharts.java
 //SOURCES ../lib/experiments/lab/LabChecks.java

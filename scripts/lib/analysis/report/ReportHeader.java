@@ -61,6 +61,9 @@ final class ReportHeader {
         if (!run.origin().isEmpty()) {
             section.add(Html.of("p", run.origin()).with("class", "of"));
         }
+        if (!run.brokerSettings().isEmpty()) {
+            section.add(renderBrokerSettings(run.brokerSettings()));
+        }
         if (!run.answers().isEmpty()) {
             section.add(GivenAnswer.renderSection(run.answers(), translator));
         }
@@ -68,6 +71,13 @@ final class ReportHeader {
             section.add(new IncidentBars(runs, translator).render(run));
         }
         return section;
+    }
+
+    private Html renderBrokerSettings(List<String> settings) {
+        return Html.of("details")
+                .with("class", "of")
+                .add(Html.of("summary", translator.translate("Broker settings that differ from Kafka's defaults")))
+                .add(Html.of("p", String.join(", ", settings)));
     }
 
     /** While a run is in progress, now.js fills in the headline with the run's current state. */

@@ -69,6 +69,8 @@ final class RunModel {
     final LostRecords losses = new LostRecords();
     /** What the lab says that it was done with; empty for what is no lab's. */
     Map<String, Object> setup = Map.of();
+    /** The broker settings that differ from Kafka's defaults, each as NAME=VALUE. */
+    List<String> brokerSettings = List.of();
     /** For how long the lab's machine had no free core. */
     double busyMs;
     /** Of its steps' names, and of its page. */
@@ -312,6 +314,11 @@ final class RunModel {
         event.whole("nodes");
         event.whole("controllers");
         setup = event.scalars();
+        brokerSettings = event.object("brokerSettings").stream()
+                .flatMap(settings -> settings.scalars().entrySet().stream())
+                .limit(MANY)
+                .map(setting -> Event.shortened(setting.getKey() + "=" + setting.getValue()))
+                .toList();
     }
 
     private void powerCut(Event event) {

@@ -77,7 +77,7 @@ final class DiskReplica implements ReplicaLog {
                 raw.lastOffset(),
                 raw.partitionLeaderEpoch(),
                 raw.checksum(),
-                raw.isValid(),
+                BatchChecksum.isValid(raw, records.channel()),
                 place.toString());
     }
 

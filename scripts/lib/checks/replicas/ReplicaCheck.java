@@ -27,6 +27,18 @@ public class ReplicaCheck {
 
     /** Compares all replicas, and emits each difference and the verdict. */
     public ReplicaVerdict run() throws Exception {
+        return emit(compareAll(), common);
+    }
+
+    /** Emits each difference and then the verdict. */
+    public static ReplicaVerdict emit(ReplicaVerdict verdict, Cli.Common common) {
+        verdict.findings().forEach(finding -> common.emit("replica-difference", finding.fields()));
+        common.emit("replicas-verdict", verdict.fields());
+        return verdict;
+    }
+
+    /** Compares all replicas without emitting any event. */
+    public ReplicaVerdict compareAll() throws Exception {
         Terminal screen = Terminal.on(common.err);
         try (Admin admin = common.admin();
                 ReplicaSource source = source(admin)) {
@@ -40,8 +52,6 @@ public class ReplicaCheck {
         } finally {
             screen.close();
         }
-        verdict.findings().forEach(finding -> common.emit("replica-difference", finding.fields()));
-        common.emit("replicas-verdict", verdict.fields());
         return verdict;
     }
 

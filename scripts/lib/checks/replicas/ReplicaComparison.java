@@ -74,6 +74,10 @@ final class ReplicaComparison {
                 .map(now::get)
                 .filter(batch -> batch != null && batch.isSound() && batch.first() == offset)
                 .toList();
+        if (!sound.isEmpty() && sound.stream().allMatch(sound.get(0)::isSame)) {
+            return sound.get(0);
+        }
+
         Comparator<ReplicaBatch> byVotes = Comparator.comparing(
                 batch -> sound.stream().filter(batch::isSame).count());
         return sound.stream()

@@ -76,6 +76,8 @@ class GroupMember implements Runnable {
     private boolean unanswered;
 
     private volatile boolean leaving;
+    private volatile boolean isAskedToRejoin;
+    private int assignmentChanges;
 
     /**
      * @param ledger null: none
@@ -99,6 +101,14 @@ class GroupMember implements Runnable {
     /** Has it leave the group, from another thread: first it commits what it has processed. */
     void leave() {
         leaving = true;
+    }
+
+    /**
+     * Makes the member join a rebalance at once, instead of after its next heartbeat. The request is ignored unless the
+     * member still has its first assignment, so that a late request can't cause another rebalance.
+     */
+    void rejoinAfterFirstAssignment() {
+        isAskedToRejoin = true;
     }
 
     boolean isLeaving() {
@@ -134,6 +144,11 @@ class GroupMember implements Runnable {
     }
 
     private void poll(Processing processing) throws Exception {
+        if (isAskedToRejoin && assignmentChanges == 1) {
+            consumer.enforceRebalance("other members are waiting to join");
+        }
+        isAskedToRejoin = false;
+
         ConsumerRecords<byte[], byte[]> records;
         try {
             records = consumer.poll(POLL);
@@ -296,6 +311,7 @@ class GroupMember implements Runnable {
         }
 
         private void note(String change, Collection<TopicPartition> partitions) {
+            assignmentChanges++;
             try {
                 ledger.partitions(change, partitions);
             } catch (IOException e) {

@@ -4,6 +4,7 @@ import java.util.*;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -111,6 +112,20 @@ public final class GroupOffsets {
                 return false; // the coordinator may be on its way to another node
             }
             throw e;
+        }
+    }
+
+    /** Returns true if the coordinator knows this many members, and waits for some of them to rejoin. */
+    boolean isAwaitingRejoin(int members) throws InterruptedException {
+        try {
+            ConsumerGroupDescription description = admin.describeConsumerGroups(List.of(group))
+                    .describedGroups()
+                    .get(group)
+                    .get();
+            return description.groupState() == GroupState.PREPARING_REBALANCE
+                    && description.members().size() >= members;
+        } catch (ExecutionException e) {
+            return false;
         }
     }
 

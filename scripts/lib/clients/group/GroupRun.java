@@ -51,6 +51,10 @@ public final class GroupRun {
         member.join(LEAVE_MS);
     }
 
+    synchronized void rejoinAfterFirstAssignment() {
+        members.values().forEach(RunningMember::rejoinAfterFirstAssignment);
+    }
+
     /** Has all leave at once, and waits until they have. */
     void leaveAll() throws InterruptedException {
         List<RunningMember> all;

@@ -66,16 +66,21 @@ public final class MemberProcess implements RunningMember {
 
     // ---- In the member's JVM ----
 
-    /** Has the member leave when its input ends, and not by Ctrl-C, which a terminal sends to all its processes. */
-    static void obeyParent(Runnable leave) {
+    /**
+     * Makes the member leave when its input ends, and not on Ctrl-C, which a terminal sends to all of its processes. Each
+     * byte of input is a request to rejoin.
+     */
+    static void obeyParent(GroupMember member) {
         ignoreInterrupts();
         Thread watch = new Thread(() -> {
             try {
-                System.in.transferTo(OutputStream.nullOutputStream());
+                while (System.in.read() >= 0) {
+                    member.rejoinAfterFirstAssignment();
+                }
             } catch (IOException closed) {
                 // which is what is awaited
             }
-            leave.run();
+            member.leave();
         });
         watch.setDaemon(true);
         watch.start();
@@ -144,6 +149,16 @@ public final class MemberProcess implements RunningMember {
     public void signal(String signal) throws Exception {
         if (!OperatingSystem.signal(process.toHandle(), signal)) {
             throw new Cli.Exit(1, "Cannot send SIG" + signal + " to member " + id + ", because it has exited.");
+        }
+    }
+
+    @Override
+    public void rejoinAfterFirstAssignment() {
+        try {
+            process.getOutputStream().write('\n');
+            process.getOutputStream().flush();
+        } catch (IOException gone) {
+            // The thread that reads the member's output reports its end.
         }
     }
 

@@ -20,6 +20,11 @@ final class MemberThread implements RunningMember {
     }
 
     @Override
+    public void rejoinAfterFirstAssignment() {
+        member.rejoinAfterFirstAssignment();
+    }
+
+    @Override
     public boolean isAlive() {
         return thread.isAlive();
     }

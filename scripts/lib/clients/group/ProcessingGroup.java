@@ -110,6 +110,19 @@ public final class ProcessingGroup {
         return history != null && history.isBalanced(options.members);
     }
 
+    /**
+     * Shortens the start of a group that uses the classic protocol. The first member to join gets every partition, and
+     * would notice the other members only with its next heartbeat, 3 s later.
+     */
+    public void hurryFirstRebalance() throws InterruptedException {
+        boolean hasFirstAssignment = history != null && history.isBalanced(1);
+        if (options.protocol == GroupProtocol.CLASSIC
+                && hasFirstAssignment
+                && offsets.isAwaitingRejoin(options.members)) {
+            run.rejoinAfterFirstAssignment();
+        }
+    }
+
     /** Returns the number of partitions, once the members have started. */
     public int partitions() {
         return partitions;
@@ -263,7 +276,7 @@ public final class ProcessingGroup {
     private void runAsMember() throws Exception {
         common.writer = events;
         GroupMember self = newMember(options.member);
-        MemberProcess.obeyParent(self::leave);
+        MemberProcess.obeyParent(self);
         self.run();
         events.await();
     }

@@ -5,6 +5,9 @@ interface RunningMember {
     /** Has it commit what it processed, and leave the group. */
     void leave();
 
+    /** See {@link GroupMember#rejoinAfterFirstAssignment()}. */
+    void rejoinAfterFirstAssignment();
+
     boolean isAlive();
 
     /** Waits for its end. */

@@ -94,6 +94,13 @@ public final class ClusterOptions {
     public boolean links;
 
     @Option(
+            names = "--batch-replication",
+            description = "Make the followers fetch in larger batches, which raises the throughput on a small machine."
+                    + " Records are then replicated up to 25 ms later. This option applies only to the nodes that the"
+                    + " command starts.")
+    public boolean batchReplication;
+
+    @Option(
             names = "--fresh",
             description = "Stop any running nodes and delete their data before 'up' starts the cluster.")
     public boolean fresh;
@@ -193,7 +200,8 @@ public final class ClusterOptions {
                 chosen,
                 Objects.requireNonNullElse(heap, HEAP),
                 Objects.requireNonNullElse(controllerHeap, CONTROLLER_HEAP),
-                cluster.links().isEnabled());
+                cluster.links().isEnabled(),
+                batchReplication);
     }
 
     /** Refuses options that ask for another cluster than the one that is there. */

@@ -19,7 +19,13 @@ import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.Platform;
 
 /** What the nodes of the embedded cluster start from: settings, options of the JVM, and formatted storage. */
-record NodeSettings(LocalCluster cluster, Timeouts timeouts, String heap, String controllerHeap, boolean hasLinks) {
+record NodeSettings(
+        LocalCluster cluster,
+        Timeouts timeouts,
+        String heap,
+        String controllerHeap,
+        boolean hasLinks,
+        boolean batchesReplication) {
     /**
      * The tuned timeouts: an outage takes a third as long. Connecting to a host that is gone, as in Docker, would by
      * itself take 10 s.
@@ -36,6 +42,18 @@ record NodeSettings(LocalCluster cluster, Timeouts timeouts, String heap, String
 
     /** A follower that is cut off from a leader alone would else be in its ISR for 30 s. */
     private static final String FAST_LINKS = "replica.lag.time.max.ms=5000\n";
+
+    /**
+     * Under load, the followers send far fewer fetch requests. In return, replication can take 25 ms longer. The large
+     * responses need socket buffers that the operating system can enlarge.
+     */
+    private static final String BATCHED_REPLICATION = """
+        replica.fetch.min.bytes=1048576
+        replica.fetch.wait.max.ms=25
+        replica.socket.receive.buffer.bytes=-1
+        socket.receive.buffer.bytes=-1
+        socket.send.buffer.bytes=-1
+        """;
 
     private static final String OF_NODE = """
         process.roles=%s
@@ -90,6 +108,9 @@ record NodeSettings(LocalCluster cluster, Timeouts timeouts, String heap, String
         text += String.format(Locale.ROOT, OF_CLUSTER, quorum(), replicas, Math.max(1, replicas - 1));
         if (!Platform.canDeleteTopics()) {
             text += "delete.topic.enable=false\n";
+        }
+        if (batchesReplication) {
+            text += BATCHED_REPLICATION;
         }
         if (timeouts == Timeouts.FAST) text += FAST;
         return timeouts == Timeouts.FAST && hasLinks ? text + FAST_LINKS : text;

@@ -15,10 +15,13 @@ import scripts.lib.core.events.Event;
 /** Watches the cluster beside the whole experiment, and waits for conditions. */
 public class ClusterWatch {
     private static final long LOOK_MS = 700;
+    private static final Duration ISR_INTERVAL = Duration.ofMillis(100);
+    private static final Duration RELAXED_ISR_INTERVAL = Duration.ofMillis(500);
 
     private final ExperimentCluster cluster;
     private final List<String> topics;
     private final Consumer<WatchIsr.Snapshot> listener;
+    private final WatchIsr isrs = new WatchIsr();
     private final List<Future<?>> watches = new ArrayList<>();
     /** When the controller of each epoch was elected, as outages has it. */
     private final Map<Long, Instant> elections = new ConcurrentHashMap<>();
@@ -43,12 +46,20 @@ public class ClusterWatch {
         topics.forEach(topic -> args.addAll(List.of("--topic", topic)));
         Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
         LeaderWatch leaders = new LeaderWatch(common, Set.copyOf(topics), false);
-        args.addAll(List.of("--interval", "100ms"));
-        WatchIsr isrs = new WatchIsr();
         isrs.common.configure(isrs, ExperimentCluster.quiet(), cluster.common.listener, cluster.reaching(args));
+        pollClosely();
         watches.add(background.submit(() -> isrs.watch(this::seen, null)));
         watches.add(background.submit(leaders::watch));
         watches.add(background.submit(() -> watchNodes(broken, ended)));
+    }
+
+    /** Leaves more CPU time to a step that injects no fault. Each poll opens new connections to every node. */
+    public void pollRarely() {
+        isrs.interval = RELAXED_ISR_INTERVAL;
+    }
+
+    public void pollClosely() {
+        isrs.interval = ISR_INTERVAL;
     }
 
     private void ofLeaders(Map<String, Object> fields) {

@@ -27,6 +27,7 @@ public class ProcessCluster extends ExperimentCluster {
     private final Set<String> topics;
     private volatile boolean changing;
     private boolean hasLinks;
+    private boolean batchesReplication;
     private ClusterRequest request = ClusterRequest.ANY;
 
     /**
@@ -50,6 +51,9 @@ public class ProcessCluster extends ExperimentCluster {
                 request.brokers(),
                 "--controllers",
                 request.controllers()));
+        if (batchesReplication) {
+            command.add("--batch-replication");
+        }
         return String.join(" ", command) + (hasLinks ? " --links" : "") + " --timeouts " + settings.timeoutsName();
     }
 
@@ -62,6 +66,15 @@ public class ProcessCluster extends ExperimentCluster {
         return this;
     }
 
+    /** Makes the followers fetch in batches, unless a node is already running with settings that the user chose. */
+    public void batchReplicationIfStopped() {
+        batchesReplication = !isAnyNodeRunning();
+    }
+
+    private boolean isAnyNodeRunning() {
+        return local().nodes().stream().anyMatch(node -> node.process().isPresent());
+    }
+
     @Override
     public void needLinks() {
         boolean keepsExistingCluster =
@@ -70,8 +83,9 @@ public class ProcessCluster extends ExperimentCluster {
             ClusterLinks.requireSupported(local().shape());
         }
 
-        boolean isUp = local().nodes().stream().anyMatch(node -> node.process().isPresent());
-        if (isUp && !local().links().isEnabled()) throw new Cli.Exit(Cli.REFUSED, words.text("links.missing"));
+        if (isAnyNodeRunning() && !local().links().isEnabled()) {
+            throw new Cli.Exit(Cli.REFUSED, words.text("links.missing"));
+        }
         hasLinks = true;
     }
 
@@ -108,6 +122,9 @@ public class ProcessCluster extends ExperimentCluster {
         newData = done.newData();
         common.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
         report.accept(describe(done));
+        if (batchesReplication) {
+            report.accept(words.text("cluster.batched"));
+        }
     }
 
     private String describe(EmbeddedCluster.Up done) {
@@ -123,6 +140,7 @@ public class ProcessCluster extends ExperimentCluster {
         options.timeouts = settings.timeouts().orElse(null); // a cluster that is up may have either
         options.fresh = topics.isEmpty();
         options.links = hasLinks;
+        options.batchReplication = batchesReplication;
         ofCluster = Connection.of("cluster", common.err, common.listener, List.of());
         cluster = new EmbeddedCluster(settings.dataDir(), options, ofCluster);
         if (options.fresh) return options;

@@ -18,6 +18,7 @@ import scripts.lib.checks.replicas.ReplicaVerdict;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.workload.UserGroup;
 
@@ -54,15 +55,23 @@ public final class LabChecks {
     public void run(ScenarioRun.LabClients clients, LabSurvivor survivor, List<String> topics) throws Exception {
         LabProducer producer = clients.producer();
         LabConsumers consumers = clients.consumers();
-        run(List.of(
-                consumers::end,
-                survivor::explain,
-                () -> checkDelivery(producer),
-                () -> word.check(connection("check-delivery"), folder, verdict),
-                () -> clients.transactions().check(connection("check-delivery"), verdict),
-                () -> checkConsumers(consumers),
-                this::checkLoad,
-                () -> checkReplicas(topics)));
+        try (EarlyReplicaCheck early = cluster instanceof ProcessCluster ? startEarly(topics) : null) {
+            run(List.of(
+                    consumers::end,
+                    survivor::explain,
+                    () -> checkDelivery(producer),
+                    () -> word.check(connection("check-delivery"), folder, verdict),
+                    () -> clients.transactions().check(connection("check-delivery"), verdict),
+                    () -> checkConsumers(consumers),
+                    this::checkLoad,
+                    () -> checkReplicas(topics, Optional.ofNullable(early))));
+        }
+    }
+
+    /** Only embedded nodes have disks that can be read without slowing the brokers down. */
+    private EarlyReplicaCheck startEarly(List<String> topics) {
+        Cli.Common silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
+        return new EarlyReplicaCheck(new ReplicaCheck(silent, topics, cluster.settings.dataDir())::compareAll);
     }
 
     /** Throws what ended the first of them, unless another has proved that something is wrong: that says more. */
@@ -213,12 +222,15 @@ public final class LabChecks {
     }
 
     /** Compares the replicas of these topics. */
-    private void checkReplicas(List<String> topics) throws Exception {
+    private void checkReplicas(List<String> topics, Optional<EarlyReplicaCheck> early) throws Exception {
         String command = "check-replicas --topic " + String.join(" --topic ", topics);
         journal.begin(journal.text("check-replicas.title"), command);
         journal.ask("check-replicas.question");
-        ReplicaVerdict replicas =
-                new ReplicaCheck(connection("check-replicas"), topics, cluster.settings.dataDir()).run();
+        Cli.Common common = connection("check-replicas");
+        Optional<ReplicaVerdict> passed = early.isPresent() ? early.get().awaitPass() : Optional.empty();
+        ReplicaVerdict replicas = passed.isPresent()
+                ? ReplicaCheck.emit(passed.get(), common)
+                : new ReplicaCheck(common, topics, cluster.settings.dataDir()).run();
         verdict.replicas = replicas;
         replicas.findings().forEach(finding -> journal.line(finding.sentence()));
         journal.say("check-replicas.counts", replicas.same(), replicas.replicas());

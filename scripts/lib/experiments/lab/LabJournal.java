@@ -54,6 +54,9 @@ public class LabJournal implements Closeable {
     /** The cluster's timeouts. They are known only if this run started the cluster. */
     Optional<Timeouts> timeouts = Optional.empty();
 
+    /** The broker settings that differ from Kafka's defaults. The map is empty if they are unknown. */
+    Map<String, String> brokerSettings = Map.of();
+
     /** Follows the run's events, so that the checks can explain a loss. */
     final PowerCuts powerCuts = new PowerCuts();
 

@@ -36,6 +36,7 @@ public final class LabNotebook {
         OutageFindings outages = run.outages();
         LabNotebook notebook = new LabNotebook(journal);
         notebook.head(head);
+        notebook.brokerSettings(journal.brokerSettings);
         for (int i = 0; i < journal.steps.size(); i++) notebook.step(i + 1, journal.steps.get(i));
         notebook.outages(outages);
         notebook.charts(new LabCharts(journal.words).of(run));
@@ -56,6 +57,16 @@ public final class LabNotebook {
         say(run.toArray(String[]::new));
         markdown("**" + Markdown.sentence(head.ended) + "**");
         say(words.text("ended.took", head.time));
+    }
+
+    private void brokerSettings(Map<String, String> settings) {
+        if (settings.isEmpty()) {
+            return;
+        }
+
+        String list =
+                settings.entrySet().stream().map(setting -> "`" + setting + "`").collect(Collectors.joining(", "));
+        say(words.text("notebook.broker-settings", list));
     }
 
     private void step(int number, LabJournal.Step step) {

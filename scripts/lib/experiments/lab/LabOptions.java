@@ -21,6 +21,8 @@ import scripts.lib.teaching.mystery.MysteryOptions;
 
 /** The command-line options that select an experiment's scenario, load, clients and cluster. */
 public final class LabOptions {
+    private static final long MIN_RECORDS_FOR_BATCHING = 500_000;
+
     private static final List<String> LAB_CLUSTER_OPTIONS = List.of("--timeouts", "--data-dir", "--keep");
     private static final List<String> EXTERNAL_CLUSTER_OPTIONS =
             List.of("-b", "--command-config", "--kill-command", "--start-command");
@@ -156,6 +158,16 @@ public final class LabOptions {
     /** Returns true if the lab runs against the user's cluster. */
     public boolean isExternal() {
         return runtime == KillNode.RuntimeKind.EXTERNAL;
+    }
+
+    /**
+     * Returns true if batched replication saves time and can't change the outcome. It delays replication, which would
+     * increase the losses with acks=1, and would distort the latencies that other scenarios measure.
+     */
+    public boolean allowsBatchedReplication() {
+        boolean isClassic = scenarioName.equals("classic") && !mystery.isEnabled;
+        boolean hasBuiltInClients = producerCommand == null && consumerCommand == null;
+        return isClassic && hasBuiltInClients && !"1".equals(settings.acks) && records >= MIN_RECORDS_FOR_BATCHING;
     }
 
     /** Returns the command that starts the user's producer, or null if the built-in producer is used. */

@@ -1,10 +1,15 @@
 package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.runtime.BrokerSettings;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.events.EventFields;
@@ -15,7 +20,8 @@ public final class SetupReporter {
     private SetupReporter() {}
 
     /** @param rate the built-in producer's rate in records per second */
-    public static void report(LabJournal journal, LabScenario scenario, ExperimentCluster cluster, double rate) {
+    public static void report(LabJournal journal, LabScenario scenario, ExperimentCluster cluster, double rate)
+            throws InterruptedException {
         ClusterRoles roles = cluster.roles();
         long dedicatedControllers = roles.voters().stream()
                 .filter(id -> !roles.brokers().contains(id))
@@ -24,6 +30,9 @@ public final class SetupReporter {
         boolean isStartedByThisRun = isLabCluster && !cluster.isFound();
         if (isStartedByThisRun) {
             journal.timeouts = Optional.of(cluster.settings.timeouts().orElse(Timeouts.DEFAULT));
+        }
+        if (isLabCluster) {
+            journal.brokerSettings = brokerSettings(cluster);
         }
 
         EventFields setup = new EventFields()
@@ -35,8 +44,19 @@ public final class SetupReporter {
                         cluster.dataDir().flatMap(SetupReporter::kafkaVersions).orElse(null))
                 .with("timeouts", isStartedByThisRun ? cluster.settings.timeoutsName() : null)
                 .with("minInSync", isLabCluster ? roles.minInSync() : null)
+                .with("brokerSettings", journal.brokerSettings.isEmpty() ? null : journal.brokerSettings)
                 .with("rate", rate);
         journal.emit("experiment", journal.identity.addTo(setup).toArray());
+    }
+
+    /** Returns an empty map if the broker doesn't respond, because the run doesn't depend on these settings. */
+    private static Map<String, String> brokerSettings(ExperimentCluster cluster) throws InterruptedException {
+        try (Admin admin = cluster.common.admin()) {
+            return BrokerSettings.nonDefault(
+                    admin, Collections.min(cluster.roles().brokers()));
+        } catch (ExecutionException e) {
+            return Map.of();
+        }
     }
 
     /** Returns the distinct Kafka versions of the nodes, separated by commas. */

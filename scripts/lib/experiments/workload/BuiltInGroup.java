@@ -52,7 +52,16 @@ public final class BuiltInGroup implements ConsumingGroup {
     @Override
     public void start(ExecutorService background) throws Exception {
         consumeTask = background.submit(group::consume);
-        awaitAssigned();
+        await("assigned", this::isSharedAfterStart);
+    }
+
+    private boolean isSharedAfterStart() throws InterruptedException {
+        if (group.isShared()) {
+            return true;
+        }
+
+        group.hurryFirstRebalance();
+        return false;
     }
 
     /** Waits until every partition is assigned and, if there are enough partitions, every member has one. */

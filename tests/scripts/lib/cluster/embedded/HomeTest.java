@@ -106,7 +106,7 @@ public class HomeTest {
         LocalCluster cluster = new LocalCluster(temp.resolve("cluster"));
         cluster.makeFolder();
         cluster.reshape(new ClusterOptions().make());
-        NodeSettings settings = new NodeSettings(cluster, Timeouts.FAST, "256m", "256m", false);
+        NodeSettings settings = new NodeSettings(cluster, Timeouts.FAST, "256m", "256m", false, false);
         LocalNode first = cluster.node(1);
         first.prepare(settings.properties(first));
         settings.format(first, settings.clusterId());

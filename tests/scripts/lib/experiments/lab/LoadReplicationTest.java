@@ -40,8 +40,7 @@ class LoadReplicationTest {
             TestCluster.awaitInSync();
 
             try {
-                TestCluster.killNode("" + follower, "--mode", "stop", "--force")
-                        .exits(Cli.OK);
+                TestCluster.killNode("" + follower, "--mode", "stop", "--force").exits(Cli.OK);
                 TestCluster.await(
                         "the follower to be fenced",
                         () -> admin.describeCluster().nodes().get().size() == 2);

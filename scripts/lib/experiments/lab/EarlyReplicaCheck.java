@@ -1,0 +1,39 @@
+package scripts.lib.experiments.lab;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import scripts.lib.checks.replicas.ReplicaVerdict;
+import scripts.lib.core.cli.Cli;
+
+/**
+ * Compares the replicas on another core while the lab's other checks run. Only a pass is kept. After any other result,
+ * the comparison is repeated in its own step, because a follower may have caught up in the meantime.
+ */
+final class EarlyReplicaCheck implements AutoCloseable {
+    private final FutureTask<ReplicaVerdict> comparison;
+
+    EarlyReplicaCheck(Callable<ReplicaVerdict> compare) {
+        comparison = new FutureTask<>(compare);
+
+        Thread thread = new Thread(comparison, "check-replicas");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Waits for the comparison, and returns its verdict if all replicas matched. */
+    Optional<ReplicaVerdict> awaitPass() throws InterruptedException {
+        try {
+            return Optional.of(comparison.get()).filter(verdict -> verdict.exitCode() == Cli.OK);
+        } catch (ExecutionException e) {
+            // The repeated comparison reports the problem if it persists.
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        comparison.cancel(true);
+    }
+}

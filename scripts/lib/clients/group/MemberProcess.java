@@ -67,8 +67,8 @@ public final class MemberProcess implements RunningMember {
     // ---- In the member's JVM ----
 
     /**
-     * Makes the member leave when its input ends, and not on Ctrl-C, which a terminal sends to all of its processes. Each
-     * byte of input is a request to rejoin.
+     * Makes the member leave when its input ends, and not on Ctrl-C, which a terminal sends to all of its processes.
+     * Each byte of input is a request to rejoin.
      */
     static void obeyParent(GroupMember member) {
         ignoreInterrupts();

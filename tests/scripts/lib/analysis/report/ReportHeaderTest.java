@@ -60,6 +60,17 @@ class ReportHeaderTest {
     }
 
     @Test
+    void namesBrokerSettingsThatDifferFromKafkasDefaults() throws Exception {
+        PlantedRun run = new PlantedRun()
+                .experiment(
+                        "classic", "brokerSettings", Map.of("replica.fetch.wait.max.ms", "25", "num.partitions", "8"))
+                .delivery("pass", 982, 0);
+
+        assertContainsInOrder(
+                headerText(run), "Broker settings that differ", "num.partitions=8, replica.fetch.wait.max.ms=25");
+    }
+
+    @Test
     void reportsDelayOfSlowLink() throws Exception {
         PlantedRun run = new PlantedRun().boot("fast", "all", 0).writes(3).links(12, "slow", 800, "1->2");
         run.ack(0, 12.1, 14.1).ack(0, 14.2, 14.3).links(15, "up", 0, "1->2").stall(0, 12, 14.1);

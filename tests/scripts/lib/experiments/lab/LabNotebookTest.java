@@ -54,6 +54,17 @@ class LabNotebookTest {
         assertTrue(notebook.contains("It is in `test_topic`, and in __consumer_offsets. x"), notebook);
     }
 
+    @Test
+    void namesBrokerSettingsThatDifferFromKafkasDefaults() throws Exception {
+        LabJournal journal = journal();
+        journal.brokerSettings = Map.of("replica.fetch.wait.max.ms", "25");
+        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
+
+        String notebook = MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
+
+        assertTrue(notebook.contains("differed from Kafka's defaults: `replica.fetch.wait.max.ms=25`."), notebook);
+    }
+
     /** The form that Jupyter reads: nbformat's schema asks for these fields. */
     @Test
     void jupyterHasTheStepsAsCells() throws Exception {

@@ -1,0 +1,52 @@
+package scripts.lib.cluster.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.admin.Admin;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
+import support.TestCluster;
+
+@Tag("faults")
+class BrokerSettingsTest {
+    @Test
+    void listsBatchedReplicationButNeitherAddressesNorRepeatedDefaults(@TempDir Path directory) throws Exception {
+        Path data = directory.resolve("cluster");
+        TestCluster.down();
+
+        try {
+            TestCluster.cluster(data, "up", "--batch-replication").exits(Cli.OK);
+            try (Admin admin = TestCluster.admin()) {
+                Map<String, String> settings = BrokerSettings.nonDefault(admin, 1);
+
+                assertEquals("1048576", settings.get("replica.fetch.min.bytes"), settings.toString());
+                assertEquals("25", settings.get("replica.fetch.wait.max.ms"), settings.toString());
+                assertEquals("2", settings.get("min.insync.replicas"), settings.toString());
+                for (String name : List.of("offsets.topic.replication.factor", "listeners", "node.id", "log.dirs")) {
+                    assertFalse(settings.containsKey(name), name);
+                }
+            }
+        } finally {
+            TestCluster.cluster(data, "delete");
+        }
+    }
+
+    @Test
+    void anOrdinaryClusterReplicatesWithKafkasDefaults() throws Exception {
+        TestCluster.healthy();
+
+        try (Admin admin = TestCluster.admin()) {
+            Map<String, String> settings = BrokerSettings.nonDefault(admin, 1);
+
+            assertEquals("3000", settings.get("broker.session.timeout.ms"), settings.toString());
+            assertTrue(settings.keySet().stream().noneMatch(name -> name.startsWith("replica.")), settings.toString());
+        }
+    }
+}

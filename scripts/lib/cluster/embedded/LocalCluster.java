@@ -300,32 +300,12 @@ public final class LocalCluster {
     /** Deletes the nodes' folders, data included. */
     void delete() throws IOException {
         begin();
-        deleteNodes();
+        for (LocalNode node : nodes) node.delete();
         forgetClients();
         security().delete();
         links().delete();
         Files.deleteIfExists(file);
         finish();
-    }
-
-    /** Freeing a node's page cache takes almost a second per gigabyte, so the nodes are deleted in parallel. */
-    private void deleteNodes() throws IOException {
-        List<Optional<IOException>> failures =
-                nodes.parallelStream().map(LocalCluster::tryToDelete).toList();
-        for (Optional<IOException> failure : failures) {
-            if (failure.isPresent()) {
-                throw failure.get();
-            }
-        }
-    }
-
-    private static Optional<IOException> tryToDelete(LocalNode node) {
-        try {
-            node.delete();
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(e);
-        }
     }
 
     /** Returns whether there is anything of one, data or not. */

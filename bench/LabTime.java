@@ -84,9 +84,8 @@ final class LabTime {
     }
 
     private static void addFigure(Map<String, Object> event, Map<String, Double> figures) {
-        if ("perf-summary".equals(event.get("type"))) {
-            double records = ((Number) event.get("records")).doubleValue();
-            figures.put("load test", records / ((Number) event.get("recordsPerSec")).doubleValue());
+        if ("Load test".equals(event.get("phase")) && "end".equals(event.get("state"))) {
+            figures.put("load test step", seconds(event.get("ms")));
         } else if ("outage".equals(event.get("type")) && event.get("gap") instanceof Map<?, ?> stall) {
             figures.put("stall of outage " + event.get("number"), seconds(stall.get("ms")));
         }

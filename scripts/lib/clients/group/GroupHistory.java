@@ -205,6 +205,10 @@ public final class GroupHistory {
         return hasOneOwnerEach && partitionsByMember.size() >= Math.min(memberCount, expectedPartitions);
     }
 
+    synchronized Set<String> membersWithPartitions() {
+        return Set.copyOf(partitionsByMember.keySet());
+    }
+
     /** Returns the running members that don't own a partition. */
     public synchronized Collection<String> idleMembers() {
         Set<String> idle = new TreeSet<>(runningMembers);

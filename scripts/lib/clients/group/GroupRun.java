@@ -51,8 +51,8 @@ public final class GroupRun {
         member.join(LEAVE_MS);
     }
 
-    synchronized void rejoinAfterFirstAssignment() {
-        members.values().forEach(RunningMember::rejoinAfterFirstAssignment);
+    synchronized void rejoinAfterFirstAssignment(Set<String> ids) {
+        ids.forEach(id -> members.get(id).rejoinAfterFirstAssignment());
     }
 
     /** Has all leave at once, and waits until they have. */

@@ -115,11 +115,14 @@ public final class ProcessingGroup {
      * would notice the other members only with its next heartbeat, 3 s later.
      */
     public void hurryFirstRebalance() throws InterruptedException {
-        boolean hasFirstAssignment = history != null && history.isBalanced(1);
-        if (options.protocol == GroupProtocol.CLASSIC
-                && hasFirstAssignment
-                && offsets.isAwaitingRejoin(options.members)) {
-            run.rejoinAfterFirstAssignment();
+        if (options.protocol != GroupProtocol.CLASSIC || history == null) {
+            return;
+        }
+
+        // A member that is still joining must not be asked, or it would start another rebalance afterwards.
+        Set<String> owners = history.membersWithPartitions();
+        if (!owners.isEmpty() && offsets.isAwaitingRejoin(options.members)) {
+            run.rejoinAfterFirstAssignment(owners);
         }
     }
 

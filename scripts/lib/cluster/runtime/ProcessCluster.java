@@ -122,9 +122,6 @@ public class ProcessCluster extends ExperimentCluster {
         newData = done.newData();
         common.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
         report.accept(describe(done));
-        if (batchesReplication) {
-            report.accept(words.text("cluster.batched"));
-        }
     }
 
     private String describe(EmbeddedCluster.Up done) {

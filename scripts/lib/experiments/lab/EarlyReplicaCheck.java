@@ -13,9 +13,14 @@ import scripts.lib.core.cli.Cli;
  */
 final class EarlyReplicaCheck implements AutoCloseable {
     private final FutureTask<ReplicaVerdict> comparison;
+    private boolean isStarted;
 
     EarlyReplicaCheck(Callable<ReplicaVerdict> compare) {
         comparison = new FutureTask<>(compare);
+    }
+
+    void start() {
+        isStarted = true;
 
         Thread thread = new Thread(comparison, "check-replicas");
         thread.setDaemon(true);
@@ -24,6 +29,10 @@ final class EarlyReplicaCheck implements AutoCloseable {
 
     /** Waits for the comparison, and returns its verdict if all replicas matched. */
     Optional<ReplicaVerdict> awaitPass() throws InterruptedException {
+        if (!isStarted) {
+            return Optional.empty();
+        }
+
         try {
             return Optional.of(comparison.get()).filter(verdict -> verdict.exitCode() == Cli.OK);
         } catch (ExecutionException e) {

@@ -55,21 +55,28 @@ public final class LabChecks {
     public void run(ScenarioRun.LabClients clients, LabSurvivor survivor, List<String> topics) throws Exception {
         LabProducer producer = clients.producer();
         LabConsumers consumers = clients.consumers();
-        try (EarlyReplicaCheck early = cluster instanceof ProcessCluster ? startEarly(topics) : null) {
+        try (EarlyReplicaCheck early = earlyReplicaCheck(topics)) {
             run(List.of(
                     consumers::end,
+                    () -> startIfEmbedded(early),
                     survivor::explain,
                     () -> checkDelivery(producer),
                     () -> word.check(connection("check-delivery"), folder, verdict),
                     () -> clients.transactions().check(connection("check-delivery"), verdict),
                     () -> checkConsumers(consumers),
                     this::checkLoad,
-                    () -> checkReplicas(topics, Optional.ofNullable(early))));
+                    () -> checkReplicas(topics, early)));
         }
     }
 
     /** Only embedded nodes have disks that can be read without slowing the brokers down. */
-    private EarlyReplicaCheck startEarly(List<String> topics) {
+    private void startIfEmbedded(EarlyReplicaCheck early) {
+        if (cluster instanceof ProcessCluster) {
+            early.start();
+        }
+    }
+
+    private EarlyReplicaCheck earlyReplicaCheck(List<String> topics) {
         Cli.Common silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
         return new EarlyReplicaCheck(new ReplicaCheck(silent, topics, cluster.settings.dataDir())::compareAll);
     }
@@ -222,12 +229,12 @@ public final class LabChecks {
     }
 
     /** Compares the replicas of these topics. */
-    private void checkReplicas(List<String> topics, Optional<EarlyReplicaCheck> early) throws Exception {
+    private void checkReplicas(List<String> topics, EarlyReplicaCheck early) throws Exception {
         String command = "check-replicas --topic " + String.join(" --topic ", topics);
         journal.begin(journal.text("check-replicas.title"), command);
         journal.ask("check-replicas.question");
         Cli.Common common = connection("check-replicas");
-        Optional<ReplicaVerdict> passed = early.isPresent() ? early.get().awaitPass() : Optional.empty();
+        Optional<ReplicaVerdict> passed = early.awaitPass();
         ReplicaVerdict replicas = passed.isPresent()
                 ? ReplicaCheck.emit(passed.get(), common)
                 : new ReplicaCheck(common, topics, cluster.settings.dataDir()).run();

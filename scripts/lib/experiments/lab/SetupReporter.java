@@ -1,8 +1,6 @@
 package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
-import java.util.Collections;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -12,6 +10,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.BrokerSettings;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.scenario.LabScenario;
 
@@ -32,7 +31,7 @@ public final class SetupReporter {
             journal.timeouts = Optional.of(cluster.settings.timeouts().orElse(Timeouts.DEFAULT));
         }
         if (isLabCluster) {
-            journal.brokerSettings = brokerSettings(cluster);
+            readBrokerSettings(journal, cluster);
         }
 
         EventFields setup = new EventFields()
@@ -49,13 +48,17 @@ public final class SetupReporter {
         journal.emit("experiment", journal.identity.addTo(setup).toArray());
     }
 
-    /** Returns an empty map if the broker doesn't respond, because the run doesn't depend on these settings. */
-    private static Map<String, String> brokerSettings(ExperimentCluster cluster) throws InterruptedException {
+    /** The run doesn't depend on these settings, so it continues if a broker doesn't respond. */
+    private static void readBrokerSettings(LabJournal journal, ExperimentCluster cluster) throws InterruptedException {
         try (Admin admin = cluster.common.admin()) {
-            return BrokerSettings.nonDefault(
-                    admin, Collections.min(cluster.roles().brokers()));
+            journal.brokerSettings =
+                    BrokerSettings.nonDefault(admin, cluster.roles().brokers());
         } catch (ExecutionException e) {
-            return Map.of();
+            journal.say("boot.settings-unknown", Cli.reason(e));
+        }
+
+        if (journal.brokerSettings.containsKey("replica.fetch.min.bytes")) {
+            journal.say("boot.batched");
         }
     }
 

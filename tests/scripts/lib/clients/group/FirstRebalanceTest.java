@@ -1,10 +1,15 @@
 package scripts.lib.clients.group;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.PerfTest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import support.TestCluster;
@@ -26,10 +31,11 @@ class FirstRebalanceTest {
         options.processes = usesProcesses;
         options.commandProperties =
                 List.of("heartbeat.interval.ms=900000", "session.timeout.ms=1000000", "max.poll.interval.ms=1000000");
+        List<Map<String, Object>> events = new CopyOnWriteArrayList<>();
         ProcessingGroup group = new ProcessingGroup(
                 options,
                 Connection.of(
-                        "resilient-consumer", TestCluster.quiet(), event -> {}, List.of("-b", Cli.Common.LAB_NODES)));
+                        "resilient-consumer", TestCluster.quiet(), events::add, List.of("-b", Cli.Common.LAB_NODES)));
         FutureTask<ProcessingGroup.Summary> consumption = new FutureTask<>(group::consume);
         new Thread(consumption).start();
 
@@ -41,6 +47,18 @@ class FirstRebalanceTest {
                 group.hurryFirstRebalance();
                 return group.history().isBalanced(2);
             });
+
+            // Both members have polled again once they have processed and committed new records.
+            String load = "--topic " + TOPIC + " --num-records 200 --record-size 10 --throughput -1 --keys 100 -b "
+                    + Cli.Common.LAB_NODES;
+            TestCluster.run(PerfTest::run, load.split(" ")).exits(Cli.OK);
+            TestCluster.await("the group to catch up", group.caughtUp());
+
+            List<Object> revoked = events.stream()
+                    .filter(event -> "revoked".equals(event.get("change")))
+                    .map(event -> event.get("member"))
+                    .toList();
+            assertEquals(List.of("m-1"), revoked, "the group must rebalance only once");
         } finally {
             group.stop();
             consumption.get();

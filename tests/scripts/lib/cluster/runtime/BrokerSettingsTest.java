@@ -24,11 +24,12 @@ class BrokerSettingsTest {
         try {
             TestCluster.cluster(data, "up", "--batch-replication").exits(Cli.OK);
             try (Admin admin = TestCluster.admin()) {
-                Map<String, String> settings = BrokerSettings.nonDefault(admin, 1);
+                Map<String, String> settings = BrokerSettings.nonDefault(admin, List.of(1, 2, 3));
 
                 assertEquals("1048576", settings.get("replica.fetch.min.bytes"), settings.toString());
                 assertEquals("25", settings.get("replica.fetch.wait.max.ms"), settings.toString());
                 assertEquals("2", settings.get("min.insync.replicas"), settings.toString());
+                assertTrue(settings.containsKey("metrics.jmx.exclude"), settings.toString());
                 for (String name : List.of("offsets.topic.replication.factor", "listeners", "node.id", "log.dirs")) {
                     assertFalse(settings.containsKey(name), name);
                 }
@@ -43,7 +44,7 @@ class BrokerSettingsTest {
         TestCluster.healthy();
 
         try (Admin admin = TestCluster.admin()) {
-            Map<String, String> settings = BrokerSettings.nonDefault(admin, 1);
+            Map<String, String> settings = BrokerSettings.nonDefault(admin, List.of(1, 2, 3));
 
             assertEquals("3000", settings.get("broker.session.timeout.ms"), settings.toString());
             assertTrue(settings.keySet().stream().noneMatch(name -> name.startsWith("replica.")), settings.toString());

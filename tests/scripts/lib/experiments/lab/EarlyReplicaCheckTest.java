@@ -11,6 +11,8 @@ class EarlyReplicaCheckTest {
     @Test
     void discardsAnIncompleteVerdict() throws Exception {
         try (EarlyReplicaCheck check = new EarlyReplicaCheck(ReplicaVerdict::new)) {
+            check.start();
+
             assertEquals(Optional.empty(), check.awaitPass());
         }
     }
@@ -20,6 +22,8 @@ class EarlyReplicaCheckTest {
         try (EarlyReplicaCheck check = new EarlyReplicaCheck(() -> {
             throw new IOException("a segment is unreadable");
         })) {
+            check.start();
+
             assertEquals(Optional.empty(), check.awaitPass());
         }
     }

@@ -87,7 +87,8 @@ final class LabTime {
         if ("Load test".equals(event.get("phase")) && "end".equals(event.get("state"))) {
             figures.put("load test step", seconds(event.get("ms")));
         } else if ("outage".equals(event.get("type")) && event.get("gap") instanceof Map<?, ?> stall) {
-            figures.put("stall of outage " + event.get("number"), seconds(stall.get("ms")));
+            figures.put("outage " + event.get("number") + ", first write", seconds(event.get("firstAckMs")));
+            figures.put("outage " + event.get("number") + ", longest stall", seconds(stall.get("ms")));
         }
     }
 

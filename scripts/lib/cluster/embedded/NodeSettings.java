@@ -46,8 +46,13 @@ record NodeSettings(
     /**
      * Under load, the followers send far fewer fetch requests. In return, replication can take 25 ms longer. The large
      * responses need socket buffers that the operating system can enlarge.
+     *
+     * <p>After a leader change, the short wait lets a fetch reach the new leader before it has taken over. Kafka's
+     * default backoff would then add a second to the outage. The shorter backoff matches the average remaining time
+     * of a fetch with the default wait.
      */
     private static final String BATCHED_REPLICATION = """
+        replica.fetch.backoff.ms=250
         replica.fetch.min.bytes=1048576
         replica.fetch.wait.max.ms=25
         replica.socket.receive.buffer.bytes=-1

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import scripts.lib.clients.group.ConcurrentLedgerWriters;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
@@ -65,6 +66,17 @@ class WindowsTest {
 
         wine.run(Cli.OK, Report.class, "classic", "--out", "again.html");
         assertTrue(Files.readString(wine.file("again.html")).contains("critical_data"));
+    }
+
+    /** A missing line would make the check report a record as skipped. */
+    @Test
+    void membersDoNotOverwriteEachOthersLedgerLines() throws Exception {
+        wine.run(Cli.OK, ConcurrentLedgerWriters.class, "members.jsonl");
+
+        long processed = Files.readAllLines(wine.file("members.jsonl")).stream()
+                .filter(line -> line.contains("\"processed\":"))
+                .count();
+        assertEquals(ConcurrentLedgerWriters.MEMBERS * ConcurrentLedgerWriters.RECORDS_PER_MEMBER, processed);
     }
 
     /** The quotes in the command must reach cmd.exe unchanged. */

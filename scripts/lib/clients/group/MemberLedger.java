@@ -28,6 +28,9 @@ import scripts.lib.core.os.OwnFiles;
 public final class MemberLedger implements Closeable {
     private static final long FLUSH_NANOS = 50_000_000;
 
+    /** Threads take turns, because concurrent appends can overwrite each other on some systems, such as Wine. */
+    private static final Object APPEND_LOCK = new Object();
+
     /**
      * Consecutive records of a partition that were processed.
      *
@@ -213,7 +216,10 @@ public final class MemberLedger implements Closeable {
         flushedNanos = System.nanoTime();
         if (lines.length() == 0) return;
         try {
-            file.write(lines.toString().getBytes(StandardCharsets.UTF_8));
+            byte[] bytes = lines.toString().getBytes(StandardCharsets.UTF_8);
+            synchronized (APPEND_LOCK) {
+                file.write(bytes);
+            }
         } catch (IOException e) { // what was noted is kept: the end of the member tries again
             throw new Cli.Exit(1, Cli.Common.notWritten(name, e));
         }

@@ -41,6 +41,8 @@ public final class LivePage implements Closeable {
     private long versionOfRuns = -1;
     private long versionOfJson;
     private byte[] zippedJson;
+    /** The page as of the latest poll, or null if no reader has requested it since. */
+    private byte[] html;
     /** When the runs were last read, by System.nanoTime(): on a busy machine, later than was meant. */
     private volatile long readAt;
 
@@ -155,6 +157,8 @@ public final class LivePage implements Closeable {
     }
 
     private synchronized void announce(long newVersionOfRuns) {
+        // The page also depends on the time, so it expires even if the runs haven't changed.
+        html = null;
         if (newVersionOfRuns != versionOfRuns) {
             versionOfRuns = newVersionOfRuns;
             version++;
@@ -179,6 +183,14 @@ public final class LivePage implements Closeable {
             versionOfJson = version;
         }
         return zippedJson;
+    }
+
+    /** Builds the page at most once per poll, however many readers request it. */
+    private synchronized byte[] html() throws IOException {
+        if (html == null) {
+            html = ReportPage.liveHtml(runs).getBytes(StandardCharsets.UTF_8);
+        }
+        return html;
     }
 
     // ---- Answers ----
@@ -226,11 +238,7 @@ public final class LivePage implements Closeable {
     }
 
     private void page(HttpExchange exchange) throws IOException {
-        send(
-                exchange,
-                200,
-                "text/html; charset=utf-8",
-                ReportPage.liveHtml(runs).getBytes(StandardCharsets.UTF_8));
+        send(exchange, 200, "text/html; charset=utf-8", html());
     }
 
     private void data(HttpExchange exchange) throws IOException {

@@ -111,6 +111,18 @@ public class DashboardTest {
     }
 
     @Test
+    void reloadedPageContainsNewEvents() throws Exception {
+        Path events = folder.resolve("e.jsonl");
+        append(events, now(1));
+        String address = serve(events, 0).address();
+        assertTrue(new String(get(address).body(), UTF_8).contains("\"acks\":1,"));
+
+        append(events, now(2));
+
+        TestCluster.await("the new event", () -> new String(get(address).body(), UTF_8).contains("\"acks\":2,"));
+    }
+
+    @Test
     void aTakenPortIsOneSentence() throws Exception {
         String port = serve(folder.resolve("e.jsonl"), 0)
                 .address()

@@ -59,12 +59,15 @@ public final class ThirdPartyClients {
             if message is None or message.error(): continue
             read += 1
             consumer.commit(message, asynchronous=False)
-            if read % 50: print('done', message.key().decode())
+            if read % 5: print('done', message.key().decode())
         """;
 
     private ThirdPartyClients() {}
 
-    /** Returns the command for a consumer that commits before processing, and skips every fiftieth record. */
+    /**
+     * Returns the command for a consumer that commits before processing, and skips every fifth record. The shortest
+     * labs produce only a few dozen records.
+     */
     public static String lossyConsumerCommand(Path directory) throws Exception {
         assumeSucceeds(PYTHON, "-c", "import confluent_kafka");
         return PYTHON + " " + writeProgram(directory, "consumer.py", LOSSY_CONSUMER) + " {group}";

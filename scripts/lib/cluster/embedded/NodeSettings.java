@@ -47,9 +47,9 @@ record NodeSettings(
      * Under load, the followers send far fewer fetch requests. In return, replication can take 25 ms longer. The large
      * responses need socket buffers that the operating system can enlarge.
      *
-     * <p>After a leader change, the short wait lets a fetch reach the new leader before it has taken over. Kafka's
-     * default backoff would then add a second to the outage. The shorter backoff matches the average remaining time
-     * of a fetch with the default wait.
+     * <p>With the short wait and Kafka's default backoff, a partition often stalls for an extra second after a leader
+     * change, probably because a fetch reaches the new leader before it has taken over. The shorter backoff matches
+     * the average remaining time of a fetch with the default wait.
      */
     private static final String BATCHED_REPLICATION = """
         replica.fetch.backoff.ms=250

@@ -28,6 +28,7 @@
 //SOURCES ../lib/clients/group/GroupOffsets.java
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
+//SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java

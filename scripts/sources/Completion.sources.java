@@ -219,6 +219,7 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/group/RunningMember.java
 //SOURCES ../lib/clients/group/ShareMember.java
+//SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/clients/perf/Consumption.java
 //SOURCES ../lib/clients/perf/RebalanceClock.java

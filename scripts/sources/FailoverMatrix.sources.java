@@ -99,6 +99,7 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/group/RunningMember.java
 //SOURCES ../lib/clients/group/ShareMember.java
+//SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/clients/witness/AddressRewriter.java
 //SOURCES ../lib/clients/witness/Batch.java
@@ -152,6 +153,7 @@
 //SOURCES ../lib/cluster/embedded/NodeSettings.java
 //SOURCES ../lib/cluster/embedded/NodeSpec.java
 //SOURCES ../lib/cluster/embedded/NodeStart.java
+//SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/embedded/QuorumRerouting.java
 //SOURCES ../lib/cluster/embedded/RunData.java
 //SOURCES ../lib/cluster/embedded/StartProgress.java

@@ -190,6 +190,7 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/group/RunningMember.java
 //SOURCES ../lib/clients/group/ShareMember.java
+//SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/clients/witness/AddressRewriter.java
 //SOURCES ../lib/clients/witness/Batch.java

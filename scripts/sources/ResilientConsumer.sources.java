@@ -15,6 +15,7 @@
 //SOURCES ../lib/clients/group/ProcessingMode.java
 //SOURCES ../lib/clients/group/RunningMember.java
 //SOURCES ../lib/clients/group/ShareMember.java
+//SOURCES ../lib/clients/group/SharedLedgerFile.java
 //SOURCES ../lib/clients/group/TransactionalCopy.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/ClientHints.java

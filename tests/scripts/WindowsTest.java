@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -71,12 +73,18 @@ class WindowsTest {
     /** A missing line would make the check report a record as skipped. */
     @Test
     void membersDoNotOverwriteEachOthersLedgerLines() throws Exception {
-        wine.run(Cli.OK, ConcurrentLedgerWriters.class, "members.jsonl");
+        List<TestCluster.Child> writers = new ArrayList<>();
+        for (int number = 0; number < ConcurrentLedgerWriters.PROCESSES; number++) {
+            writers.add(wine.start(ConcurrentLedgerWriters.class, "members.jsonl", String.valueOf(number)));
+        }
+        for (TestCluster.Child writer : writers) {
+            assertEquals(Cli.OK, writer.awaitExit(Duration.ofMinutes(5)), writer.text());
+        }
 
         long processed = Files.readAllLines(wine.file("members.jsonl")).stream()
                 .filter(line -> line.contains("\"processed\":"))
                 .count();
-        assertEquals(ConcurrentLedgerWriters.MEMBERS * ConcurrentLedgerWriters.RECORDS_PER_MEMBER, processed);
+        assertEquals(ConcurrentLedgerWriters.RECORDS, processed);
     }
 
     /** The quotes in the command must reach cmd.exe unchanged. */

@@ -28,9 +28,6 @@ import scripts.lib.core.os.OwnFiles;
 public final class MemberLedger implements Closeable {
     private static final long FLUSH_NANOS = 50_000_000;
 
-    /** Threads take turns, because concurrent appends can overwrite each other on some systems, such as Wine. */
-    private static final Object APPEND_LOCK = new Object();
-
     /**
      * Consecutive records of a partition that were processed.
      *
@@ -46,7 +43,7 @@ public final class MemberLedger implements Closeable {
     private final String member;
     private final String name;
     /** Null: nothing is written. */
-    private final OutputStream file;
+    private final SharedLedgerFile file;
 
     private final Consumer<Range> listener;
     private final long startNanos = System.nanoTime();
@@ -66,7 +63,7 @@ public final class MemberLedger implements Closeable {
     MemberLedger(String member, File file, Consumer<Range> listener) throws IOException {
         this.member = member;
         name = "--ledger " + file;
-        this.file = file == null ? null : new FileOutputStream(file, true);
+        this.file = file == null ? null : new SharedLedgerFile(file);
         this.listener = listener;
     }
 
@@ -216,10 +213,7 @@ public final class MemberLedger implements Closeable {
         flushedNanos = System.nanoTime();
         if (lines.length() == 0) return;
         try {
-            byte[] bytes = lines.toString().getBytes(StandardCharsets.UTF_8);
-            synchronized (APPEND_LOCK) {
-                file.write(bytes);
-            }
+            file.append(lines.toString().getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) { // what was noted is kept: the end of the member tries again
             throw new Cli.Exit(1, Cli.Common.notWritten(name, e));
         }

@@ -43,6 +43,8 @@ public final class LivePage implements Closeable {
     private byte[] zippedJson;
     /** The page as of the latest poll, or null if no reader has requested it since. */
     private byte[] html;
+
+    private String finalJson;
     /** When the runs were last read, by System.nanoTime(): on a busy machine, later than was meant. */
     private volatile long readAt;
 
@@ -157,7 +159,7 @@ public final class LivePage implements Closeable {
     }
 
     private synchronized void announce(long newVersionOfRuns) {
-        // The page also depends on the time, so it expires even if the runs haven't changed.
+        // The page expires with every poll, because the version doesn't cover the runs' notes.
         html = null;
         if (newVersionOfRuns != versionOfRuns) {
             versionOfRuns = newVersionOfRuns;
@@ -191,6 +193,14 @@ public final class LivePage implements Closeable {
             html = ReportPage.liveHtml(runs).getBytes(StandardCharsets.UTF_8);
         }
         return html;
+    }
+
+    /** Builds the last state once, because all readers must receive it before the server stops. */
+    private synchronized String finalJson() throws IOException {
+        if (finalJson == null) {
+            finalJson = ReportPage.liveJson(runs);
+        }
+        return finalJson;
     }
 
     // ---- Answers ----
@@ -288,7 +298,7 @@ public final class LivePage implements Closeable {
                 known = nextVersion(known);
                 writingSince.put(exchange, System.currentTimeMillis());
                 isLast = isClosing();
-                String event = isLast ? "event: end\ndata: " + ReportPage.liveJson(runs) : "data: " + known;
+                String event = isLast ? "event: end\ndata: " + finalJson() : "data: " + known;
                 out.write(("retry: 500\n" + event + "\n\n").getBytes(StandardCharsets.UTF_8));
                 out.flush();
                 writingSince.remove(exchange);

@@ -116,7 +116,11 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     /** Returns a number that changes with whatever is new. */
     synchronized long version() {
         long verdictFiles = followedVerdict.isPresent() ? 1 : 0;
-        return model.events + damagedLines + foreignLines + latencyBytes + clusterUpdates + verdictFiles;
+        long input = model.events + damagedLines + foreignLines + latencyBytes + clusterUpdates + verdictFiles;
+
+        // A run can also end without new input, when its next step doesn't start in time.
+        boolean hasEnded = RunProgress.ofFollowedRun(model, followedVerdict) == RunProgress.ENDED;
+        return 2 * input + (hasEnded ? 1 : 0);
     }
 
     /** Sets the number of steps that the lab plans to run, which the dashboard shows next to the current step. */

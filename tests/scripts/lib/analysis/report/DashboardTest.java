@@ -53,13 +53,16 @@ public class DashboardTest {
         return HTTP.send(HttpRequest.newBuilder(URI.create(url)).build(), HttpResponse.BodyHandlers.ofByteArray());
     }
 
-    public static Map<?, ?> data(String address) throws Exception {
-        String json = new String(
+    private static String json(String address) throws Exception {
+        return new String(
                 new GZIPInputStream(
                                 new ByteArrayInputStream(get(address + "data").body()))
                         .readAllBytes(),
                 UTF_8);
-        return (Map<?, ?>) ((List<?>) JSON.std.mapFrom(json).get("runs")).get(0);
+    }
+
+    public static Map<?, ?> data(String address) throws Exception {
+        return (Map<?, ?>) ((List<?>) JSON.std.mapFrom(json(address)).get("runs")).get(0);
     }
 
     private static String now(int seq) throws IOException {
@@ -120,6 +123,21 @@ public class DashboardTest {
         append(events, now(2));
 
         TestCluster.await("the new event", () -> new String(get(address).body(), UTF_8).contains("\"acks\":2,"));
+    }
+
+    /** A lab counts as ended a minute after its last step, although no event says so. */
+    @Test
+    void verdictAppearsWhenNoFurtherStepStarts() throws Exception {
+        PlantedRun lab = new PlantedRun(Instant.now().minusSeconds(60), "en")
+                .phase(0, "Check the delivery", "start")
+                .delivery("pass", 100, 0)
+                .phase(10, "Check the delivery", "end");
+        Path events = Files.writeString(folder.resolve("e.jsonl"), text(lab));
+        String address = serve(events, 0).address();
+        String liveHeadline = "data-now";
+        assertTrue(json(address).contains(liveHeadline), "the run has ten seconds left");
+
+        TestCluster.await("the end of the run", () -> !json(address).contains(liveHeadline));
     }
 
     @Test

@@ -26,6 +26,7 @@ import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.StandardStream;
 
 /**
@@ -126,9 +127,10 @@ public class Cluster implements Callable<Integer> {
             case UP -> {
                 EmbeddedCluster.Up up = cluster.upWithProgress();
                 new RunData(cluster.local()).keep();
+                cluster.warnIfBatchingDiffers();
                 common.print(describe(up, cluster.local()));
             }
-            case DOWN -> common.print(cluster.endUnused());
+            case DOWN -> common.print(Invocation.adapt(cluster.endUnused()));
             case DELETE -> common.print(cluster.deleteUnused());
             case STATUS -> {
                 return new ClusterStatus(cluster.local(), common).print() ? 0 : Cli.UNREACHABLE;

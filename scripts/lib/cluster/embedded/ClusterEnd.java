@@ -48,7 +48,7 @@ public final class ClusterEnd {
     /** Makes way for another cluster: ends all nodes at once, and deletes everything if that one's ports are free. */
     void clear(ClusterShape next) throws Exception {
         endNodes(true);
-        NodePorts.requireFree(next.nodes(), NodePorts.DELETE_DATA_ADVICE);
+        NodePorts.requireFree(next.nodes(), NodePorts.deleteDataAdvice(cluster.dataDir));
         cluster.delete();
     }
 

@@ -87,6 +87,25 @@ public final class EmbeddedCluster {
         }
     }
 
+    /** Warns if brokers that were already running don't match --batch-replication. Call this after {@link #up}. */
+    public void warnIfBatchingDiffers() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (LocalNode node : cluster.nodes()) {
+            if (node.spec.isBroker() && NodeSettings.hasBatchedReplication(node) != options.batchReplication) {
+                names.add(node.name);
+            }
+        }
+
+        if (!names.isEmpty()) {
+            common.say(
+                    "Replication is %s on the brokers that were already running (%s). To change this, run %s and"
+                            + " repeat this command.",
+                    options.batchReplication ? "not batched" : "still batched",
+                    String.join(", ", names),
+                    command("down"));
+        }
+    }
+
     /** Starts a cluster without data. If that fails, the data goes that it has by then, so that another may be made. */
     private int startNew(ClusterShape asked) throws Exception {
         fetch();
@@ -185,7 +204,7 @@ public final class EmbeddedCluster {
         if (!running.isEmpty() && options.links && !cluster.links().isEnabled()) {
             throw new Cli.Exit(
                     Cli.REFUSED,
-                    "The cluster is already running without --links. Stop it with './jbang cluster down', and then"
+                    "The cluster is already running without --links. Stop it with " + command("down") + ", and then"
                             + " start it with --links.");
         }
         for (var each : running.entrySet()) {
@@ -207,14 +226,18 @@ public final class EmbeddedCluster {
         }
     }
 
-    private static void requireSame(String option, Object running, Object asked) {
+    private void requireSame(String option, Object running, Object asked) {
         if (running != null && asked != null && !running.equals(asked.toString())) {
             String now = option + " " + Cli.printable(running);
             throw new Cli.Exit(
                     Cli.REFUSED,
                     "The cluster is already running with " + now + ". To change this setting, first stop the cluster"
-                            + " with './jbang cluster down'.");
+                            + " with " + command("down") + ".");
         }
+    }
+
+    private String command(String action) {
+        return NodesFolder.quotedCommand(cluster.dataDir, action);
     }
 
     private Duration limit() {
@@ -262,7 +285,7 @@ public final class EmbeddedCluster {
             if (ended == 0) return "Nothing was running.";
             String nodes = "Stopped " + ended + (ended == 1 ? " node." : " nodes.");
             String kept = " The cluster's data (" + cluster.size() + ") is still in " + cluster.dataDir
-                    + ". To delete it, run './jbang cluster delete'.";
+                    + ". To delete it, run " + command("delete") + ".";
             return cluster.hasData() ? nodes + kept : nodes;
         });
     }
@@ -308,7 +331,7 @@ public final class EmbeddedCluster {
         if (!Files.isDirectory(cluster.dataDir)) {
             throw new Cli.Exit(
                     Cli.UNREACHABLE,
-                    "There is no cluster in " + cluster.dataDir + ". Start one with './jbang cluster up'.");
+                    "There is no cluster in " + cluster.dataDir + ". Start one with " + command("up") + ".");
         }
         cluster.requireOurs();
         try (DataLock held = lock()) {

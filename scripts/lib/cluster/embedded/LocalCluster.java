@@ -81,7 +81,8 @@ public final class LocalCluster {
         if (problem != null) {
             throw new Cli.Exit(
                     Cli.REFUSED,
-                    problem + ". Run './jbang cluster up --fresh' to delete this cluster and create a new one.");
+                    problem + ". Run " + NodesFolder.quotedCommand(dataDir, "up", "--fresh")
+                            + " to delete this cluster and create a new one.");
         }
     }
 
@@ -235,10 +236,8 @@ public final class LocalCluster {
 
     /** Returns whether clients that are given no settings take those of another cluster: of the user's home. */
     private boolean hasNeighbour() {
-        Path home = Path.of(System.getProperty("user.home"), ".kraft-lab");
-        Path usual = Path.of(System.getenv().getOrDefault("KRAFT_LAB_HOME", home.toString()), "cluster");
-        return Files.exists(usual.resolve("client.properties"))
-                && !usual.toAbsolutePath().normalize().equals(dataDir);
+        Path usual = NodesFolder.defaultDataDir();
+        return Files.exists(usual.resolve("client.properties")) && !usual.equals(dataDir);
     }
 
     /** Goes by the first line, which earlier versions did not write; but they wrote the same settings. */

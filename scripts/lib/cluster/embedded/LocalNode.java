@@ -194,12 +194,9 @@ public final class LocalNode {
                 throw new Cli.Exit(
                         Cli.REFUSED,
                         "Another broker process is using " + name + "'s data in " + folder + ", and that process isn't"
-                                + " recorded in node.json."
-                                + " If kraft-lab started"
-                                + " the process, run"
-                                + " './jbang cluster down'."
-                                + " Otherwise, stop it"
-                                + " yourself.");
+                                + " recorded in node.json. If kraft-lab started the process, run "
+                                + NodesFolder.quotedCommand(folder.getParent(), "down")
+                                + ". Otherwise, stop it yourself.");
             }
         }
     }

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -28,10 +29,6 @@ public final class NodePorts {
     static final String KEEP_DATA_ADVICE =
             "The port must be free, because an existing cluster can't change its ports. To create a second cluster"
                     + " instead, set KRAFT_LAB_HOME to another directory";
-
-    /** Advice for a user who has already asked to delete the data. */
-    static final String DELETE_DATA_ADVICE = "To delete this cluster and create a new one on other ports, run"
-            + " './jbang cluster up --fresh --port-base %d'";
 
     private static final int MIN_PORT_BASE = 10_000;
     private static final int PORT_BASE_STEP = 1_000;
@@ -80,6 +77,13 @@ public final class NodePorts {
 
     private static int portBehindLinks(int nodeId, int advertisedPort) {
         return LinkRouting.BY_CLIENT_ID.nodeAddress(nodeId, advertisedPort).getPort();
+    }
+
+    /** Returns the format string of the advice for a user who has already asked to delete the data. */
+    static String deleteDataAdvice(Path dataDir) {
+        String command = NodesFolder.quotedCommand(dataDir, "up", "--fresh", "--port-base", "N");
+        return "To delete this cluster and create a new one on other ports, run "
+                + command.replace("%", "%%").replaceFirst("--port-base N", "--port-base %d");
     }
 
     private static void requireNoConflict(Optional<String> conflict, Collection<NodeSpec> nodes, String advice) {

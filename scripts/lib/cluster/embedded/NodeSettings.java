@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.util.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -119,6 +120,12 @@ record NodeSettings(
         }
         if (timeouts == Timeouts.FAST) text += FAST;
         return timeouts == Timeouts.FAST && hasLinks ? text + FAST_LINKS : text;
+    }
+
+    /** Returns true if the node was last started with batched replication. */
+    static boolean hasBatchedReplication(LocalNode node) throws IOException {
+        return Files.isReadable(node.settings)
+                && LocalNode.properties(node.settings).containsKey("replica.fetch.min.bytes");
     }
 
     private String listeners(NodeSpec node) throws IOException {

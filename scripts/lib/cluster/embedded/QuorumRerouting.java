@@ -71,7 +71,8 @@ final class QuorumRerouting {
                     throw new Cli.Exit(
                             Cli.MISSED,
                             "The voters didn't start using the --links proxy within " + timeout.toSeconds() + " s."
-                                    + " Create a new cluster with './jbang cluster up --fresh --links'.");
+                                    + " Create a new cluster with "
+                                    + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--links") + ".");
                 }
                 Thread.sleep(POLL_INTERVAL_MS);
             }

@@ -32,9 +32,9 @@ final class VersionUpgrade {
         if (before.equals(BrokerJars.OWN)) {
             throw new Cli.Exit(
                     1,
-                    node.name + " already runs Kafka " + before + ". To try an upgrade, run './jbang cluster up"
-                            + " --fresh --kafka 4.1.1', which deletes this cluster"
-                            + " and starts one with an older version.");
+                    node.name + " already runs Kafka " + before + ". To try an upgrade, run "
+                            + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh", "--kafka", "4.1.1")
+                            + ", which deletes this cluster and starts one with an older version.");
         }
         requireAllRunning();
         Instant at = stop(node);
@@ -52,8 +52,8 @@ final class VersionUpgrade {
             if (!each.isRunning()) {
                 throw new Cli.Exit(
                         Cli.REFUSED,
-                        "An upgrade requires all nodes to be running, but " + each.name + " isn't. Start it with"
-                                + " './jbang cluster up'.");
+                        "An upgrade requires all nodes to be running, but " + each.name + " isn't. Start it with "
+                                + NodesFolder.quotedCommand(cluster.dataDir, "up") + ".");
             }
         }
     }

@@ -28,7 +28,8 @@ final class VoterChange {
         if (!cluster.shape().isDynamic()) {
             throw new Cli.Exit(
                     Cli.REFUSED,
-                    "This cluster has a static quorum, so you can't change its voters. Run './jbang cluster up --fresh'"
+                    "This cluster has a static quorum, so you can't change its voters. Run "
+                            + NodesFolder.quotedCommand(cluster.dataDir, "up", "--fresh")
                             + " to delete it and create a cluster with a dynamic quorum.");
         }
     }

@@ -156,8 +156,8 @@ public class HomeTest {
             assertTrue(up.err().contains(empty.getFileName() + ""), up.err());
             assertTrue(
                     up.err()
-                            .endsWith(". Run './jbang cluster up --fresh' to delete this cluster and create a new"
-                                    + " one.\n"),
+                            .endsWith(". Run './jbang cluster up --fresh --data-dir " + temp.resolve("cluster")
+                                    + "' to delete this cluster and create a new one.\n"),
                     up.err());
             Map<String, String> after = OursTest.snapshot(temp.resolve("cluster"));
             after.remove("lock");
@@ -234,6 +234,7 @@ public class HomeTest {
             assertTrue(
                     down.out().matches("(?s)Stopped 1 node\\. The cluster's data \\(.*\\) is still in .*"),
                     down.toString());
+            assertTrue(down.out().contains("run `./jbang cluster delete --data-dir '"), down.toString());
             assertEquals(0, down.code(), down.toString());
         }
     }

@@ -160,7 +160,8 @@ class NodePortsTest {
             assertTrue(
                     fresh.err()
                             .matches("(?s).*\\. To delete this cluster and create a new one on other ports, run"
-                                    + " '\\./jbang cluster up --fresh --port-base \\d+'\\.\n"),
+                                    + " '\\./jbang cluster up --fresh --port-base \\d+ --data-dir \\Q" + dataDir
+                                    + "\\E'\\.\n"),
                     fresh.err());
         }
 

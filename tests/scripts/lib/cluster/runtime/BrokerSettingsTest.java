@@ -22,7 +22,9 @@ class BrokerSettingsTest {
         TestCluster.down();
 
         try {
-            TestCluster.cluster(data, "up", "--batch-replication").exits(Cli.OK);
+            TestCluster.Run start =
+                    TestCluster.cluster(data, "up", "--batch-replication").exits(Cli.OK);
+            assertFalse(start.err().contains("batched"), start.err());
             try (Admin admin = TestCluster.admin()) {
                 Map<String, String> settings = BrokerSettings.nonDefault(admin, List.of(1, 2, 3));
 
@@ -34,6 +36,9 @@ class BrokerSettingsTest {
                     assertFalse(settings.containsKey(name), name);
                 }
             }
+
+            String warning = TestCluster.cluster(data, "up").exits(Cli.OK).err();
+            assertTrue(warning.contains("still batched on the brokers that were already running (kafka01, "), warning);
         } finally {
             TestCluster.cluster(data, "delete");
         }
@@ -49,5 +54,14 @@ class BrokerSettingsTest {
             assertEquals("3000", settings.get("broker.session.timeout.ms"), settings.toString());
             assertTrue(settings.keySet().stream().noneMatch(name -> name.startsWith("replica.")), settings.toString());
         }
+    }
+
+    @Test
+    void clusterUpWarnsThatRunningBrokersIgnoreTheOption() throws Exception {
+        TestCluster.healthy();
+
+        TestCluster.Run run = TestCluster.cluster(Path.of(TestCluster.DATA), "up", "--batch-replication");
+
+        assertTrue(run.exits(Cli.OK).err().contains("Replication is not batched on the brokers"), run.err());
     }
 }

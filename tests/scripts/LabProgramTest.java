@@ -227,9 +227,9 @@ class LabProgramTest {
                 "kill coordinator:lab as dead\nawait caught-up\nstart dead\nawait in-sync\n");
         String consumerCommand = scriptCommand("scripts.ResilientConsumer", "--group {group}");
         String[] args = {"--consumer-command", consumerCommand, "--records", "1000", "--scenario", scenario.toString()};
-        String[] directoryArgs = {"--out", directory.resolve("run").toString(), "--data-dir", TestCluster.DATA};
+        String[] extraArgs = {"--rate", "100", "--out", "" + directory.resolve("run"), "--data-dir", TestCluster.DATA};
 
-        TestCluster.run(Lab::run, TestCluster.with(args, directoryArgs)).exits(Cli.OK);
+        TestCluster.run(Lab::run, TestCluster.with(args, extraArgs)).exits(Cli.OK);
 
         Map<?, ?> consumers = (Map<?, ?>) ((List<?>) verdict().get("consumers")).get(0);
         assertEquals(List.of("pass", 0), List.of(consumers.get("verdict"), consumers.get("skipped")));

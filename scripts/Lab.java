@@ -37,6 +37,7 @@ import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
+import scripts.lib.experiments.lab.CheckAdvice;
 import scripts.lib.experiments.lab.DiskSpaceCheck;
 import scripts.lib.experiments.lab.LabAlarm;
 import scripts.lib.experiments.lab.LabChecks;
@@ -220,6 +221,7 @@ public class Lab implements Callable<Integer> {
     private static int runTrial(List<String> args) throws Exception {
         Lab trial = new Lab();
         trial.isTrial = true;
+        trial.verdict.checkAdvice = CheckAdvice.OMITTED;
         return trial.common
                 .configure(trial, ExperimentCluster.quiet(), event -> {}, args)
                 .call();

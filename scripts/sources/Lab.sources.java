@@ -355,6 +355,7 @@
 //SOURCES ../lib/experiments/explore/Shrinker.java
 //SOURCES ../lib/experiments/explore/TrialResult.java
 //SOURCES ../lib/experiments/explore/Trials.java
+//SOURCES ../lib/experiments/lab/CheckAdvice.java
 //SOURCES ../lib/experiments/lab/CpuSaturationMonitor.java
 //SOURCES ../lib/experiments/lab/DiskSpaceCheck.java
 //SOURCES ../lib/experiments/lab/EarlyReplicaCheck.java

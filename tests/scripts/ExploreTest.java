@@ -56,7 +56,9 @@ class ExploreTest {
 
         String scenario = Files.readString(Path.of((String) summary.get("scenario")));
         assertTrue(scenario.contains(" from others\n"), scenario);
-        assertTrue(Files.readString(directory.resolve("junit.xml")).contains("Set acks=all."));
+        String junit = Files.readString(directory.resolve("junit.xml"));
+        assertTrue(junit.contains("Set acks=all."), junit);
+        assertFalse(junit.contains("check-delivery"), "a check can't read the deleted topics: " + junit);
         assertClusterIsGone();
     }
 

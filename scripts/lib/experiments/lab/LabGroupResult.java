@@ -42,15 +42,18 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     }
 
     /** Returns the lab's final line for a failed group check. */
-    String failureMessage(Messages messages, String countsText, Path ledger) {
+    String failureMessage(Messages messages, String countsText, Path ledger, CheckAdvice advice) {
         if (explanationKey().equals(UNREPORTED_KEY)) {
             return messages.text("verdict.fail-processed", countUnreported(), countsText);
         }
         if (verdicts.get(0) instanceof ProcessingVerdict) {
-            return messages.text("verdict.fail-processing", countsText, ledger);
+            String failure = messages.text("verdict.fail-processing", countsText);
+            return advice.appendTo(failure, messages, "verdict.see-records", "check-processing", ledger);
         }
-        return (messages.text("verdict.fail-group", countsText, ledger) + " " + describeFailureCauses(messages))
-                .strip();
+
+        String failure = messages.text("verdict.fail-group", countsText);
+        String withAdvice = advice.appendTo(failure, messages, "verdict.see-records", "check-delivery", ledger);
+        return (withAdvice + " " + describeFailureCauses(messages)).strip();
     }
 
     /** Returns the key suffix of the message that explains the result in the notebook. */

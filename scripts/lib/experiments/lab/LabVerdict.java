@@ -44,6 +44,8 @@ public final class LabVerdict {
     /** The step of the scenario that failed, if any. Such a run never passes, but its checks can still fail it. */
     public Optional<ScenarioFailure> scenarioFailure = Optional.empty();
 
+    public CheckAdvice checkAdvice = CheckAdvice.SHOWN;
+
     /** Whether the group is a program of the user's own. */
     public boolean isGroupOwn;
 
@@ -161,7 +163,9 @@ public final class LabVerdict {
         if (isMostlyOfLoad() || delivery != null && delivery.hasFailed()) {
             Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
             String solved = answers.isEmpty() ? "" : " " + words.text("mystery.means", rightAnswers(), gradedAnswers());
-            return (words.text("verdict.fail", found(words), counts, ledger) + " " + reasons(words)).strip() + solved;
+            String failure = "FAIL: " + found(words) + " (" + counts + ").";
+            String withAdvice = checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger);
+            return (withAdvice + " " + reasons(words)).strip() + solved;
         }
         for (TransactionVerdict result : transactions) {
             if (result.exitCode() == Cli.ANOMALY) {
@@ -175,9 +179,9 @@ public final class LabVerdict {
         if (word != null && word.exitCode() == Cli.ANOMALY)
             return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED), counts);
         if (readers != null && readers.hasFailed())
-            return readers.failureMessage(words, counts, folder.file("ledger.jsonl"));
+            return readers.failureMessage(words, counts, folder.file("ledger.jsonl"), checkAdvice);
         if (group != null && group.hasFailed())
-            return group.failureMessage(words, counts, folder.file("consumers.jsonl"));
+            return group.failureMessage(words, counts, folder.file("consumers.jsonl"), checkAdvice);
         Optional<ScenarioExpectations.Result> unmet = firstUnmetExpectation();
         if (unmet.isPresent()) {
             return words.text(
@@ -186,7 +190,10 @@ public final class LabVerdict {
                     counts,
                     unmet.get().describe());
         }
-        if (hasFailed()) return words.text("verdict.replicas", replicas.same(), replicas.replicas(), counts);
+        if (hasFailed()) {
+            String failure = words.text("verdict.replicas", replicas.same(), replicas.replicas(), counts);
+            return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
+        }
         if (exitCode() == Cli.MISSED) return words.text("verdict.gave-up", String.join(" ", failures), counts);
         return delivery.acknowledged() == 0
                 ? words.text("verdict.nothing", counts)

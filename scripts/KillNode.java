@@ -1214,7 +1214,8 @@ public class KillNode implements Callable<Integer> {
             // The last guard: a living broker holds a lock on its data, whatever node.json says of its process.
             Path lock = folder.resolve("data/.lock");
             try (FileChannel channel = Files.exists(lock) ? FileChannel.open(lock, WRITE) : null) {
-                String used = "Another process is using " + folder + ". Stop that process with './jbang cluster down'.";
+                String down = Invocation.command("cluster", List.of("down", "--data-dir", "" + folder.getParent()));
+                String used = "Another process is using " + folder + ". Stop that process with `" + down + "`.";
                 if (channel != null && isHeld(channel)) throw new Exit(REFUSED, used);
             }
             boolean hasLinks = Files.exists(folder.resolveSibling("links/rules")); // then another process has the ports
@@ -1786,7 +1787,7 @@ public class KillNode implements Callable<Integer> {
             if (commandConfig == null && isLab && !isClusterFixed && Files.exists(LAB_CLIENT)) {
                 commandConfig = LAB_CLIENT;
             }
-            if (isLab && !isTyped && isHomeDown()) {
+            if (isLab && !isTyped && !isClusterFixed && isHomeDown()) {
                 sayOnce("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another"
                         + " cluster. Run './jbang cluster status' to find out.");
             }
@@ -2403,9 +2404,17 @@ public class KillNode implements Callable<Integer> {
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
             for (String argument : arguments) {
-                command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+                command.add(quote(argument, File.separatorChar == '\\'));
             }
             return command.toString();
+        }
+
+        /** The Command Prompt of Windows understands only double quotes. */
+        static String quote(String argument, boolean isWindows) {
+            if (argument.matches(NEEDS_NO_QUOTES)) {
+                return argument;
+            }
+            return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
         }
 
         /**

@@ -2094,7 +2094,7 @@ public class PerfTest implements Callable<Integer> {
             if (commandConfig == null && isLab && !isClusterFixed && Files.exists(LAB_CLIENT)) {
                 commandConfig = LAB_CLIENT;
             }
-            if (isLab && !isTyped && isHomeDown()) {
+            if (isLab && !isTyped && !isClusterFixed && isHomeDown()) {
                 sayOnce("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another"
                         + " cluster. Run './jbang cluster status' to find out.");
             }
@@ -2711,9 +2711,17 @@ public class PerfTest implements Callable<Integer> {
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
             for (String argument : arguments) {
-                command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+                command.add(quote(argument, File.separatorChar == '\\'));
             }
             return command.toString();
+        }
+
+        /** The Command Prompt of Windows understands only double quotes. */
+        static String quote(String argument, boolean isWindows) {
+            if (argument.matches(NEEDS_NO_QUOTES)) {
+                return argument;
+            }
+            return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
         }
 
         /**

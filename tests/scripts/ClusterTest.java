@@ -195,6 +195,12 @@ class ClusterTest {
             Files.deleteIfExists(node);
         }
         Files.deleteIfExists(home.resolve("cluster/kafka01"));
+
+        TestCluster.Child up = TestCluster.child(
+                Map.of("KRAFT_LAB_HOME", home.toString()), Cluster.class, "up", "--data-dir", TestCluster.DATA);
+        assertEquals(0, up.awaitExit(), up.text());
+        assertFalse(up.text().contains(said), "the command names its cluster: " + up.text());
+
         TestCluster.Run status = cluster(home.resolve("cluster"), "status").exits(10);
         assertTrue(
                 status.err().contains(" is in use by the cluster in " + TestCluster.DATA + " (started by "),

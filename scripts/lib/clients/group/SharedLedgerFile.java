@@ -12,7 +12,8 @@ import scripts.lib.core.cli.OperatingSystem;
  * A file that several members of a group append to, as threads or as processes.
  *
  * <p>On Windows, the members take turns, because concurrent appends overwrite each other under Wine. Other systems
- * append atomically. They must not use the lock, because a paused member that held it would block the whole group.
+ * append atomically. There, the members must not use the lock, because a paused member that held it would block
+ * the whole group.
  */
 final class SharedLedgerFile implements Closeable {
     /** The locked byte is far beyond the file's end, because Windows doesn't let others read a locked region. */

@@ -21,23 +21,34 @@ public final class NodesFolder {
     public Path dataDir;
 
     static Path defaultDataDir() {
-        Path home = Path.of(System.getProperty("user.home"), ".kraft-lab");
-        return Path.of(System.getenv().getOrDefault("KRAFT_LAB_HOME", home.toString()), "cluster")
+        return Path.of(
+                        System.getenv()
+                                .getOrDefault("KRAFT_LAB_HOME", usualHome().toString()),
+                        "cluster")
                 .toAbsolutePath()
                 .normalize();
     }
 
+    private static Path usualHome() {
+        return Path.of(System.getProperty("user.home"), ".kraft-lab");
+    }
+
     /**
-     * Returns a {@code cluster} command in quotes, for use in advice. The command names the data directory unless that
-     * is the default, because it would otherwise stop or delete another cluster.
+     * Returns a {@code cluster} command for use in advice. The command names any unusual data directory, because it
+     * could otherwise stop or delete another cluster. That includes a directory in KRAFT_LAB_HOME, since the user may
+     * have set that variable for one command only.
      */
-    static String quotedCommand(Path dataDir, String... arguments) {
+    public static String command(Path dataDir, String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
-        if (!dataDir.equals(defaultDataDir())) {
+        if (!dataDir.equals(defaultDataDir()) || !dataDir.equals(usualHome().resolve("cluster"))) {
             all.addAll(List.of("--data-dir", dataDir.toString()));
         }
+        return Invocation.command("cluster", all);
+    }
 
-        String command = Invocation.command("cluster", all);
+    /** Returns the same as {@link #command}, in quotes that the command itself doesn't contain. */
+    static String quotedCommand(Path dataDir, String... arguments) {
+        String command = command(dataDir, arguments);
         String quote = command.contains("'") ? "`" : "'";
         return quote + command + quote;
     }

@@ -157,7 +157,7 @@ public abstract class ExperimentCluster {
     /** Asks the running cluster who is a broker and who votes. */
     public void askRoles() throws Exception {
         try (Admin admin = common.admin()) {
-            Set<Integer> brokers = isFound() ? unfencedBrokers(admin) : registeredBrokers(admin, common.timeout);
+            Set<Integer> brokers = isFound() ? unfencedBrokers(admin) : startedBrokers(admin);
             Set<Integer> voters = admin.describeMetadataQuorum().quorumInfo().get().voters().stream()
                     .map(QuorumInfo.ReplicaState::replicaId)
                     .collect(Collectors.toCollection(TreeSet::new));
@@ -173,6 +173,11 @@ public abstract class ExperimentCluster {
     /** A cluster that was already running may list a retired broker, which the experiment must not use. */
     private static Set<Integer> unfencedBrokers(Admin admin) throws ExecutionException, InterruptedException {
         return ids(admin.describeCluster().nodes().get());
+    }
+
+    /** Returns the brokers of a cluster that the experiment has started itself. */
+    protected Set<Integer> startedBrokers(Admin admin) throws ExecutionException, InterruptedException {
+        return registeredBrokers(admin, common.timeout);
     }
 
     /** Right after the start, the broker that responds may not know yet that the others have been unfenced. */

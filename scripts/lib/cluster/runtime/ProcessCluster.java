@@ -5,6 +5,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.function.*;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.ClusterLinks;
 import scripts.lib.cluster.embedded.ClusterOptions;
@@ -15,9 +16,11 @@ import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeEnd;
 import scripts.lib.cluster.embedded.NodePorts;
 import scripts.lib.cluster.embedded.NodeSpec;
+import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.RunData;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 
 /** JVMs on this machine: three, or what 'cluster up' made. */
@@ -84,7 +87,7 @@ public class ProcessCluster extends ExperimentCluster {
         }
 
         if (isAnyNodeRunning() && !local().links().isEnabled()) {
-            throw new Cli.Exit(Cli.REFUSED, words.text("links.missing"));
+            throw new Cli.Exit(Cli.REFUSED, words.text("links.missing", clusterCommand("down")));
         }
         hasLinks = true;
     }
@@ -96,6 +99,12 @@ public class ProcessCluster extends ExperimentCluster {
             return Optional.of(rolesOf(request.toOptions().make()));
         }
         return data().run().isPresent() ? Optional.empty() : Optional.of(rolesOf(local().shape()));
+    }
+
+    /** Before Kafka 4.0, a broker with outdated metadata would leave out the brokers that it considers fenced. */
+    @Override
+    protected Set<Integer> startedBrokers(Admin admin) {
+        return new TreeSet<>(ids(local().shape(), NodeSpec::isBroker));
     }
 
     private static ClusterRoles rolesOf(ClusterShape shape) {
@@ -159,7 +168,8 @@ public class ProcessCluster extends ExperimentCluster {
                 || rolesOf(existing).equals(rolesOf(request.toOptions().make()));
 
         if (!hasVersion || !hasTopology) {
-            throw new Cli.Exit(Cli.REFUSED, words.text("cluster.different", settings.dataDir()));
+            throw new Cli.Exit(
+                    Cli.REFUSED, words.text("cluster.different", settings.dataDir(), clusterCommand("delete")));
         }
     }
 
@@ -261,7 +271,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     @Override
     public String endCommand() {
-        return "./jbang cluster down --data-dir " + settings.dataDir();
+        return Invocation.command("cluster", List.of("down", "--data-dir", String.valueOf(settings.dataDir())));
     }
 
     @Override
@@ -285,6 +295,11 @@ public class ProcessCluster extends ExperimentCluster {
 
     private void sayKept() throws IOException {
         String what = newData ? "cluster.kept" : "cluster.stays";
-        common.say("%s", words.text(what, local().size(), local().dataDir));
+        String command = clusterCommand(newData ? "up" : "delete");
+        common.say("%s", words.text(what, local().size(), local().dataDir, command));
+    }
+
+    private String clusterCommand(String action) {
+        return NodesFolder.command(local().dataDir, action);
     }
 }

@@ -370,7 +370,7 @@ public class Cli {
             if (commandConfig == null && isLab && !isClusterFixed && Files.exists(LAB_CLIENT)) {
                 commandConfig = LAB_CLIENT;
             }
-            if (isLab && !isTyped && isHomeDown()) {
+            if (isLab && !isTyped && !isClusterFixed && isHomeDown()) {
                 sayOnce("The cluster in KRAFT_LAB_HOME isn't running, so the default ports may belong to another"
                         + " cluster. Run './jbang cluster status' to find out.");
             }

@@ -1,5 +1,6 @@
 package scripts.lib.core.cli;
 
+import java.io.*;
 import java.util.*;
 
 /**
@@ -27,9 +28,17 @@ public final class Invocation {
     public static String command(String name, List<String> arguments) {
         StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
         for (String argument : arguments) {
-            command.add(argument.matches(NEEDS_NO_QUOTES) ? argument : "'" + argument.replace("'", "'\\''") + "'");
+            command.add(quote(argument, File.separatorChar == '\\'));
         }
         return command.toString();
+    }
+
+    /** The Command Prompt of Windows understands only double quotes. */
+    static String quote(String argument, boolean isWindows) {
+        if (argument.matches(NEEDS_NO_QUOTES)) {
+            return argument;
+        }
+        return isWindows ? '"' + argument.replace("\"", "\\\"") + '"' : "'" + argument.replace("'", "'\\''") + "'";
     }
 
     /**

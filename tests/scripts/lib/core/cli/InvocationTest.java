@@ -34,6 +34,13 @@ class InvocationTest {
     }
 
     @Test
+    void quotesArgumentsForTheShellOfTheSystem() {
+        assertEquals("\"C:\\my lab\"", Invocation.quote("C:\\my lab", true));
+        assertEquals("'/my lab'", Invocation.quote("/my lab", false));
+        assertEquals("--fresh", Invocation.quote("--fresh", true));
+    }
+
+    @Test
     void rewritesCommandsButNotPaths() {
         assertEquals(
                 "Run 'jbang cluster@kraft-lab up', then jbang find-controller@kraft-lab.",

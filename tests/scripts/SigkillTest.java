@@ -97,6 +97,23 @@ class SigkillTest {
         killLabs(BOOTING, FIRST_KILL, NO_QUORUM);
     }
 
+    /** A command can be killed after it has launched a node, but before it has recorded the process in node.json. */
+    @Test
+    void clusterUpReplacesTheProcessOfAnInterruptedRestart() throws Exception {
+        TestCluster.healthy();
+        int node = TestCluster.follower();
+        TestCluster.killNode(String.valueOf(node)).exits(Cli.OK);
+        String beforeRestart = Files.readString(TestCluster.nodeFile(node));
+        TestCluster.startNode(String.valueOf(node)).exits(Cli.OK);
+        Object unrecordedPid = TestCluster.node(node).get("pid");
+        Files.writeString(TestCluster.nodeFile(node), beforeRestart);
+
+        TestCluster.Run up = cluster(TestCluster.DATA, "up").exits(Cli.OK);
+
+        assertTrue(up.err().contains("Killing process " + unrecordedPid + ","), up.err());
+        cluster(TestCluster.DATA, "status").exits(Cli.OK);
+    }
+
     /**
      * Kills a lab at each of the moments; each run starts with what the one before has left. At the end, with a lost
      * quorum and two dead nodes, a whole lab runs.
@@ -112,6 +129,7 @@ class SigkillTest {
                         + "kill controller\n"
                         + "await no-quorum\n"
                         + "step The end\n"
+                        + "wait 60s\n" // The lab must not restart the nodes before it is killed.
                         + "start all\n");
         Files.writeString(onlyLook, "probe\n"); // the smallest scenario
         int killed = 0, faults = 0;

@@ -74,6 +74,24 @@ public final class ClusterEnd {
         }
     }
 
+    /**
+     * Kills the processes that were left by a command which was itself killed while it restarted a node. Such a node's
+     * node.json still describes the fault and the previous process, so the new process would block the node's ports.
+     */
+    void killUnrecordedRestarts(List<LocalNode> missing) throws InterruptedException {
+        List<LocalNode> faulted =
+                missing.stream().filter(node -> node.fault().isPresent()).toList();
+        Set<ProcessHandle> processes = faulted.isEmpty() ? Set.of() : LocalNode.processes(faulted);
+        for (ProcessHandle process : processes) {
+            common.say("Killing process %d, which was left by an interrupted restart of a node.", process.pid());
+            process.destroyForcibly();
+        }
+
+        if (LocalProcess.awaitEnd(processes)) {
+            throw new InterruptedException();
+        }
+    }
+
     /** Deletes everything, unless another command has started nodes meanwhile. */
     void deleteIfDown() throws IOException {
         if (LocalNode.processes(cluster.nodes()).isEmpty()) {

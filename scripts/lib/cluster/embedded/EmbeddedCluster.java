@@ -152,6 +152,7 @@ public final class EmbeddedCluster {
         else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), common);
         List<LocalNode> missing =
                 cluster.nodes().stream().filter(n -> !running.containsKey(n)).toList();
+        end().killUnrecordedRestarts(missing);
         try {
             cluster.writeClients();
             NodePorts.requireFree(missing.stream().map(node -> node.spec).toList(), remedy);

@@ -11,9 +11,9 @@ import scripts.lib.core.cli.OperatingSystem;
 /**
  * A file that several members of a group append to, as threads or as processes.
  *
- * <p>On Windows, the members take turns, because concurrent appends overwrite each other under Wine. Other systems
- * append atomically. There, the members must not use the lock, because a paused member that held it would block
- * the whole group.
+ * <p>On Windows, the members take turns, because concurrent appends overwrite each other under Wine. Linux and
+ * macOS append atomically to local files. A lock would be harmful on those systems, because the lab can pause a member
+ * there, and a paused member that held the lock would block the whole group.
  */
 final class SharedLedgerFile implements Closeable {
     /** The locked byte is far beyond the file's end, because Windows doesn't let others read a locked region. */
@@ -45,8 +45,8 @@ final class SharedLedgerFile implements Closeable {
     }
 
     /**
-     * Polls for the lock, because an interrupt of the blocking call would close the file. Returns null if the file
-     * doesn't support locks.
+     * Polls for the lock, because an interrupt of the blocking call would close the file. Returns null if locking
+     * fails, for example because the file system doesn't support it.
      */
     private FileLock lock() {
         try {

@@ -75,8 +75,8 @@ public final class ClusterEnd {
     }
 
     /**
-     * Kills the processes that were left by a command which was itself killed while it restarted a node. Such a node's
-     * node.json still describes the fault and the previous process, so the new process would block the node's ports.
+     * Cleans up after interrupted restarts. If a command dies right after it has launched a node, node.json doesn't
+     * record the new process. That process would block the node's ports, so this method kills it.
      */
     void killUnrecordedRestarts(List<LocalNode> missing) throws InterruptedException {
         List<LocalNode> faulted =

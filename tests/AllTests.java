@@ -1,14 +1,18 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
-//DEPS org.junit.platform:junit-platform-console-standalone:1.13.4
+//DEPS org.junit.jupiter:junit-jupiter:5.13.4
+//DEPS org.junit.platform:junit-platform-launcher:1.13.4
 //SOURCES scripts/**.java support/*.java toolkit/*.java compatibility/*.java
-//SOURCES ../scripts/*.java
+//SOURCES ../scripts/all/AllCommands.java
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Runs the tests of kraft-lab
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Timer;
 import java.util.TimerTask;
+import support.Repository;
 import support.TestExecution;
 import support.TestLane;
 import support.TestOptions;
@@ -23,7 +27,9 @@ class AllTests {
     public static void main(String... args) throws Exception {
         TestOptions options = parseOrExit(List.of(args));
         if (options.lane() != null) {
-            TestExecution.run(options, outcome -> System.out.println(outcome.toLine()));
+            TestExecution.run(options, outcome -> {
+                System.out.println((options.failsOnSkip() ? outcome.withSkipAsFailure() : outcome).toLine());
+            });
             System.out.println(TestLane.FINISHED);
             System.exit(0);
         }
@@ -46,9 +52,9 @@ class AllTests {
         System.exit(report.isSuccess() ? 0 : 1);
     }
 
-    private static TestOptions parseOrExit(List<String> args) {
+    private static TestOptions parseOrExit(List<String> args) throws IOException {
         if (args.contains("--help") || args.contains("-h")) {
-            System.out.println(TestOptions.USAGE);
+            System.out.print(Files.readString(Repository.ROOT.resolve("tests/help/test.txt")));
             System.exit(0);
         }
 

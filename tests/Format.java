@@ -3,7 +3,7 @@
 //DEPS com.palantir.javaformat:palantir-java-format:2.103.0
 //DEPS info.picocli:picocli:4.7.7
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
-//SOURCES SourceLists.java
+//SOURCES SourceLists.java Pom.java
 // The formatter parses with the JDK's own compiler, whose packages are not exported.
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED
 //RUNTIME_OPTIONS --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED
@@ -37,7 +37,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * Formats the Java sources with palantir-java-format, copies the common code from scripts/lib/core/cli into the
- * standalone scripts, and regenerates the source lists in scripts/sources.
+ * standalone scripts, and regenerates the source lists in scripts/sources and the generated parts of pom.xml.
  *
  * <p>JBang's directives stay as they are: the formatter would change {@code //DEPS} into {@code // DEPS} and wrap long
  * ones, and JBang would read neither.
@@ -46,7 +46,7 @@ import picocli.CommandLine.Spec;
         name = "format",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        description = "Formats the Java sources, and updates the generated code and source lists.")
+        description = "Formats the Java sources, and updates the generated files.")
 class Format implements Callable<Integer> {
     private static final List<String> FOLDERS = List.of("scripts", "tests", "bench");
     private static final int EXIT_OUT_OF_DATE = 15;
@@ -91,6 +91,15 @@ class Format implements Callable<Integer> {
             List<Path> outdated = check ? SourceLists.findOutdated() : SourceLists.update();
             outdated.forEach(out::println);
             changed.addAll(outdated);
+
+            String pom = Pom.generate();
+            if (!pom.equals(Files.readString(Pom.FILE))) {
+                changed.add(Pom.FILE);
+                out.println(Pom.FILE);
+                if (!check) {
+                    Files.writeString(Pom.FILE, pom);
+                }
+            }
         }
         return check && !changed.isEmpty() ? EXIT_OUT_OF_DATE : 0;
     }

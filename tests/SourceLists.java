@@ -199,7 +199,7 @@ final class SourceLists {
         return lines;
     }
 
-    private static List<String> directives(Path source, String prefix) throws IOException {
+    static List<String> directives(Path source, String prefix) throws IOException {
         return Files.readAllLines(source).stream()
                 .filter(line -> line.startsWith(prefix))
                 .map(line -> line.substring(prefix.length()))

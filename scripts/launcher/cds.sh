@@ -26,10 +26,10 @@ can_create_archive() {
 # that limit the JVM to the C1 compiler. A run that only prints help loads too few classes.
 create_archive_on_exit() {
   local help_option=' (-h|--help|-V|--version) '
-  [[ ! -e $kl_entry.jsa && ${kl_command[*]} == *-XX:TieredStopAtLevel=1* && ! " $* " =~ $help_option ]] || return
+  [[ ! -e $kl_archive_file && ${kl_command[*]} == *-XX:TieredStopAtLevel=1* && ! " $* " =~ $help_option ]] || return
 
   if can_create_archive "${kl_command[0]}"; then
-    add_cds_options -XX:ArchiveClassesAtExit="$kl_entry.jsa" -Dkl_archive="$kl_entry.jsa"
+    add_cds_options -XX:ArchiveClassesAtExit="$kl_archive_file" -Dkl_archive="$kl_archive_file"
   fi
 }
 

@@ -1,14 +1,15 @@
 # shellcheck shell=bash
 # Caches the java command that JBang prints for one of our commands.
 #
-# An entry is a file named ALIAS.REPOSITORY.on-JDK.CHECKSUM. The checksum covers everything that the command depends on,
+# An entry is a file named BUILD.REPOSITORY.on-JDK.CHECKSUM. The checksum covers everything that the command depends on,
 # so an outdated entry is never found. The file holds the words of the command and then its own path, each followed by
 # a NUL byte. A file that doesn't end with its own path was truncated.
 
-kl_slot=''     # The path of the entry without its checksum. A slot has at most one entry.
-kl_entry=''    # The path of the entry. It is empty if the command can't be cached.
-kl_command=()  # The java command, without the user's arguments.
-kl_inputs=()   # The files that the checksum covers.
+kl_slot=''          # The path of the entry without its checksum. A slot has at most one entry.
+kl_entry=''         # The path of the entry. It is empty if the command can't be cached.
+kl_archive_file=''  # The command's CDS archive. Commands that share an entry still load different classes.
+kl_command=()       # The java command, without the user's arguments.
+kl_inputs=()        # The files that the checksum covers.
 
 # JBang replaces an argument of the form @FILE with the contents of that file, so it has to see such arguments.
 is_cacheable() {
@@ -40,32 +41,32 @@ locate_cache_entry() {
   # and the JVM splits the path of a CDS archive at colons, so both are replaced.
   jdk=${jdk%/Contents/Home}
   jdk=${jdk##*/}
-  kl_slot=$kl_cache/$kl_alias.${kl_repo//[\/:.]/_}.on-${jdk//[:.]/_}
+  kl_slot=$kl_cache/$kl_build_name.${kl_repo//[\/:.]/_}.on-${jdk//[:.]/_}
   kl_entry=$kl_slot.${checksum// /-}
+  kl_archive_file=$kl_entry${kl_main_class:+.$kl_alias}.jsa
 }
 
 # Adds the files that JBang builds the script from.
 add_script_inputs() {
-  local script='' source_list='' text='' directive='' file=''
-  if has_field "$kl_alias" script-ref; then script=$kl_repo/${BASH_REMATCH[1]}; fi
-  kl_inputs+=("$script")
-  source_list=${script%/*}/sources/${script##*/}
-  source_list=${source_list%.java}.sources.java
-
-  if [[ -f $source_list ]]; then
-    kl_inputs+=("$source_list")
-    while read -r directive file; do
-      [[ $directive == // ]] || kl_inputs+=("${source_list%/*}/${file#*=}")
-    done < "$source_list"
+  local script='' text=''
+  if [[ -n $kl_main_class ]]; then
+    add_library_inputs
     return
   fi
+
+  if has_field "$kl_alias" script-ref; then script=$kl_repo/${BASH_REMATCH[1]}; fi
+  kl_inputs+=("$script")
 
   # The development commands name their sources with globs, so any source may be among them.
   IFS= read -r -d '' text 2> /dev/null < "$script"
   if [[ $text == *//SOURCES* || $text == *//FILES* ]]; then
-    kl_inputs+=("$kl_repo"/scripts/{*.java,sources/*,lib/*/*/*,lib/*/*/*/*})
-    kl_inputs+=("$kl_repo"/tests/{,*/,*/*/,*/*/*/,*/*/*/*/}*.java "$kl_repo"/compose/{*.yaml,*/*.env})
+    add_library_inputs
+    kl_inputs+=("$kl_repo"/tests/{,*/,*/*/,*/*/*/,*/*/*/*/}*.java)
   fi
+}
+
+add_library_inputs() {
+  kl_inputs+=("$kl_repo"/scripts/{*.java,all/*,sources/*,lib/*/*/*,lib/*/*/*/*} "$kl_repo"/compose/{*.yaml,*/*.env})
 }
 
 # Reads the entry into kl_command. Fails if the entry is missing or damaged, or if it names a file that is gone.
@@ -80,7 +81,9 @@ load_cached_command() {
   last=$((${#kl_command[@]} - 1))
   ((last >= 0)) && [[ ${kl_command[last]} == "$kl_entry" ]] || return 1
   unset "kl_command[last]"
+  apply_alias
 
+  last=${#kl_command[@]}
   while ((option < last)) && [[ ${kl_command[option]} != -classpath ]]; do
     up_to_class_path+=("${kl_command[option]}")
     ((++option))
@@ -90,8 +93,8 @@ load_cached_command() {
 
   # Some releases of bash 3.2, which macOS ships, mangle array slices, so the launcher copies the words one by one.
   up_to_class_path+=(-classpath "${kl_command[option + 1]}")
-  if is_archive_intact "$kl_entry.jsa" "${up_to_class_path[@]}"; then
-    add_cds_options -XX:SharedArchiveFile="$kl_entry.jsa"
+  if is_archive_intact "$kl_archive_file" "${up_to_class_path[@]}"; then
+    add_cds_options -XX:SharedArchiveFile="$kl_archive_file"
   else
     create_archive_on_exit "$@"
   fi
@@ -113,11 +116,10 @@ store_command() {
 
   local temporary=$kl_entry.$$
   rm -rf "$kl_slot".*
-  if { printf '%s\0' "${kl_command[@]}" "$kl_entry" > "$temporary" && mv -f "$temporary" "$kl_entry"; } 2> /dev/null
+  if ! { printf '%s\0' "${kl_command[@]}" "$kl_entry" > "$temporary" && mv -f "$temporary" "$kl_entry"; } 2> /dev/null
   then
-    create_archive_on_exit "$@"
-  else
     rm -f "$temporary"
+    return 1
   fi
 }
 

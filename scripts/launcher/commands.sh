@@ -127,6 +127,12 @@ select_command() {
   [[ $kl_repo != *@* ]] || kl_ref=$1
 }
 
+# The development commands take long to build, so their help is stored as text. Succeeds if the arguments ask for it.
+print_stored_help() {
+  local file=$kl_repo/tests/help/$kl_alias.txt
+  [[ -n $kl_alias && $* == --help && -f $file ]] && printf '%s\n' "$(< "$file")"
+}
+
 # Succeeds if $1 is a subcommand of JBang, a file that JBang can run, or an alias in one of the user's catalogs.
 is_known_to_jbang() {
   [[ " ${kl_subcommands//[[:space:]]/ } " != *" $1 "* ]] || return 0

@@ -65,7 +65,7 @@ run_jbang() {
 
   if is_cacheable "$@"; then
     # The user's arguments are appended later. That keeps them out of the cache, and JBang would drop empty ones.
-    capture_jbang_output "$kl_ref"
+    capture_jbang_output "$kl_build_ref"
   else
     capture_jbang_output ${kl_ref:+"$kl_ref"} "$@"
   fi

@@ -30,7 +30,8 @@ import support.Wine;
  * Runs the lab, the standalone scripts and the checks with a Windows JDK under {@link Wine}. Every socket operation
  * passes through Wine's server, so a cluster needs the whole machine.
  */
-@Tag("alone")
+@Tag("windows")
+@Tag("nightly")
 class WindowsTest {
     private static final String TOPIC = "on-windows";
     private static final int NODES = 3;

@@ -28,6 +28,9 @@ public final class TestDownloads {
         if (includesClass(testIds, "KnownFailuresTest")) {
             fetchKafka(isSoak ? List.of("3.5.2", "3.9.1") : List.of("3.9.1"), problems);
         }
+        if (includesClass(testIds, "MavenTest") && Terminal.has("mvn")) {
+            fetchMavenPlugins(problems);
+        }
         if (!isSoak) {
             return;
         }
@@ -56,6 +59,18 @@ public final class TestDownloads {
             } catch (Cli.Exit e) {
                 problems.accept(e.getMessage());
             }
+        }
+    }
+
+    /** Maven downloads its JUnit provider only when it runs a test, so this build runs one small class. */
+    private static void fetchMavenPlugins(Consumer<String> problems) throws InterruptedException {
+        try {
+            TestCluster.Run build = MavenBuild.run("--quiet", "package", "-Dtest=ChecksumTest");
+            if (build.code() != 0) {
+                problems.accept("Maven couldn't build the project: " + build.out());
+            }
+        } catch (IOException e) {
+            problems.accept("Maven couldn't be started: " + e.getMessage());
         }
     }
 

@@ -57,12 +57,24 @@ public final class TestExecution implements TestExecutionListener {
 
     /** Returns the unique IDs of the selected test methods. A parameterized method counts once. */
     public static Set<String> findMethods(TestOptions options) {
-        TestPlan plan = LauncherFactory.create().discover(request(options));
+        return methods(request(options)).stream()
+                .map(TestIdentifier::getUniqueId)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns every compiled test method, whatever its tags and the name of its class. */
+    public static List<TestIdentifier> findAllMethods() {
+        return methods(LauncherDiscoveryRequestBuilder.request()
+                .selectors(selectClasspathRoots(Set.of(testJar())))
+                .build());
+    }
+
+    private static List<TestIdentifier> methods(LauncherDiscoveryRequest request) {
+        TestPlan plan = LauncherFactory.create().discover(request);
         return plan.getRoots().stream()
                 .flatMap(root -> plan.getDescendants(root).stream())
                 .filter(test -> test.getSource().orElse(null) instanceof MethodSource)
-                .map(TestIdentifier::getUniqueId)
-                .collect(Collectors.toSet());
+                .toList();
     }
 
     private static LauncherDiscoveryRequest request(TestOptions options) {
@@ -83,9 +95,6 @@ public final class TestExecution implements TestExecutionListener {
         if (options.lane() != null) {
             String[] tagsAndHalf = options.lane().split(HALF);
             request.filters(TagFilter.includeTags(tagsAndHalf[0]));
-            if (!options.lane().equals(TestTier.Tags.ALONE)) {
-                request.filters(TagFilter.excludeTags(TestTier.Tags.ALONE));
-            }
             if (tagsAndHalf.length > 1) {
                 request.filters(inHalf(Integer.parseInt(tagsAndHalf[1])));
             }

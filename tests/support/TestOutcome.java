@@ -43,6 +43,15 @@ public record TestOutcome(
         return new TestOutcome(lane + "/" + id, name, level, status, tests, seconds, retryScope, details);
     }
 
+    /** Turns a skip into a failure. It isn't retried, because the missing tool would still be missing. */
+    public TestOutcome withSkipAsFailure() {
+        if (status != Status.SKIPPED) {
+            return this;
+        }
+        String reason = "--no-skips doesn't allow this test to be skipped: " + details;
+        return new TestOutcome(id, name, level, Status.FAILED, tests, seconds, "", reason);
+    }
+
     public String toLine() {
         try {
             return PREFIX

@@ -75,6 +75,8 @@ public final class TestReport {
             out.println("SKIP " + line + ": " + outcome.details());
         } else if (outcome.tests() > 0) {
             printDetail("ok   " + line);
+        } else if (outcome.level() == Level.CLASS) {
+            printDetail("done " + line);
         }
     }
 
@@ -95,12 +97,14 @@ public final class TestReport {
 
     /** Prints the summary. Its last line is {@code N passed, N failed, N skipped}. */
     public synchronized void printSummary() {
-        printDetail("The slowest classes:");
+        if (!secondsByClass.isEmpty()) {
+            out.println("The slowest classes:");
+        }
         secondsByClass.entrySet().stream()
                 .sorted(Map.Entry.<String, Double>comparingByValue().reversed())
                 .limit(SLOWEST_CLASSES_SHOWN)
                 .forEach(
-                        slow -> printDetail(String.format(Locale.ROOT, "%7.1f s  %s", slow.getValue(), slow.getKey())));
+                        slow -> out.println(String.format(Locale.ROOT, "%7.1f s  %s", slow.getValue(), slow.getKey())));
 
         flaky.forEach(name -> out.println("FLAKY  " + name + " failed once and passed once."));
         withStatus(Status.FAILED).forEach(outcome -> out.println("FAILED " + outcome.name()));

@@ -42,6 +42,27 @@ class TestReportTest {
     }
 
     @Test
+    void namesTheTenSlowestClassesEvenWithoutTheVerboseOption() {
+        for (int seconds = 1; seconds <= 11; seconds++) {
+            String name = "Class" + seconds;
+            report.add(new TestOutcome(name, name, Level.CLASS, Status.PASSED, 0, seconds, name, ""));
+        }
+
+        List<String> lines = summary();
+        assertEquals(List.of("The slowest classes:", "   11.0 s  Class11"), lines.subList(0, 2));
+        assertEquals(List.of("    2.0 s  Class2", "0 passed, 0 failed, 0 skipped"), lines.subList(10, lines.size()));
+    }
+
+    @Test
+    void aSkipCanBeTurnedIntoAFailure() {
+        report.add(outcome("a", Status.PASSED).withSkipAsFailure());
+        report.add(outcome("b", Status.SKIPPED).withSkipAsFailure());
+
+        assertTrue(summary().containsAll(List.of("FAILED b", "1 passed, 1 failed, 0 skipped")), output.toString(UTF_8));
+        assertFalse(report.isSuccess());
+    }
+
+    @Test
     void aLaneThatEndsEarlyFailsTheRun() {
         readLane(outcome("a", Status.PASSED).toLine());
 

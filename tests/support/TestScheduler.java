@@ -33,28 +33,22 @@ public final class TestScheduler {
     /** If more tests fail than this, the cause is a bug rather than bad luck, and a retry only wastes time. */
     private static final int MAX_RETRIED_SCOPES = 6;
 
-    private static final String NO_CLUSTER_OR_CLOCK = Tags.NO_CLUSTER + " & !" + Tags.TIMED;
-
-    /**
-     * The lanes in the order in which they start. The timed tests come first, while the machine is still quiet. Long
-     * lanes come before short ones, so that all of them end at about the same time.
-     */
+    /** The lanes in the order in which they start. Long ones come first, so that all end at about the same time. */
     public static final List<String> LANES = List.of(
-            Tags.TIMED,
             Tags.README,
-            "shell",
-            Tags.DOCKER,
             "records",
             "faults",
+            "shell",
+            Tags.DOCKER,
             "lab",
             "shapes",
             Tags.KUBERNETES,
+            Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
+            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 0,
+            "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 1,
             "releases",
-            "processes & " + NO_CLUSTER_OR_CLOCK,
             "screen",
-            "!processes & " + NO_CLUSTER_OR_CLOCK + TestExecution.HALF + 0,
-            "!processes & " + NO_CLUSTER_OR_CLOCK + TestExecution.HALF + 1,
-            Tags.ALONE);
+            Tags.WINDOWS);
 
     private final TestOptions options;
     private final List<String> args;
@@ -83,9 +77,10 @@ public final class TestScheduler {
                 .filter(lane -> !TestExecution.findMethods(options.inLane(lane, List.of()))
                         .isEmpty())
                 .toList();
-        runSideBySide(lanes.stream().filter(lane -> !lane.equals(Tags.ALONE)).toList());
-        if (lanes.contains(Tags.ALONE)) {
-            runLane(Tags.ALONE, args, firstAttempt(Tags.ALONE));
+        runSideBySide(lanes.stream().filter(lane -> !lane.equals(Tags.WINDOWS)).toList());
+        // Every socket operation passes through Wine's server, so a cluster under Wine needs the whole machine.
+        if (lanes.contains(Tags.WINDOWS)) {
+            runLane(Tags.WINDOWS, args, firstAttempt(Tags.WINDOWS));
         }
 
         int failedScopes =

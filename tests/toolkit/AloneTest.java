@@ -2,9 +2,7 @@ package toolkit;
 
 import static org.junit.jupiter.api.Assertions.*;
 
-import com.sun.net.httpserver.HttpServer;
 import java.io.*;
-import java.net.*;
 import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +11,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import support.FileServer;
 import support.Repository;
 import support.TestCluster;
 
@@ -86,26 +85,12 @@ class AloneTest {
     }
 
     private static void buildFromFarAway(Path folder, List<String> aliases) throws Exception {
-        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        List<String> missing = Collections.synchronizedList(new ArrayList<>());
-        server.createContext("/", request -> {
-            Path file =
-                    Repository.ROOT.resolve(request.getRequestURI().getPath().substring(1));
-            if (!Files.isRegularFile(file)) missing.add(request.getRequestURI().getPath());
-            byte[] bytes = Files.isRegularFile(file) ? Files.readAllBytes(file) : new byte[0];
-            request.sendResponseHeaders(Files.isRegularFile(file) ? 200 : 404, bytes.length == 0 ? -1 : bytes.length);
-            request.getResponseBody().write(bytes);
-            request.close();
-        });
-        server.start();
-        try {
-            String base = "http:" + "//127.0.0.1:" + server.getAddress().getPort() + "/";
-            assertEquals(0, jbang(folder, "trust", "add", base).code());
-            for (String alias : aliases)
-                isItsVersion(jbang(folder, alias + "@" + base + "jbang-catalog.json", "--version"));
-            assertEquals(List.of(), missing);
-        } finally {
-            server.stop(0);
+        try (FileServer server = new FileServer(Repository.ROOT)) {
+            assertEquals(0, jbang(folder, "trust", "add", server.url()).code());
+            for (String alias : aliases) {
+                isItsVersion(jbang(folder, alias + "@" + server.url() + "jbang-catalog.json", "--version"));
+            }
+            assertEquals(List.of(), server.missing);
         }
         try (Stream<Path> files = Files.list(folder)) {
             assertEquals(List.of(), files.toList(), "left in the folder");

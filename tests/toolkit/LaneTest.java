@@ -6,13 +6,15 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.Test;
+import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.TestIdentifier;
 import support.Repository;
 import support.TestExecution;
 import support.TestOptions;
 import support.TestScheduler;
 import support.TestTier;
 
-/** Checks the test runner: every test runs in exactly one lane, and in one of the tiers that CI runs. */
+/** Checks the test runner: every test runs in exactly one lane, and in exactly one tier. */
 class LaneTest {
     @Test
     void aClassOnTheEmbeddedClusterSaysWhichLaneItIsIn() throws Exception {
@@ -55,14 +57,65 @@ class LaneTest {
     }
 
     @Test
-    void theTwoTiersOfCiTogetherRunEveryTestOnce() {
-        List<String> both = new ArrayList<>(methods());
-        both.addAll(methods("--rest"));
+    void everyTestBelongsToExactlyOneTier() {
+        List<String> inTiers = new ArrayList<>(methods());
+        for (String tier : List.of("--rest", "--nightly", "--soak")) {
+            inTiers.addAll(methods(tier));
+        }
 
-        assertEquals(
-                methods("--all").stream().sorted().toList(),
-                both.stream().sorted().toList());
+        for (TestIdentifier test : TestExecution.findAllMethods()) {
+            assertTrue(inTiers.remove(test.getUniqueId()), "no tier runs " + test.getUniqueId());
+        }
+        assertEquals(List.of(), inTiers, "methods that belong to several tiers");
         assertTrue(methods().containsAll(methods("--fast")));
+    }
+
+    @Test
+    void allSelectsEverythingExceptTheSoakTests() {
+        Set<String> expected = new TreeSet<>(methods());
+        expected.addAll(methods("--rest"));
+        expected.addAll(methods("--nightly"));
+
+        assertEquals(expected, new TreeSet<>(methods("--all")));
+    }
+
+    /** A mistyped tag would silently put a test into another tier. */
+    @Test
+    void testsUseOnlyKnownTags() {
+        Set<String> unknown = new TreeSet<>();
+        TestExecution.findAllMethods().forEach(test -> test.getTags().forEach(tag -> unknown.add(tag.getName())));
+        unknown.removeAll(TestTier.Tags.NOT_UNIT);
+        unknown.remove(TestTier.Tags.PROCESSES);
+
+        assertEquals(Set.of(), unknown);
+    }
+
+    /** The runner compiles only the directories that AllTests lists. */
+    @Test
+    void everyTestFileIsCompiled() throws Exception {
+        Set<String> compiled = TestExecution.findAllMethods().stream()
+                .map(test -> ((MethodSource) test.getSource().orElseThrow()).getClassName())
+                .collect(Collectors.toSet());
+
+        Path tests = Repository.ROOT.resolve("tests");
+        try (Stream<Path> files = Files.walk(tests)) {
+            List<String> missing = files.filter(file -> file.toString().endsWith("Test.java"))
+                    .map(file -> tests.relativize(file)
+                            .toString()
+                            .replace(".java", "")
+                            .replace('/', '.'))
+                    .filter(name -> !compiled.contains(name))
+                    .toList();
+            assertEquals(List.of(), missing);
+        }
+    }
+
+    @Test
+    void mavenRunsTheSameUnitTests() throws Exception {
+        String pom = Files.readString(Repository.ROOT.resolve("pom.xml"));
+        String excluded = pom.replaceFirst("(?s).*<excludedGroups>(.*)</excludedGroups>.*", "$1");
+
+        assertEquals(Set.copyOf(TestTier.Tags.NOT_UNIT), Set.of(excluded.strip().split(",")));
     }
 
     private static Set<String> methods(String... args) {

@@ -231,36 +231,6 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
-    void noticesAnEditOfAnyFileInTheSourceList() throws Exception {
-        Path clone = temp.resolve("listed");
-        copyLauncherTo(clone);
-        Path scripts = clone.resolve("scripts");
-        Files.writeString(clone.resolve("jbang-catalog.json"), CATALOG);
-        Files.writeString(scripts.resolve("Tiny.java"), """
-            //SOURCES sources/Tiny.sources.java
-            class Tiny {
-                public static void main(String... args) throws Exception {
-                    System.out.print(Part.TEXT + new String(Tiny.class.getResourceAsStream("/a/b.txt").readAllBytes()));
-                }
-            }
-            """);
-        Files.writeString(Files.createDirectories(scripts.resolve("sources")).resolve("Tiny.sources.java"), """
-            // Generated.
-            //SOURCES ../Part.java
-            //FILES a/b.txt=../resource.txt
-            """);
-
-        for (String expected : List.of("12", "32", "34")) {
-            Files.writeString(
-                    scripts.resolve("Part.java"), "class Part { static int TEXT = " + expected.charAt(0) + "; }");
-            Files.writeString(scripts.resolve("resource.txt"), expected.substring(1));
-            Ended ended = run(Map.of(), "", clone.resolve("jbang").toString(), "tiny");
-            assertEquals(expected, ended.out(), ended.err());
-        }
-        forget();
-    }
-
-    @Test
     void aCopyWithoutItsPartsSaysWhatIsMissing() throws Exception {
         Path alone = Files.createDirectories(temp.resolve("alone")).resolve("jbang");
         Files.copy(repo.resolve("jbang"), alone, StandardCopyOption.COPY_ATTRIBUTES);

@@ -36,7 +36,11 @@ class LintTest {
     @Test
     void actionLint() throws Exception {
         assumeTrue(Terminal.has("actionlint"), "actionlint isn't installed (conda-forge has it)");
-        findsNothing("actionlint", ".github/workflows/test.yml");
+        findsNothing(
+                "actionlint",
+                ".github/workflows/test.yml",
+                ".github/workflows/nightly.yml",
+                ".github/workflows/release.yml");
     }
 
     @Test

@@ -104,6 +104,11 @@ class SourceFormTest {
         assertEquals(0, format.code(), format.err());
         TestCluster.Run changed = AloneTest.jbang(REPO, "format", "--check", planted.toString());
         assertEquals(planted + "\n", changed.exits(15).out(), "what was formatted before it was changed");
+
+        // The launcher prints the stored help for --help, and leaves -h to the command.
+        assertEquals(
+                AloneTest.jbang(REPO, "format", "-h").out(),
+                AloneTest.jbang(REPO, "format", "--help").out());
     }
 
     // ---- What all sources have in common ----

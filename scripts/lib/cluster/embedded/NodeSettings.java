@@ -1,4 +1,7 @@
 //DEPS org.apache.kafka:kafka_2.13:4.4.0
+//DEPS org.apache.kafka:kafka-metadata:4.4.0
+//DEPS org.apache.kafka:kafka-raft:4.4.0
+//DEPS org.apache.kafka:kafka-server-common:4.4.0
 
 package scripts.lib.cluster.embedded;
 

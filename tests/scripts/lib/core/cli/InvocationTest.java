@@ -41,6 +41,13 @@ class InvocationTest {
     }
 
     @Test
+    void namesTheReleaseJarAsTheUserTypedIt() {
+        assertEquals(
+                "Run java -jar '$1/kraft-lab.jar' cluster up first.",
+                Invocation.forJar("Run ./jbang cluster up first.", "$1/kraft-lab.jar"));
+    }
+
+    @Test
     void rewritesCommandsButNotPaths() {
         assertEquals(
                 "Run 'jbang cluster@kraft-lab up', then jbang find-controller@kraft-lab.",

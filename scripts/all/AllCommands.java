@@ -1,0 +1,63 @@
+//JAVA 17+
+//SOURCES ../*.java Alias.java ReleaseCatalog.java
+//JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
+
+package scripts.all;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
+
+/**
+ * The entry point of the release JAR, which runs any command: {@code java -jar kraft-lab.jar COMMAND [OPTION...]}.
+ *
+ * <p>The launcher also builds this file, so that all commands share one compilation of the library.
+ */
+public final class AllCommands {
+    private static final List<String> HELP_WORDS = List.of("help", "--help", "-h");
+
+    private AllCommands() {}
+
+    public static void main(String... args) throws Throwable {
+        System.setProperty(Invocation.JAR_PROPERTY, System.getProperty("java.class.path"));
+        List<Alias> aliases = Alias.readAll();
+
+        boolean asksForHelp = args.length == 0 || HELP_WORDS.contains(args[0]);
+        if (asksForHelp && args.length < 2) {
+            listCommands(aliases);
+            return;
+        }
+
+        String[] words = asksForHelp ? new String[] {args[1], "--help"} : args;
+        Optional<Alias> alias =
+                aliases.stream().filter(each -> each.name().equals(words[0])).findFirst();
+        if (alias.isEmpty()) {
+            System.err.println(
+                    "Unknown command '" + words[0] + "'. " + Invocation.adapt("Run './jbang help' to list them."));
+            System.exit(Cli.USAGE);
+        }
+
+        run(alias.orElseThrow(), Arrays.stream(words).skip(1));
+    }
+
+    private static void listCommands(List<Alias> aliases) {
+        System.out.println("Usage: java -jar kraft-lab.jar COMMAND [OPTION...]");
+        for (Alias alias : aliases) {
+            System.out.printf("%n  %s%n  %s%n", alias.name(), alias.description());
+        }
+    }
+
+    private static void run(Alias alias, Stream<String> userArguments) throws Throwable {
+        String[] arguments =
+                Stream.concat(alias.arguments().stream(), userArguments).toArray(String[]::new);
+
+        MethodHandles.publicLookup()
+                .findStatic(Class.forName(alias.mainClass()), "main", MethodType.methodType(void.class, String[].class))
+                .invokeExact(arguments);
+    }
+}

@@ -1,0 +1,50 @@
+# shellcheck shell=bash
+# Lets all commands in scripts/ share one build, so that the library is compiled only once.
+#
+# JBang builds scripts/all/AllCommands.java, which includes every entry script. The launcher then turns the java command
+# of that build into the one of a single command, as JBang would from the command's alias in the catalog.
+
+kl_build_name=''  # The name of the build in the cache.
+kl_build_ref=''   # The alias or file that JBang builds.
+kl_main_class=''  # The command's class in the shared build. It is empty if the command has a build of its own.
+kl_list=()        # The result of read_list_field.
+
+kl_shared_script=scripts/all/AllCommands.java
+
+choose_build() {
+  local entry_script='^scripts/([[:alnum:]]+)[.]java$'
+  kl_build_name=$kl_alias
+  kl_build_ref=$kl_ref
+
+  [[ -f $kl_repo/$kl_shared_script ]] && has_field "$kl_alias" script-ref || return 0
+  [[ ${BASH_REMATCH[1]} =~ $entry_script ]] || return 0
+
+  kl_main_class=scripts.${BASH_REMATCH[1]}
+  kl_build_name=_all  # No command's name contains an underscore.
+  kl_build_ref=$kl_repo/$kl_shared_script
+}
+
+# If kl_command starts the shared build, gives it the JVM options, the class and the arguments of the user's command.
+apply_alias() {
+  [[ -n $kl_main_class ]] || return 0
+  local java=${kl_command[0]} last=$((${#kl_command[@]} - 1))
+  unset 'kl_command[0]' "kl_command[last]"
+
+  read_list_field runtime-options
+  kl_command=("$java" "${kl_list[@]}" "${kl_command[@]}" "$kl_main_class")
+  read_list_field arguments
+  kl_command+=("${kl_list[@]}")
+}
+
+# Reads the list of strings named $1 from the command's alias into kl_list. The strings can't contain " or ].
+read_list_field() {
+  local list="\"$1\"[[:space:]]*:[[:space:]]*[[]([^]]*)" first_item='"([^"]*)"(.*)' rest=''
+  kl_list=()
+  has_alias "$kl_catalog" "$kl_alias" && [[ ${BASH_REMATCH[1]} =~ $list ]] || return 0
+
+  rest=${BASH_REMATCH[1]}
+  while [[ $rest =~ $first_item ]]; do
+    kl_list+=("${BASH_REMATCH[1]}")
+    rest=${BASH_REMATCH[2]}
+  done
+}

@@ -1,0 +1,41 @@
+package support;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs Maven in the repository root. */
+public final class MavenBuild {
+    /** {@code mvn package} writes the release JAR and its catalog to this directory. */
+    public static final Path RELEASE = Repository.ROOT.resolve("target/release");
+
+    private static final int TIMEOUT_MINUTES = 20;
+
+    private MavenBuild() {}
+
+    /** Aborts the test if Maven isn't installed. */
+    public static TestCluster.Run run(String... arguments) throws IOException, InterruptedException {
+        assumeTrue(Terminal.has("mvn"), "Maven isn't installed");
+        List<String> command = new ArrayList<>(List.of("mvn", "--batch-mode"));
+        command.addAll(List.of(arguments));
+
+        Path log = Files.createTempFile(TestCluster.HOME, "maven", ".log");
+        Process maven = new ProcessBuilder(command)
+                .directory(Repository.ROOT.toFile())
+                .redirectInput(new File("/dev/null"))
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        if (!maven.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
+            maven.descendants().forEach(ProcessHandle::destroyForcibly);
+            maven.destroyForcibly().waitFor();
+        }
+        return new TestCluster.Run(maven.exitValue(), Files.readString(log), "");
+    }
+}

@@ -1,0 +1,89 @@
+package toolkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.cluster.embedded.ClassArchive;
+import scripts.lib.core.cli.Cli;
+import support.FileServer;
+import support.MavenBuild;
+import support.TestCluster;
+
+/** Runs {@code mvn package}, which includes the unit tests, and then uses the release outside the checkout. */
+@Order(92)
+@Tag("shell")
+@Tag("nightly")
+class MavenTest {
+    private static final int MAX_REQUESTS = 5;
+
+    private static TestCluster.Run build;
+
+    @TempDir
+    Path directory;
+
+    /** The lane has no network, so the test runner has downloaded Maven's plugins. */
+    @BeforeAll
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
+    static void buildTheRelease() throws Exception {
+        TestCluster.down();
+        build = MavenBuild.run("--offline", "package").exits(0);
+    }
+
+    @Test
+    void mavenRunsTheUnitTests() {
+        assertTrue(build.out().matches("(?s).*Tests run: \\d{4,}, Failures: 0, Errors: 0.*"), build.out());
+    }
+
+    @Test
+    void theReleaseCatalogRunsTheLabWithFewRequests() throws Exception {
+        try (FileServer server = new FileServer(MavenBuild.RELEASE)) {
+            AloneTest.jbang(directory, "trust", "add", server.url()).exits(0);
+            String catalog = "@" + server.url() + "jbang-catalog.json";
+            String dataDir = TestCluster.HOME.resolve("release-lab").toString();
+
+            TestCluster.Run lab = AloneTest.jbang(
+                    directory, "lab" + catalog, "--timeouts", "fast", "--records", "1000", "--data-dir", dataDir);
+
+            List<String> lines = lab.exits(Cli.OK).out().lines().toList();
+            assertTrue(lines.get(lines.size() - 1).startsWith("PASS: "), lab.toString());
+            assertTrue(server.requested.size() <= MAX_REQUESTS, server.requested.toString());
+            assertEquals(List.of(), server.missing);
+        }
+    }
+
+    @Test
+    void theJarRunsEveryCommand() throws Exception {
+        String list = runJar("help").exits(Cli.OK).out();
+
+        for (ContractTest.Alias alias : ContractTest.scripts()) {
+            assertTrue(list.contains(alias.description()), list);
+            TestCluster.Run help = runJar(alias.name(), "--help").exits(Cli.OK);
+            assertTrue(help.out().contains("java -jar " + MavenBuild.RELEASE), help.toString());
+        }
+    }
+
+    @Test
+    void theJarRejectsAnUnknownCommand() throws Exception {
+        TestCluster.Run run = runJar("labb").exits(Cli.USAGE);
+
+        assertTrue(run.err().startsWith("Unknown command 'labb'."), run.toString());
+    }
+
+    private TestCluster.Run runJar(String... arguments) throws Exception {
+        String[] java = {
+            ClassArchive.java(),
+            "-jar",
+            MavenBuild.RELEASE.resolve("kraft-lab.jar").toString()
+        };
+        return AloneTest.run(directory, TestCluster.with(java, arguments));
+    }
+}

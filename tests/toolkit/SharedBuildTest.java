@@ -1,0 +1,147 @@
+package toolkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import support.Repository;
+
+/** Tests that the launcher builds all commands at once, and then starts each of them as its alias says. */
+@Tag("slow")
+@Tag("processes")
+class SharedBuildTest extends LauncherFixture {
+    private static final String TWO_COMMANDS = """
+        {"aliases": {
+          "first": {"script-ref": "scripts/First.java"},
+          "second": {"script-ref": "scripts/Second.java", "arguments": ["from the alias"],
+                     "runtime-options": ["-Doption=set", "-XX:TieredStopAtLevel=1"]}}}
+        """;
+
+    /** Every JVM announces this variable on stderr, so the number of lines is the number of JVMs. */
+    private static final Map<String, String> COUNTING_JVMS = Map.of("JAVA_TOOL_OPTIONS", "-Dcounted");
+
+    @Test
+    void oneBuildServesEveryCommandUntilAnyFileChanges() throws Exception {
+        Path clone = cloneWithTwoCommands();
+        String launcher = clone.resolve("jbang").toString();
+        Path library = Files.createDirectories(clone.resolve("scripts/lib/area/package"));
+
+        for (String expected : List.of("12", "32", "34")) {
+            Files.writeString(
+                    library.resolve("Part.java"),
+                    "package scripts; class Part { static int TEXT = " + expected.charAt(0) + "; }");
+            Files.writeString(library.resolve("resource.txt"), expected.substring(1));
+            Ended first = run(Map.of(), "", launcher, "first");
+            assertEquals(expected, first.out(), first.err());
+
+            Ended second = run(COUNTING_JVMS, "", launcher, "second", "", "typed");
+            assertEquals("set [from the alias, , typed]", second.out(), second.err());
+            assertEquals(1, second.err().lines().count(), "JBang ran again: " + second.err());
+        }
+
+        try (Stream<Path> files = Files.list(cache)) {
+            assertEquals(
+                    1,
+                    files.filter(file -> file.toString().endsWith(".second.jsa"))
+                            .count());
+        }
+    }
+
+    /** The launcher reads the catalog with regular expressions, so compare its result with that of a JSON parser. */
+    @Test
+    void everyRealCommandGetsTheOptionsAndArgumentsOfItsAlias() throws Exception {
+        Path clone = temp.resolve("real catalog");
+        copyLauncherTo(clone);
+        Path catalog = Files.copy(Repository.ROOT.resolve("jbang-catalog.json"), clone.resolve("jbang-catalog.json"));
+        Files.createFile(Files.createDirectories(clone.resolve("scripts/all")).resolve("AllCommands.java"));
+        Map<String, String> environment =
+                Map.of("JAVA_HOME", javaThatPrintsItsArguments().toString());
+
+        Map<?, ?> aliases = (Map<?, ?>) JSON.std.mapFrom(catalog.toFile()).get("aliases");
+        for (ContractTest.Alias alias : ContractTest.scripts()) {
+            Map<?, ?> fields = (Map<?, ?>) aliases.get(alias.name());
+            assertTrue(
+                    Set.of("script-ref", "description", "group", "arguments", "runtime-options")
+                            .containsAll(fields.keySet()),
+                    "the launcher would ignore a field of " + fields);
+
+            List<Object> expected = new ArrayList<>();
+            if (fields.get("runtime-options") instanceof List<?> options) {
+                expected.addAll(options);
+            }
+            expected.addAll(List.of("-classpath", "/", ContractTest.className(alias.file())));
+            expected.addAll(alias.arguments());
+            expected.add("typed");
+
+            Ended ended = run(environment, "", clone.resolve("jbang").toString(), alias.name(), "typed");
+            assertEquals(expected, ended.out().lines().toList(), ended.err());
+        }
+    }
+
+    @Test
+    void theDevelopmentCommandsPrintTheirHelpWithoutJava() throws Exception {
+        for (String command : List.of("test", "format")) {
+            String launcher = Repository.ROOT.resolve("jbang").toString();
+            Ended help = run(Map.of("JAVA_HOME", ""), "", launcher, command, "--help");
+
+            assertEquals(0, help.code(), help.err());
+            assertTrue(help.out().startsWith("Usage: " + command), help.out());
+        }
+    }
+
+    private static Path cloneWithTwoCommands() throws Exception {
+        Path clone = temp.resolve("two commands");
+        copyLauncherTo(clone);
+        Files.writeString(clone.resolve("jbang-catalog.json"), TWO_COMMANDS);
+
+        Path scripts = clone.resolve("scripts");
+        Files.writeString(Files.createDirectories(scripts.resolve("all")).resolve("AllCommands.java"), """
+            //SOURCES ../*.java
+            class AllCommands {
+                public static void main(String... args) {}
+            }
+            """);
+        Files.writeString(scripts.resolve("First.java"), """
+            //SOURCES lib/area/package/Part.java
+            //FILES a/b.txt=lib/area/package/resource.txt
+            package scripts;
+            class First {
+                public static void main(String... args) throws Exception {
+                    byte[] resource = First.class.getResourceAsStream("/a/b.txt").readAllBytes();
+                    System.out.print(Part.TEXT + new String(resource));
+                }
+            }
+            """);
+        Files.writeString(scripts.resolve("Second.java"), """
+            package scripts;
+            class Second {
+                public static void main(String... args) {
+                    System.out.print(System.getProperty("option") + " " + java.util.List.of(args));
+                }
+            }
+            """);
+        return clone;
+    }
+
+    private static Path javaThatPrintsItsArguments() throws Exception {
+        Path home = Files.createDirectories(temp.resolve("printing"));
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"17\"\n");
+        executable(Files.createDirectories(home.resolve("bin")).resolve("java"), """
+            #!/bin/sh
+            case "$*" in
+              *dev.jbang.Main*AllCommands.java) printf "'%s' -classpath / AllCommands" "$0"; exit 255 ;;
+              *) printf '%s\\n' "$@" ;;
+            esac
+            """);
+        return home;
+    }
+}

@@ -4,14 +4,15 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.util.*;
 import java.util.stream.*;
+import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.*;
 import support.KnownServer;
 import support.TestCluster;
 import toolkit.EventSchema;
 
-/** Checks compare-settings with computed loads, and with a producer whose delays are known. */
+/** Checks compare-settings with computed loads. */
 @Order(13)
-@Tag("timed")
+@Tag("slow")
 class CompareSettingsTest {
     private static final String[] LOAD = {"--topic", "t", "--record-size", "10"};
 
@@ -78,16 +79,12 @@ class CompareSettingsTest {
         assertEquals(topics.size(), 2 * Collections.frequency(topics, "other"), topics.toString());
     }
 
-    /** Compares again if the machine has stalled meanwhile. */
     @Test
     void aKnownDifferenceIsShown() throws Exception {
         List<Map<String, Object>> events = new ArrayList<>();
-        CompareSettings.Ratio p50 = null;
-        for (int attempt = 0; attempt < 5 && (p50 == null || Math.abs(p50.mean() - 2) > 0.2); attempt++) {
-            events.clear();
-            p50 = knownDifference(events);
-        }
-        assertEquals(2, p50.mean(), 0.2);
+        CompareSettings.Ratio p50 = knownDifference(events);
+
+        assertEquals(2, p50.mean(), 0.02);
         assertTrue(p50.shown(), p50.toString());
         for (Map<String, Object> event : events) EventSchema.validate(event);
         assertEquals(4, events.size(), "a ratio of each of four figures");
@@ -96,14 +93,36 @@ class CompareSettingsTest {
                 events.stream().map(e -> e.get("to") + " " + e.get("setting")).collect(Collectors.toSet()));
     }
 
+    /** Returns a perf that runs its load, but reports the producer's property "delay" as every record's latency. */
+    private static PerfTest perfWithDelayAsLatency() {
+        return new PerfTest() {
+            private int delayMs;
+
+            @Override
+            public Producer<byte[], byte[]> producer(Properties properties) {
+                delayMs = Integer.parseInt(properties.get("delay").toString());
+                return new KnownServer(50_000, 0);
+            }
+
+            @Override
+            public void requireTopic(Properties properties) {}
+
+            @Override
+            public Summary measure() throws Exception {
+                super.measure();
+                return FindMaxRateTest.summary(500, 1, delayMs);
+            }
+        };
+    }
+
     private static CompareSettings.Ratio knownDifference(List<Map<String, Object>> events) throws Exception {
         CompareSettings compare = new CompareSettings() {
             @Override
             PerfTest perf() {
-                return KnownServer.perf(50_000);
+                return perfWithDelayAsLatency();
             }
         };
-        String args = "--throughput 500 --rounds 4 --duration 200ms --setting delay=200 --setting delay=400";
+        String args = "--throughput 500 --rounds 4 --duration 10ms --setting delay=200 --setting delay=400";
         compare.common.configure(
                 compare, TestCluster.quiet(), events::add, List.of(TestCluster.with(LOAD, args.split(" "))));
         return compare.compare().stream()

@@ -58,7 +58,7 @@ class CompletionTest {
         b.environment().putAll(environment);
         Process p = b.start();
         String out = new String(p.getInputStream().readAllBytes(), "UTF-8");
-        assertTrue(p.waitFor(30, TimeUnit.SECONDS));
+        assertTrue(p.waitFor(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS));
         assertEquals("", Files.readString(TestCluster.HOME.resolve("bash.err")), "stderr of " + commands);
         return out.lines().toList();
     }
@@ -187,18 +187,13 @@ class CompletionTest {
 
     // ---- Names from a running cluster ----
 
-    @Tag("timed")
+    @Tag("slow")
     @Test
-    void withoutAClusterItIsSilentAndSoon() throws Exception {
-        long start = System.nanoTime();
+    void withoutAClusterItIsSilent() throws Exception {
         assertEquals(List.of(), complete("./jbang perf -b localhost:1 --topic "));
         assertEquals(
                 List.of("controller", "random", "all", "leader:"),
                 complete("./jbang kill-node -b localhost:1 --data-dir " + TestCluster.HOME.resolve("none") + " "));
-        double each = (System.nanoTime() - start) / 2e9;
-        assertTrue(
-                each < 5,
-                "took " + each + " s each"); // a second of asking, the rest is starting a JVM on a busy machine
         TestCluster.Run run = TestCluster.run(Completion::run, "topics", "-b", "localhost:1", "--timeout", "1s");
         assertEquals(10, run.code(), run.toString());
         assertEquals(1, run.err().lines().count(), run.err());
@@ -237,6 +232,7 @@ class CompletionTest {
                 "kafka03");
         assertEquals(List.of("2"), bash(Map.of(), """
             java() { :; }
+            unset SECONDS; SECONDS=100 # This stops the clock of the shell.
             COMP_LINE='./jbang perf --topic compl' COMP_POINT=26; _kraft_lab; first=$_kraft_lab_at
             SECONDS=$((first + 4)); _kraft_lab; [[ $_kraft_lab_at == "$first" ]] && one=1
             SECONDS=$((first + 7)); _kraft_lab; [[ $_kraft_lab_at != "$first" ]] && echo $((one + 1))

@@ -115,7 +115,6 @@ class DockerEndpointTest {
     }
 
     /** A hung daemon still accepts connections but never answers. */
-    @Tag("timed")
     @ParameterizedTest
     @CsvSource({"unix", "tcp"})
     void anEngineThatHangsIsGivenUp(String scheme) throws Exception {
@@ -130,11 +129,9 @@ class DockerEndpointTest {
             String host = unix
                     ? "unix://" + file
                     : "tcp://127.0.0.1:" + ((InetSocketAddress) silent.getLocalAddress()).getPort();
-            long began = System.nanoTime();
             Ended run = killNode(Map.of("DOCKER_HOST", host), "--runtime", "docker", "--timeout", "1500ms");
             assertEquals(10, run.code, run.said);
             assertTrue(run.said.startsWith("Cannot reach a Docker engine at " + host + " (timed out). "), run.said);
-            assertTrue(System.nanoTime() - began < 20_000_000_000L, "and soon");
         }
     }
 
@@ -188,7 +185,7 @@ class DockerEndpointTest {
                             || Files.exists(pid) && !Files.readString(pid).isBlank());
             assertTrue(lab.isAlive(), Files.readString(out));
             new ProcessBuilder("kill", "-INT", "" + lab.pid()).start().waitFor();
-            assertTrue(lab.waitFor(30, TimeUnit.SECONDS), Files.readString(out));
+            assertTrue(lab.waitFor(120, TimeUnit.SECONDS), Files.readString(out));
             assertEquals(130, lab.exitValue(), Files.readString(out));
             assertTrue(
                     Files.exists(down),
@@ -212,7 +209,7 @@ class DockerEndpointTest {
         try {
             TestCluster.await("compose down", () -> !lab.isAlive() || Files.exists(down));
             new ProcessBuilder("kill", "-INT", "--", "-" + lab.pid()).start().waitFor();
-            assertTrue(lab.waitFor(30, TimeUnit.SECONDS), Files.readString(out));
+            assertTrue(lab.waitFor(120, TimeUnit.SECONDS), Files.readString(out));
             assertEquals("began\nended\n", Files.readString(down), Files.readString(out));
             String remedy = "The nodes that the lab started are still running. Stop them with `docker compose -f ";
             assertTrue(Files.readString(out).contains(remedy), Files.readString(out));

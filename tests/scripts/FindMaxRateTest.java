@@ -4,19 +4,21 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.Duration;
 import java.util.*;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Future;
 import java.util.function.DoubleSupplier;
 import java.util.regex.*;
 import org.HdrHistogram.Histogram;
-import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
-import support.KnownServer;
 import support.TestCluster;
 import toolkit.EventSchema;
 
-/** Checks find-max-rate with computed loads, and with a server of known capacity. */
+/** Checks find-max-rate with computed loads, and with a perf that has a mock producer. */
 @Order(13)
-@Tag("timed")
+@Tag("slow")
 class FindMaxRateTest {
     private static final String[] LOAD = {"--topic", "t", "--record-size", "10"};
     private static final String[] SEARCH = TestCluster.with(LOAD, "--slo", "p99=50ms");
@@ -45,54 +47,69 @@ class FindMaxRateTest {
         return find.common.configure(find, TestCluster.quiet(), event -> {}, List.of(args));
     }
 
-    // ---- A server of known capacity ----
+    // ---- The rate and the backlog ----
 
-    private static final class Finder extends FindMaxRate {
-        private KnownServer server;
+    /** Returns a perf whose producer acknowledges this many records at once, and the others only after the load. */
+    private static PerfTest acknowledgingOnly(int count) {
+        PerfVerdictTest.OnePartition producer = new PerfVerdictTest.OnePartition() {
+            private final List<Callback> pending = new ArrayList<>();
 
-        @Override
-        PerfTest perf() {
-            return new PerfTest() {
-                @Override
-                public Producer<byte[], byte[]> producer(Properties properties) {
-                    return server = new KnownServer(3000, 300, throughput);
+            @Override
+            public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+                if (records.size() < count) {
+                    return super.send(record, callback);
                 }
+                pending.add(callback);
+                return null;
+            }
 
-                @Override
-                public void requireTopic(Properties properties) {}
-            };
-        }
+            @Override
+            public void flush() {
+                super.flush();
+                pending.forEach(callback -> callback.onCompletion(null, null));
+            }
+        };
+        return PerfVerdictTest.stubbed(producer, null);
+    }
 
-        /** Loads it again if the machine held up the last answers: a rate is judged by when these come. */
-        Loaded undisturbed(double rate, Duration time) throws Exception {
-            Loaded[] loaded = {null};
-            TestCluster.await("a load that the machine does not hold up", () -> {
-                loaded[0] = load(rate, time);
-                return server.lateMs() < 50;
-            });
-            return loaded[0];
-        }
+    /** A busy machine may take no sample at the right time, so the load is repeated until it does. */
+    @Test
+    void theBacklogCountsRecordsThatAreDueButNotAcknowledged() throws Exception {
+        int rate = 1000;
+        int acknowledged = 100;
+        FindMaxRate find = new FindMaxRate() {
+            @Override
+            PerfTest perf() {
+                return acknowledgingOnly(acknowledged);
+            }
+        };
+        configured(find, SEARCH);
+
+        TestCluster.await("a sample of the growing backlog", () -> {
+            FindMaxRate.Loaded loaded = find.load(rate, Duration.ofSeconds(1));
+            assertEquals(800, loaded.steady().response().getTotalCount(), "The first fifth is the warm-up.");
+
+            return loaded.backlog().stream()
+                    .filter(sample -> sample.records() > acknowledged)
+                    .anyMatch(sample -> Math.abs(sample.seconds() * rate - acknowledged - sample.records()) <= 1);
+        });
     }
 
     /**
      * A latency within the objective does not mean that the server is too slow; a growing queue does, although its wait
-     * becomes the latency of most records. Measured by perf itself against a server in real time.
+     * becomes the latency of most records.
      */
     @Test
-    void aLongAnswerIsNoMissedRateAndAGrowingQueueIsOne() throws Exception {
-        Finder find = new Finder();
-        configured(find, TestCluster.with(LOAD, "--slo", "p99=10s"));
+    void aLongAnswerIsNoMissedRateAndAGrowingQueueIsOne() {
         Duration time = Duration.ofMillis(2500);
-        FindMaxRate.Loaded below = find.undisturbed(2700, time);
+
+        FindMaxRate.Loaded below = queue(3000, 2700, time, 300);
         assertTrue(below.steady().reached(2700), "seconds " + below.steady().seconds());
-        assertTrue(below.growth(time) <= 27, "it grew by " + below.growth(time));
-        FindMaxRate.Loaded above = find.undisturbed(3450, time);
+        assertEquals(0, below.growth(time), 5);
+
+        FindMaxRate.Loaded above = queue(3000, 3450, time, 300);
         assertFalse(above.steady().reached(3450), "seconds " + above.steady().seconds());
-        assertTrue(above.growth(time) > 150 && above.growth(time) < 800, "it grew by " + above.growth(time));
-        for (FindMaxRate.Loaded loaded : List.of(below, above)) {
-            assertTrue(
-                    loaded.backlog().size() > 30, "samples: " + loaded.backlog().size());
-        }
+        assertEquals(450, above.growth(time), 10);
     }
 
     @Test
@@ -115,13 +132,14 @@ class FindMaxRateTest {
         double free = 0;
         for (int i = 0; i < n; i++) {
             free = Math.max(free, i / rate) + 1 / capacity;
-            served[i] = free;
+            served[i] = free + delayMs / 1000;
             long us = 1 + (long) ((free - i / rate) * 1e6 + delayMs * 1000);
             all.get(PerfTest.Kind.SERVICE).recordValue(us);
             if (i >= n / 5) steady.get(PerfTest.Kind.SERVICE).recordValue(us);
         }
-        PerfTest.Summary rest = new PerfTest.Summary(free - n / 5.0 / rate, 1, steady, null, false, null);
-        PerfTest.Summary summary = new PerfTest.Summary(free, 1, all, null, false, rest);
+        double end = free + delayMs / 1000;
+        PerfTest.Summary rest = new PerfTest.Summary(end - n / 5.0 / rate, 1, steady, null, false, null);
+        PerfTest.Summary summary = new PerfTest.Summary(end, 1, all, null, false, rest);
         return new FindMaxRate.Loaded(summary, backlog(served, rate, time.toMillis() / 1000.0));
     }
 
@@ -431,15 +449,16 @@ class FindMaxRateTest {
         FindMaxRate find = new FindMaxRate() {
             @Override
             Loaded load(double rate, Duration time) {
-                LockSupport.parkNanos(20_000_000);
+                Utils.sleep(100);
                 boolean holds = (int) (rate / 1000 % 2) == 0; // never converges
                 return new Loaded(summary(rate, 10, holds ? 0 : 500), List.of());
             }
         };
-        long began = System.nanoTime();
-        TestCluster.Run run = Searched.search(find, "--max-duration", "300ms").run;
-        assertEquals(14, run.code(), run.toString());
-        assertTrue(System.nanoTime() - began < 3e9, run.toString());
+
+        Searched searched = Searched.search(find, "--max-duration", "300ms");
+
+        assertTrue(searched.run.exits(14).err().contains("gave up after "), searched.toString());
+        assertTrue(searched.steps().size() <= 4, "At most four steps of 100 ms start within 300 ms: " + searched);
     }
 
     @Test
@@ -490,9 +509,9 @@ class FindMaxRateTest {
             }
         };
         PerfTest.Summary all = configured(find, TestCluster.with(SEARCH, "--e2e", "--timeout", "500ms"))
-                .load(200, Duration.ofMillis(500))
+                .load(100, Duration.ofSeconds(1))
                 .all();
-        assertEquals(100, all.read().missing(), "nothing was read");
+        assertEquals(all.records(), all.read().missing(), "nothing was read");
     }
 
     // ---- The command ----

@@ -25,7 +25,7 @@ import support.TestCluster;
 import support.TlsProxy;
 
 /** Checks against mock brokers that health gives a definite answer only if it has the evidence for it. */
-@Tag("timed")
+@Tag("slow")
 class HealthEvidenceTest {
     private static final short METADATA_VERSION_OF_3_6 = 14;
 
@@ -226,7 +226,8 @@ class HealthEvidenceTest {
             String[] options = {"-b", "localhost:" + proxy.port(), "--command-config=" + proxy.clientConfig()};
 
             assertOutput(Cli.OK, "The cluster is healthy", TestCluster.run(Health::run, options));
-            assertTrue(Endpoint.answers("localhost", proxy.port(), 2_000, "SSL"), "the check of the other commands");
+            TestCluster.await(
+                    "the check of the other commands", () -> Endpoint.answers("localhost", proxy.port(), 1_000, "SSL"));
         }
     }
 

@@ -12,7 +12,7 @@ import support.PlantedBrokers;
 import support.TestCluster;
 
 /** A broker doesn't have to report every setting, and a missing one must not crash a command. */
-@Tag("timed")
+@Tag("slow")
 class HiddenSettingsTest {
     private PlantedBrokers brokers;
 
@@ -40,7 +40,7 @@ class HiddenSettingsTest {
 
     @Test
     void perfReportsAMissingTopic() {
-        String args = "--topic missing --num-records 1 --record-size 1 --throughput -1 --timeout 5s"
+        String args = "--topic missing --num-records 1 --record-size 1 --throughput -1 " + TestCluster.PATIENT
                 + " --command-property max.block.ms=1000 -b " + brokers.address();
 
         TestCluster.Run run = TestCluster.run(PerfTest::run, args.split(" "));

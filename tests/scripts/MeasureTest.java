@@ -5,17 +5,14 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.time.*;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
-import java.util.concurrent.Future;
-import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
-import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.errors.*;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.*;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.InputParser;
 import scripts.lib.core.cli.Numbers;
-import support.KnownServer;
+import support.KnownProducer;
 import support.TestCluster;
 
 /**
@@ -223,34 +220,23 @@ class MeasureTest {
 
     /** A record that falls due while send() is blocked is late; it still counts when the time is over. */
     @Test
-    @Tag("timed")
+    @Tag("slow")
     void aStallNearTheEndOfTheDurationIsInTheResponseTime() throws Exception {
-        PerfTest perf = new PerfTest() {
-            @Override
-            public Producer<byte[], byte[]> producer(Properties properties) {
-                return new KnownServer(50_000, 0) {
-                    private int sent;
-
-                    @Override
-                    public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-                        if (++sent == 500) LockSupport.parkNanos(1_000_000_000L);
-                        return super.send(record, callback);
-                    }
-                };
-            }
-
-            @Override
-            public void requireTopic(Properties properties) {}
-        };
+        KnownProducer producer = new KnownProducer(500, Duration.ofMillis(1100));
+        PerfTest perf = PerfVerdictTest.stubbed(producer, null);
         String[] args = "--topic t --record-size 10 --throughput 500 --duration 2s".split(" ");
-        PerfTest.Summary summary = perf.common
-                .configure(perf, TestCluster.quiet(), event -> {}, List.of(args))
-                .measure();
-        assertEquals(1000, summary.records(), "all that were due");
-        // 500 of 1000 were due in the second that send() was blocked: they waited 0 to 1 s, evenly.
-        assertEquals(500, PerfTest.Latencies.ms(summary.response(), "p75"), 150);
+        perf.common.configure(perf, TestCluster.quiet(), event -> {}, List.of(args));
+
+        long startNanos = System.nanoTime();
+        PerfTest.Summary summary = perf.measure();
+
+        PerfTruthTest.assertSentAllDueRecords(1000, summary.records(), Duration.ofSeconds(2), startNanos);
+        assertEquals(1000, summary.response().getTotalCount());
+        producer.service(500).assertMeasured(summary.service(), "service");
+
+        // The second half of the records were due while send() was blocked, so they waited at least 0.1 to 1.1 s.
         String fields = summary.fields().toString();
-        assertTrue(PerfTest.Latencies.ms(summary.response(), "p95") > 700, fields);
-        assertTrue(PerfTest.Latencies.ms(summary.service(), "p95") < 500, fields);
+        assertTrue(PerfTest.Latencies.ms(summary.response(), "p75") > 550, fields);
+        assertTrue(PerfTest.Latencies.ms(summary.response(), "p95") > 950, fields);
     }
 }

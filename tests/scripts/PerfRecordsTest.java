@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import java.util.stream.*;
@@ -112,9 +113,17 @@ class PerfRecordsTest {
     @Test
     void outputsOfEarlierReleases() throws Exception {
         Path plot = Files.createSymbolicLink(temp.resolve("plot.hgrm"), temp.resolve("linked.hgrm"));
-        Instant start = Instant.now().plusMillis(900);
-        TestCluster.Run run =
-                run("--topic t --record-size 9 --csv --explain --start-at " + start + " --percentiles " + plot);
+
+        // Perf rejects a start time that passes before it has connected, so a busy machine gets a later one.
+        Duration lead = Duration.ofMillis(450);
+        Instant start;
+        TestCluster.Run run;
+        do {
+            lead = lead.multipliedBy(2);
+            start = Instant.now().plus(lead);
+            run = run("--topic t --record-size 9 --csv --explain --start-at " + start + " --percentiles " + plot);
+        } while (run.code() == PerfTest.USAGE && Instant.now().isAfter(start));
+
         assertEquals(0, run.code(), run.toString());
         assertFalse(Instant.now().isBefore(start));
         List<String> rows = run.out().lines().toList();
@@ -131,17 +140,18 @@ class PerfRecordsTest {
 
     @Test
     void whoConnectsAfterTheStartDoesNotBegin() {
-        Instant start = Instant.now().plusMillis(900);
+        PerfTest[] perf = {null};
         var slow = new PerfVerdictTest.OnePartition() {
             @Override
             public List<PartitionInfo> partitionsFor(String topic) {
-                while (!Instant.now().isAfter(start.plusMillis(1))) Thread.onSpinWait();
+                perf[0].startAt = Instant.now().minusSeconds(1); // This has the effect of connecting for an hour.
                 return super.partitionsFor(topic);
             }
         };
-        PerfTest perf = PerfVerdictTest.stubbed(slow, PerfVerdictTest.consumer());
-        String options = LOAD + "--topic t --record-size 9 --start-at " + start;
-        TestCluster.Run run = PerfVerdictTest.run(perf, options);
+        perf[0] = PerfVerdictTest.stubbed(slow, PerfVerdictTest.consumer());
+        String options =
+                LOAD + "--topic t --record-size 9 --start-at " + Instant.now().plusSeconds(3600);
+        TestCluster.Run run = PerfVerdictTest.run(perf[0], options);
         assertEquals(2, run.code(), run.toString());
         assertTrue(run.err().contains("passed while perf was connecting"), run.err());
         assertEquals(List.of(), slow.records);

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.*;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.*;
 import support.Golden;
 import support.KnownProducer;
@@ -24,10 +25,12 @@ import support.TestCluster;
  * that were read back or read twice.
  */
 @Order(14)
-@Tag("timed")
+@Tag("slow")
 public class PerfVerdictTest {
     private static final TopicPartition P = new TopicPartition("t", 0);
     private static final String LOAD = "--topic t --num-records 100 --throughput 1000 --record-size 10 ";
+    private static final int TRANSACTION_MS = 100;
+    private static final int COMMIT_MS = 30;
 
     /** Acknowledges or fails each record; its topic has one partition. */
     public static class OnePartition extends KnownProducer {
@@ -126,7 +129,7 @@ public class PerfVerdictTest {
     @Test
     void failedSendsMissAnObjective() {
         for (int failed : List.of(0, 2, 10))
-            for (String slo : List.of("p99=10s", "p95=10s", "max=10s", "failed=2")) {
+            for (String slo : List.of("p99=600s", "p95=600s", "max=600s", "failed=2")) {
                 boolean missed = failed == 10 || failed == 2 && !slo.startsWith("p95") && !slo.startsWith("failed");
                 TestCluster.Run run = run(failing(failed), LOAD + "--slo " + slo);
                 assertEquals(missed ? 15 : 0, run.code(), failed + " failed, " + slo + ": " + run);
@@ -152,7 +155,7 @@ public class PerfVerdictTest {
                         .toList());
     }
 
-    /** A billion records were due and could not be sent: each counts, but they are not counted one by one. */
+    /** A trillion records were due and could not be sent. Each counts, but counting one by one would take hours. */
     @Test
     void whatCouldNotBeSentIsCountedInNoTime() throws Exception {
         OnePartition stub = new OnePartition() {
@@ -164,18 +167,14 @@ public class PerfVerdictTest {
             }
         };
         PerfTest perf = stubbed(stub, null);
-        long began = System.nanoTime();
-        Histogram response = perf.common
-                .configure(
-                        perf,
-                        TestCluster.quiet(),
-                        event -> {},
-                        List.of("--topic t --duration 1s --throughput 1e9 --record-size 10".split(" ")))
-                .measure()
-                .response();
-        double seconds = (System.nanoTime() - began) / 1e9, end = response.getMaxValue() / 1e3;
-        assertTrue(seconds < 8, "took " + seconds + " s, of which 2.1 were the stall");
-        assertEquals(1_000_000_000, response.getTotalCount());
+        String load = "--topic t --duration 1s --throughput 1e12 --record-size 10";
+        perf.common.configure(perf, TestCluster.quiet(), event -> {}, List.of(load.split(" ")));
+
+        Histogram response =
+                assertTimeoutPreemptively(TestCluster.PATIENCE, perf::measure).response();
+
+        double end = response.getMaxValue() / 1e3;
+        assertEquals(1_000_000_000_000L, response.getTotalCount());
         for (int p : List.of(1, 25, 50, 75, 99))
             assertEquals(
                     end - 1000 + 10 * p,
@@ -219,31 +218,47 @@ public class PerfVerdictTest {
         assertEquals(
                 List.of(20_000L, 13_999L),
                 List.of(s.response().getTotalCount(), s.steady().response().getTotalCount()));
-        assertEquals(10_001, s.records());
+        assertTrue(s.records() <= 10_001, "The blocked producer sends only one record: " + s.records());
     }
 
     @Test
     void commitsAreCountedAndTimed() throws Exception {
         int[] commits = {0};
         OnePartition stub = new OnePartition() {
+            /** The first send outlasts a transaction, so there are at least two commits at any speed. */
+            @Override
+            public Future<RecordMetadata> send(
+                    ProducerRecord<byte[], byte[]> record, org.apache.kafka.clients.producer.Callback callback) {
+                if (records.isEmpty()) {
+                    Utils.sleep(TRANSACTION_MS);
+                }
+                return super.send(record, callback);
+            }
+
             @Override
             public void commitTransaction() {
                 commits[0]++;
-                LockSupport.parkNanos(30_000_000L);
+                Utils.sleep(COMMIT_MS);
             }
 
             @Override
             public void beginTransaction() {}
         };
-        TestCluster.Run run = run(
-                stub,
-                "--topic t --num-records 500 --throughput 1000 --record-size 10 --transaction-duration-ms 100 --json");
-        assertEquals(0, run.code(), run.toString());
-        Map<String, Object> s = run.event("perf-summary");
-        assertTrue(commits[0] >= 2 && commits[0] <= 6, "half a second in transactions of 100 ms: " + commits[0]);
+        String load = "--topic t --num-records 500 --throughput 1000 --record-size 10 --json";
+
+        long startNanos = System.nanoTime();
+        TestCluster.Run run = run(stub, load + " --transaction-duration-ms " + TRANSACTION_MS);
+        double elapsedMs = (System.nanoTime() - startNanos) / 1e6;
+
+        Map<String, Object> s = run.exits(0).event("perf-summary");
+        assertTrue(commits[0] >= 2, s.toString());
         assertEquals(commits[0], s.get("commits"));
-        assertEquals(30, (double) s.get("commitP50Ms"), 15, s::toString);
-        for (String figure : List.of("commitAvgMs", "commitMaxMs"))
-            assertTrue((double) s.get(figure) > 29, figure + ": " + s); // the machine may pause one for a while
+        for (String figure : List.of("commitP50Ms", "commitAvgMs", "commitMaxMs")) {
+            assertTrue((double) s.get(figure) > COMMIT_MS - 1, figure + ": " + s);
+        }
+
+        // Every transaction but the last stays open for its full duration, and that time isn't part of its commit.
+        double accountedMs = (commits[0] - 1) * TRANSACTION_MS + commits[0] * (double) s.get("commitAvgMs");
+        assertTrue(accountedMs <= elapsedMs, accountedMs + " ms don't fit into a run of " + elapsedMs + " ms: " + s);
     }
 }

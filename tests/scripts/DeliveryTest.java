@@ -26,17 +26,19 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(1)
     void noSendFailsAndNothingIsLostWhenTheControllerIsKilled() throws Exception {
-        ResilientProducer producer = producer("--count", "1500", "--rate", "250");
+        ResilientProducer producer = producer("--rate", "250");
+        int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 200);
             TestCluster.Run kill = TestCluster.killNode("controller");
             assertEquals(0, kill.code(), kill.toString());
-            assertTrue(producer.acknowledged() < 1500, "the kill came too late to be felt");
+            stopAfterRecovery(producer);
             ResilientProducer.Summary sent = producing.get();
+            count = (int) sent.messages();
             assertEquals(
-                    List.of(1500L, 1500L, 0L, 0L, 0L),
+                    List.of(sent.messages(), sent.messages(), 0L, 0L, 0L),
                     List.of(sent.sent(), sent.acknowledged(), sent.failed(), sent.indeterminate(), sent.errors()));
             assertTrue(
                     sent.longestGap().length().toMillis() > 500,
@@ -46,15 +48,25 @@ class DeliveryTest extends DeliveryFixture {
         }
         Map<String, Object> verdict = check(0);
         assertEquals(
-                List.of("pass", 1500, 1500),
+                List.of("pass", count, count),
                 List.of(verdict.get("verdict"), verdict.get("acknowledged"), verdict.get("read")));
+    }
+
+    /** The producer has no record limit, so that it is still running however late the fault comes. */
+    private static void stopAfterRecovery(ResilientProducer producer) throws Exception {
+        long faultNanos = System.nanoTime();
+        for (int p = 0; p < producer.partitions(); p++) {
+            assertTrue(producer.awaitAckAfter(p, faultNanos, TestCluster.PATIENCE), "partition " + p);
+        }
+
+        producer.stop();
     }
 
     @Test
     @Order(2)
     void theNaiveProducersDuplicatesAreReportedAndDoNotFail() throws Exception {
-        ResilientProducer producer =
-                producer("--mode", "naive", "--send-timeout", "1s", "--rate", "20", "--count", "60");
+        ResilientProducer producer = producer("--mode", "naive", "--send-timeout", "1s", "--rate", "20");
+        int count;
         List<Map<String, Object>> errors = new CopyOnWriteArrayList<>();
         producer.common.listener = event -> {
             if ("send-error".equals(event.get("type"))) errors.add(event);
@@ -69,16 +81,21 @@ class DeliveryTest extends DeliveryFixture {
                     "a number sent twice",
                     () -> producing.isDone() || errors.stream().anyMatch(e -> (int) e.get("attempt") >= 2));
             assertEquals(0, TestCluster.startNode("" + id).code());
+
+            long beforeResume = producer.acknowledged();
+            TestCluster.await("more writes", () -> producing.isDone() || producer.acknowledged() > beforeResume + 20);
+            producer.stop();
+
             ResilientProducer.Summary sent = producing.get();
-            assertEquals(60, sent.messages());
-            assertTrue(sent.sent() > 60, sent.toString());
+            count = (int) sent.messages();
+            assertTrue(sent.sent() > count, sent.toString());
         } finally {
             pool.shutdownNow();
         }
         Map<String, Object> verdict = check(0);
         assertEquals("pass", verdict.get("verdict"));
         assertTrue((int) verdict.get("duplicates") > 0, verdict.toString());
-        assertEquals(60, verdict.get("acknowledged"));
+        assertEquals(count, verdict.get("acknowledged"));
     }
 
     @Test
@@ -119,17 +136,19 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(12)
     void fourProducersAt20000ASecondThroughAKillHaveOneLedgerAndNoFalseAlarm() throws Exception {
-        ResilientProducer producer = producer("--producers", "4", "--rate", "20000", "--count", "120001");
+        ResilientProducer producer = producer("--producers", "4", "--rate", "20000");
+        int count;
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
             Future<ResilientProducer.Summary> producing = pool.submit(producer::produce);
             TestCluster.await("acknowledgements", () -> producing.isDone() || producer.acknowledged() > 20_000);
             assertEquals(0, TestCluster.killNode("" + TestCluster.follower()).code());
-            assertTrue(producer.acknowledged() < 120_000, "the kill came too late to be felt");
+            stopAfterRecovery(producer);
             ResilientProducer.Summary sent = producing.get();
+            count = (int) sent.messages();
             assertEquals(
-                    List.of(120_001L, 120_001L, 120_001L, 0L),
-                    List.of(sent.messages(), sent.sent(), sent.acknowledged(), sent.errors()),
+                    List.of(sent.messages(), sent.messages(), 0L),
+                    List.of(sent.sent(), sent.acknowledged(), sent.errors()),
                     sent.toString());
         } finally {
             pool.shutdownNow();
@@ -141,10 +160,19 @@ class DeliveryTest extends DeliveryFixture {
                         .count());
         Map<String, Object> verdict = check(0);
         assertEquals(
-                List.of("pass", 120_001, 120_001),
+                List.of("pass", count, count),
                 List.of(verdict.get("verdict"), verdict.get("acknowledged"), verdict.get("read")),
                 verdict.toString());
         for (Anomaly a : Anomaly.values()) assertEquals(0, verdict.get(a.field()), a.field());
+    }
+
+    @Test
+    @Order(12)
+    void fourProducersShareACountThatIsNoMultipleOfFour() throws Exception {
+        ResilientProducer.Summary sent = producer("--producers", "4", "--rate", "20000", "--count", "101")
+                .produce();
+
+        assertEquals(List.of(101L, 101L), List.of(sent.messages(), sent.acknowledged()), sent.toString());
     }
 
     @Test

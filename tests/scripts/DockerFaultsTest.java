@@ -6,6 +6,7 @@ import java.io.*;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.time.*;
+import java.time.temporal.ChronoUnit;
 import java.util.*;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.*;
@@ -22,6 +23,7 @@ import support.TestEngine;
 @Tag("docker")
 @Order(98)
 class DockerFaultsTest {
+    private static final Duration ENGINE_CLOCK_SKEW = Duration.ofMillis(500);
     private static final String TOPIC = "docker-faults";
     private static final String NETWORKS =
             "{{range $n, $c := .NetworkSettings.Networks}}{{$n}}:{{join $c.Aliases \",\"}} {{end}}";
@@ -145,15 +147,7 @@ class DockerFaultsTest {
     void killIsTimedByTheEngine() throws Exception {
         String load = "--topic " + TOPIC + " --num-records 300 --record-size 100 --throughput -1";
         TestCluster.run(PerfTest::run, load.split(" ")).exits(0);
-        List<Long> apart = new ArrayList<>();
-        int killed = killedController(apart);
-        // One sample proves nothing on a machine that stalls; one of three must be in time.
-        while (apart.size() < 3 && apart.get(apart.size() - 1) >= 500) {
-            comesBack(killed);
-            killed = killedController(apart);
-        }
-        assertTrue(apart.get(apart.size() - 1) < 500, apart + " ms between the event's time and the engine's");
-        int id = killed;
+        int id = killedController();
         TestCluster.await("node " + id + " out of every ISR", () -> inNoIsr(id));
         assertLogExplains(TestCluster.controller());
         assertReplicasAreTheSame();
@@ -163,12 +157,10 @@ class DockerFaultsTest {
         comesBack(id);
     }
 
-    /**
-     * Kills the controller, records how many milliseconds the event's time differs from the engine's, and returns the
-     * node's id.
-     */
-    private static int killedController(List<Long> apart) throws Exception {
+    /** Kills the controller, checks the event's time against the engine's, and returns the node's id. */
+    private static int killedController() throws Exception {
         int id = TestCluster.controller();
+        Instant before = Instant.now().truncatedTo(ChronoUnit.MILLIS);
         TestCluster.Run run = killNode("controller", "--json").exits(0);
         Map<String, Object> fault = run.events().get(0);
         assertEquals(
@@ -177,7 +169,10 @@ class DockerFaultsTest {
         assertEquals("exited 137", TestEngine.inspect(NodeSpec.name(id), "{{.State.Status}} {{.State.ExitCode}}"));
         Instant at = Instant.parse((String) fault.get("at")),
                 finished = Instant.parse(TestEngine.inspect(NodeSpec.name(id), "{{.State.FinishedAt}}"));
-        apart.add(Duration.between(finished, at).abs().toMillis());
+
+        // The event has the engine's time. If the engine hadn't recorded the exit yet, it has the time of the request.
+        assertFalse(at.isBefore(before), at + " is before the command started at " + before);
+        assertFalse(at.isAfter(finished.plus(ENGINE_CLOCK_SKEW)), at + " is after the container's exit at " + finished);
         return id;
     }
 

@@ -83,7 +83,7 @@ class FaultHooksTest {
                                 "(echo $(exec sh -c 'echo $PPID') > " + pid + "; sleep 300) & wait")
                         .code());
         ProcessHandle.of(Long.parseLong(Files.readString(pid).trim()))
-                .ifPresent(p -> assertDoesNotThrow(() -> p.onExit().get(10, TimeUnit.SECONDS)));
+                .ifPresent(p -> assertDoesNotThrow(() -> p.onExit().get(60, TimeUnit.SECONDS)));
     }
 
     /** The user's command does not "restore" what was not broken. */

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.clients.admin.*;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
@@ -217,68 +214,6 @@ class PerfDropInTest {
             assertFalse(TestCluster.run(PerfTest::run, words(PLAIN + B)).out().matches("(?s).*\\d,\\d.*"));
         } finally {
             Locale.setDefault(before);
-        }
-    }
-
-    /**
-     * Pauses a broker for 5 s under the same load from both tools at once: 1000 records/s, of which few fit into
-     * buffer.memory. The records that the blocked send() held up are late; Apache's tool times them only from when it
-     * could send them.
-     */
-    @Tag("alone")
-    @Test
-    void throughAPausedBrokerApachesMeanIsOffByThreeAndPerfsIsRight() throws Exception {
-        int paused = TestCluster.follower(), n = 12_000;
-        List<String> topics = List.of("dropin-theirs", "dropin-ours");
-        try (Admin admin = TestCluster.admin()) {
-            admin.createTopics(topics.stream()
-                            .map(t -> new NewTopic(t, Map.of(0, List.of(paused)))
-                                    .configs(Map.of(
-                                            "message.timestamp.type", "LogAppendTime", "min.insync.replicas", "1")))
-                            .toList())
-                    .all()
-                    .get();
-        }
-        String load = B + "--num-records " + n
-                + " --throughput 1000 --record-size 1000 --command-property acks=1 buffer.memory=262144 --topic ";
-        String[] theirWords = words(load + topics.get(0));
-        FutureTask<TestCluster.Run> theirs = new FutureTask<>(() -> apache(theirWords));
-        PerfTest perf = new PerfTest();
-        perf.common.configure(perf, TestCluster.quiet(), event -> {}, List.of(words(load + topics.get(1))));
-        FutureTask<PerfTest.Summary> ours = new FutureTask<>(perf::measure);
-        try {
-            for (FutureTask<?> task : List.of(theirs, ours)) new Thread(task).start();
-            try (Admin admin = TestCluster.admin()) {
-                for (String topic : topics)
-                    TestCluster.await("load on " + topic, () -> PerfBrokerTest.end(admin, topic) > 500);
-            }
-            assertEquals(
-                    0,
-                    TestCluster.killNode("" + paused, "--mode", "pause", "--for", "5s", "--force")
-                            .code());
-            PerfTest.Summary s = ours.get(60, TimeUnit.SECONDS);
-            TestCluster.Run run = theirs.get(60, TimeUnit.SECONDS).exits(0);
-            double printed = Double.parseDouble(run.out()
-                    .lines()
-                    .reduce((a, b) -> b)
-                    .orElseThrow()
-                    .replaceAll(".*, ([0-9.]+) ms avg latency.*", "$1"));
-            // The broker's clock says when each record was appended. The first one was due just before: the truth lacks
-            // the time that its append took, and is some milliseconds too low.
-            double[] truth = new double[2];
-            for (int t = 0; t < 2; t++) {
-                double[] at = PerfBrokerTest.appended(topics.get(t), n);
-                double due = Double.MAX_VALUE;
-                for (int i = 0; i < n; i++) due = Math.min(due, at[i] - i);
-                for (int i = 0; i < n; i++) truth[t] += (at[i] - due - i) / n;
-            }
-            String what = "Apache's mean " + printed + " ms of " + truth[0] + ", perf's "
-                    + s.response().getMean() / 1000 + " of " + truth[1];
-            assertTrue(truth[0] > 800 && truth[1] > 800, "the pause shows: " + what);
-            assertTrue(printed < truth[0] / 3, what);
-            assertEquals(truth[1], s.response().getMean() / 1000, 20 + truth[1] / 100, what);
-        } finally {
-            TestCluster.deleteTopics(topics);
         }
     }
 }

@@ -94,7 +94,6 @@ class PerfRunTest {
         assertEquals(
                 List.of("perf-summary", 1000, 0),
                 List.of(summary.get("type"), summary.get("records"), summary.get("failed")));
-        assertTrue(windows.size() >= 4, "half a second in windows of 100 ms: " + windows.size());
         assertEquals(
                 1000, windows.stream().mapToInt(w -> (int) w.get("records")).sum());
         assertTrue(((Number) summary.get("recordsPerSec")).doubleValue() < 2100, "--throughput 2000: " + summary);

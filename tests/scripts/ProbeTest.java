@@ -101,8 +101,11 @@ class ProbeTest {
         }
     }
 
-    /** A probe's answers, and how long all of it took. */
-    record Asked(List<ProbeAnswer> answers, double seconds) {
+    /** A probe's answers. */
+    record Asked(List<ProbeAnswer> answers) {
+        /** A probe that waited for the default timeout of a Kafka client would take at least this long. */
+        private static final Duration HANG_LIMIT = Duration.ofSeconds(60);
+
         static Asked probe(String own, String... args) throws Exception {
             ProbeCluster script = new ProbeCluster();
             script.common.configure(
@@ -113,11 +116,7 @@ class ProbeTest {
             script.common.listener = event -> assertDoesNotThrow(() -> EventSchema.validate(event));
             Probe probe = script.probe();
             if (own != null) probe.own = own;
-            long start = System.nanoTime();
-            Asked asked = new Asked(probe.run(), (System.nanoTime() - start) / 1e9);
-            System.out.printf(Locale.ROOT, "     probe %s: %.1f s%n", String.join(" ", args), asked.seconds);
-            assertTrue(asked.seconds < 14, "with the start of a JVM under 15 s: " + asked.seconds + "\n" + asked);
-            return asked;
+            return new Asked(assertTimeout(HANG_LIMIT, () -> probe.run()));
         }
 
         /** The outcomes of a question by node. */
@@ -278,7 +277,7 @@ class ProbeTest {
         int lost = partitionsLedBy(topic, dead).get(0);
         assertEquals(0, TestCluster.killNode("" + dead, "--force").code());
         TestCluster.await("no leader", () -> partitionsLedBy(topic, dead).isEmpty());
-        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", topic, "--check-timeout", "1s")
+        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", topic, "--check-timeout", "5s")
                 .exits(15);
         assertTrue(run.out().matches("(?s).*produce acks=all +\\d,\\d +ok .*"), run.toString());
         assertTrue(

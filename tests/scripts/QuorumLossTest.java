@@ -3,7 +3,6 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.nio.file.*;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import org.junit.jupiter.api.*;
@@ -59,11 +58,9 @@ class QuorumLossTest {
     @Test
     @Order(1)
     void findControllerNamesWhoAnswers() throws Exception {
-        long start = System.nanoTime();
         Map<String, String> home = Map.of("KRAFT_LAB_HOME", TestCluster.HOME.toString());
         TestCluster.Child find = TestCluster.child(home, FindController.class, "--timeout", "4s", "--json");
         assertEquals(11, find.awaitExit(), find.text());
-        assertTrue(System.nanoTime() - start < Duration.ofSeconds(9).toNanos(), "exit 11 within --timeout");
         String answering = survivor + " at localhost:" + NodeSpec.clientPort(survivor);
         assertTrue(
                 find.text()

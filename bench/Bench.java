@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
-//SOURCES Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
-//SOURCES ../scripts/Cluster.java ../scripts/WatchIsr.java
+//SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
+//SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
 package bench;
@@ -66,6 +66,12 @@ import scripts.lib.core.cli.Cli;
  * ./jbang kill-node controller --dry-run} against {@code java -cp ... TopicCommand --describe}, whole commands; and how
  * long watch-isr takes to look again while it runs.
  *
+ * <p>{@code accuracy}: the rate and latencies that {@code perf} reports for a simulated server, its CPU share, and how
+ * soon commands exit after their timeout. It needs no cluster.
+ *
+ * <p>{@code paused-broker}: the mean latency that {@code perf} and Apache's ProducerPerformance report while a broker
+ * is paused for five seconds, against the broker's own timestamps.
+ *
  * <p>{@code soak}: no comparison. Repeats {@code ./jbang test --soak}: the tests with many repetitions or very
  * large inputs. Exit 1 if any round failed.
  *
@@ -77,8 +83,8 @@ import scripts.lib.core.cli.Cli;
         description = "Ratios of kraft-lab to what people use today; below 1 is better.")
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
-            "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale or"
-                    + " soak";
+            "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale,"
+                    + " accuracy, paused-broker or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
     String what;
@@ -153,6 +159,11 @@ class Bench implements Callable<Integer> {
                 case "witness" ->
                     new WitnessCost(commands, loads("perf", "consumer-perf", "witness"), rounds, records).compare();
                 case "scale" -> compareScale();
+                case "accuracy" -> new Accuracy(commands, rounds).measureWithoutCluster();
+                case "paused-broker" -> {
+                    startOurs();
+                    new Accuracy(commands, rounds).measureThroughPausedBroker();
+                }
                 case "soak" -> {
                     return soak();
                 }

@@ -4,16 +4,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import scripts.lib.core.events.Event;
-import support.CpuTime;
 
-/** Tests the memory use and running time of the outage analysis on large event streams. */
+/** Tests the outage analysis on large event streams, including its memory use. */
 @Order(13)
 @Tag("slow")
 class OutageScaleTest {
@@ -42,23 +41,27 @@ class OutageScaleTest {
         assertEquals("2998.0 of 3 partitions, 0 unattributed\n", output);
     }
 
-    /** A day of failovers has hundreds of faults, so the analysis must examine only the stalls near each fault. */
+    /**
+     * The analysis must examine only the stalls near each fault. If it examined all of them for each of these faults,
+     * it would run into the timeout.
+     */
     @Test
-    void runningTimeGrowsLinearlyWithFaultCount() {
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void analyzesThousandsOfFaults() {
         OutageStream stream = new OutageStream();
         for (int sentMs = 0; sentMs < 300_000; sentMs++) {
-            if (sentMs % 1000 == 500) {
+            if (sentMs % 100 == 50) {
                 stream.add(killEvent(sentMs));
             }
-            if (sentMs % 1000 == 900) {
+            if (sentMs % 100 == 90) {
                 stream.add(event(sentMs, "restored", Map.of("node", 1)));
             }
             stream.add(ackEvent(sentMs, sentMs + ACK_LATENCY_MS));
         }
 
-        OutageFindings findings = CpuTime.assertWithin(Duration.ofSeconds(15), () -> OutageAnalysis.of(stream));
+        OutageFindings findings = OutageAnalysis.of(stream);
 
-        assertEquals(300, findings.outages().size());
+        assertEquals(3000, findings.outages().size());
     }
 
     /** Runs in the child JVM. It analyzes a run with one record per millisecond and one outage halfway through. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.*;
  */
 @Order(12)
 @Tag("slow")
-class ScaleTest {
+public class ScaleTest {
     private static final int RECORDS = 10_000_000;
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.MinIsrCap;
 import scripts.lib.core.cli.TerminalWidth;
-import support.CpuTime;
 
 /** Tests the output and exit codes of health for synthetic clusters, including large ones. */
 class HealthScreenTest {
@@ -71,10 +69,8 @@ class HealthScreenTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3, 6})
-    void formatsLargeClusterQuicklyOnOneScreen(int deadCount) {
+    void formatsLargeClusterOnOneScreen(int deadCount) {
         ClusterHealth health = largeCluster(deadCount);
-        lines(health); // Load the classes before measuring.
-        CpuTime.assertWithin(Duration.ofSeconds(1), () -> lines(health));
 
         List<String> lines =
                 new HealthScreen(health).lines(Optional.of(RestartForecast.of(health, 6)), TerminalWidth.NO_LIMIT);

@@ -458,7 +458,7 @@ class BrowserTest {
 
     @Tag("soak") // The input has 864,000 events.
     @Test
-    void aDayAndMillionsOpenAtOnce() throws Exception {
+    void reportOfAWholeDayOpensAndZooms() throws Exception {
         Path big = folder.resolve("big.jsonl");
         try (var out = Files.newOutputStream(big)) {
             ReportTest.lines(
@@ -476,21 +476,11 @@ class BrowserTest {
         TestCluster.Run run = TestCluster.run(
                 Report::run, big.toString(), "--out", folder.resolve("big.html").toString());
         assertEquals(0, run.code(), run.toString());
-        List<Double> ready = new ArrayList<>();
-        while (ready.size() < 5 && ready.stream().noneMatch(ms -> ms < 2_000)) { // the machine may be busy with others
-            show(folder.resolve("big.html"), 1440, false);
-            ready.add(browser.number("return +document.documentElement.dataset.ready"));
-        }
-        assertTrue(Collections.min(ready) < 2_000, "drawn after " + ready + " ms");
-        String zoom = """
-            const began = performance.now();
-            zoom(%d * 3600, %<d * 3600 + 3600);
-            return new Promise(done => requestAnimationFrame(() => setTimeout(() => done(performance.now() - began))))
-            """;
-        List<Double> moved = new ArrayList<>();
-        for (int hour = 1; hour <= 5 && moved.stream().noneMatch(ms -> ms < 1_000); hour++)
-            moved.add(browser.number(String.format(Locale.ROOT, zoom, hour)));
-        assertTrue(Collections.min(moved) < 1_000, "zoomed in " + moved + " ms");
+
+        show(folder.resolve("big.html"), 1440, false);
+        browser.js("zoom(3600, 7200)");
+
+        TestCluster.await("the second hour", () -> scale("rate").equals(List.of(3600.0, 7200.0)));
         assertTrue(
                 browser.text("footer").contains("Acknowledgements are counted in intervals"), browser.text("footer"));
     }

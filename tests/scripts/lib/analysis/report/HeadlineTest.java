@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import java.time.Instant;
 import java.util.*;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.*;
@@ -70,18 +69,19 @@ class HeadlineTest {
         }
     }
 
-    /** Returns the same while a producer goes on, however long the page takes. */
-    private String shownWhileWriting(String id) throws Exception {
+    /** Waits until the verdict has all the parts. Events keep arriving meanwhile, however long the page takes. */
+    private void awaitShown(Runnable addEvents, String... parts) throws Exception {
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
-            AtomicReference<String> verdict = new AtomicReference<>();
-            TestCluster.await("the writes", () -> {
-                producer(id, Instant.now().minusMillis(300), 0);
-                verdict.set(verdict());
-                return !verdict.get().contains("| No write acknowledged");
+            TestCluster.await(List.of(parts) + "; at first the page showed " + verdict(), () -> {
+                addEvents.run();
+                return Arrays.stream(parts).allMatch(verdict()::contains);
             });
-            return verdict.get();
         }
+    }
+
+    private Runnable writing(String producerId) {
+        return () -> producer(producerId, Instant.now().minusMillis(300), 0);
     }
 
     private static String verdict() throws Exception {
@@ -99,8 +99,8 @@ class HeadlineTest {
         Instant began = Instant.now().minusSeconds(20);
         healthy(began);
         producer("p1", began, 0);
-        assertShows(
-                shownWhileWriting("p1"),
+        awaitShown(
+                writing("p1"),
                 "verdict pass | Writes are being acknowledged. | Node 2 is the active controller in epoch 7. 48 of 48"
                         + " replicas");
     }
@@ -110,15 +110,15 @@ class HeadlineTest {
         Instant began = Instant.now().minusSeconds(20);
         healthy(began);
         producer("p1", began, 5);
-        assertShows(
-                shown(),
+        awaitShown(
+                () -> healthy(Instant.now()),
                 "verdict fail | No write acknowledged for ",
                 "Node 2 is the active controller in epoch 7. 48 of 48 replicas are in sync");
         producer("p2", began, 0);
-        assertShows(
-                shownWhileWriting("p2"), "verdict incomplete | 1 of 2 producers has received no acknowledgement for ");
+        awaitShown(
+                writing("p2"), "verdict incomplete | 1 of 2 producers has received no acknowledgement for ");
         event(Instant.now(), "producer", "state", "end", "producer", "p1", "topic", "t");
-        assertShows(shownWhileWriting("p2"), "verdict pass | Writes are being acknowledged.");
+        awaitShown(writing("p2"), "verdict pass | Writes are being acknowledged.");
     }
 
     /** On a busy machine, events may come late: the writes go on, and the count of them grows. */
@@ -130,8 +130,10 @@ class HeadlineTest {
         try (LivePage page = new LivePage(List.of(run), 0)) {
             browser.open(page.address());
             assertTrue(browser.text("h1").startsWith("No write acknowledged for "), browser.text("h1"));
-            producer("p1", Instant.now().minusSeconds(9), 7);
-            TestCluster.await("the next events", () -> browser.text("h1").equals("Writes are being acknowledged."));
+            TestCluster.await("the next events", () -> {
+                producer("p1", Instant.now().minusMillis(7_300), 7);
+                return browser.text("h1").equals("Writes are being acknowledged.");
+            });
             TestCluster.await("silence", () -> browser.text("h1").startsWith("No write acknowledged for "));
         }
     }
@@ -177,13 +179,13 @@ class HeadlineTest {
         event(began.plusSeconds(2), "fault", "node", 2, "mode", "kill", "name", "kafka02");
         event(began.plusSeconds(3), "node", "node", 2, "state", "refuses");
         producer("p1", began, 0);
-        assertShows(
-                shownWhileWriting("p1"),
+        awaitShown(
+                writing("p1"),
                 "verdict incomplete",
                 "Node 2 was the active controller, but it isn't responding.");
         event(began.plusSeconds(9), "restored", "node", 2, "name", "kafka02");
         event(began.plusSeconds(10), "node", "node", 2, "state", "answers");
-        assertShows(shownWhileWriting("p1"), "verdict pass", "Node 2 is the active controller in epoch 7.");
+        awaitShown(writing("p1"), "verdict pass", "Node 2 is the active controller in epoch 7.");
     }
 
     @Test

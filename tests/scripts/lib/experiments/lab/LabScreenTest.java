@@ -13,7 +13,11 @@ import support.TestCluster;
 class LabScreenTest {
     private static final int WIDTH = 100;
 
-    private final LabScreen screen = LabScreen.below(new Cli.Common(), LabJournal.messages("en"), 1_000);
+    private LabScreen screen = newScreen();
+
+    private static LabScreen newScreen() {
+        return LabScreen.below(new Cli.Common(), LabJournal.messages("en"), 1_000);
+    }
 
     private void member(String type, String member, Object... fields) {
         Map<String, Object> event = new HashMap<>(Map.of("type", type, "member", member));
@@ -29,8 +33,22 @@ class LabScreenTest {
                 .orElse("");
     }
 
+    /** The counts are visible for only one second. If a busy machine misses it, the test starts over. */
     @Test
-    void whatIsProcessedIsBelowWhatIsAcknowledged() throws Exception {
+    void ratesOfThePreviousSecondAreAligned() throws Exception {
+        TestCluster.await("the rates of the first second", () -> {
+            screen = newScreen();
+            screen.seen(Map.of("type", "ack"));
+            member("processed", "m-1", "records", 40);
+            TestCluster.await("the end of the first second", () -> !line("acks/s").matches("acks/s +- .*"));
+
+            return line("processed/s").startsWith("processed/s    40 ")
+                    && line("acks/s").startsWith("acks/s          1 ");
+        });
+    }
+
+    @Test
+    void whatIsProcessedIsBelowWhatIsAcknowledged() {
         screen.seen(Map.of("type", "ack"));
         assertEquals("", line("processed/s"), "nobody consumes");
         member("member", "m-1", "state", "start");
@@ -38,8 +56,6 @@ class LabScreenTest {
         member("assignment", "m-1", "partitions", List.of(0, 1));
         member("processed", "m-1", "records", 40);
         assertTrue(line("processed/s").endsWith("| no partitions: m-2"), line("processed/s"));
-        TestCluster.await("a second is over", () -> line("processed/s").contains("/s    40 "));
-        assertTrue(line("acks/s").startsWith("acks/s          1 "), line("acks/s") + " has its bars above the others");
         member("assignment", "m-2", "partitions", List.of(1));
         assertFalse(line("processed/s").contains("|"), line("processed/s"));
         member("member", "m-2", "state", "paused");
@@ -55,7 +71,7 @@ class LabScreenTest {
     void writesAreLateOnlyAfterSomethingWasBroken() throws Exception {
         String late = "No write acknowledged";
         screen.seen(Map.of("type", "ack", "records", 200));
-        TestCluster.await("two seconds of silence", () -> line("acks/s").contains("stalled for 2."));
+        TestCluster.await("two seconds of silence", () -> line("acks/s").matches(".*stalled for ([2-9]|\\d\\d+)\\..*"));
         assertEquals("", line(late));
         screen.seen(Map.of("type", "fault"));
         TestCluster.await("the alarm", () -> !line(late).isEmpty());

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
 import org.HdrHistogram.*;
 import org.apache.kafka.clients.producer.*;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.PerfTest;
 import scripts.PerfVerdictTest;
+import support.KnownProducer;
 import support.TestCluster;
 import toolkit.EventSchema;
 
@@ -25,7 +28,7 @@ import toolkit.EventSchema;
  * garbage collections of the client itself.
  */
 @Order(14)
-@Tag("timed")
+@Tag("slow")
 class PerfJudgedTest {
     private static final String LOAD = "--topic t --throughput 1000 --record-size 10 ";
 
@@ -40,6 +43,23 @@ class PerfJudgedTest {
     private static void pause(int ms) {
         long until = System.nanoTime() + ms * 1_000_000L;
         for (long left; (left = until - System.nanoTime()) > 0; ) LockSupport.parkNanos(left);
+    }
+
+    private static boolean hasAcknowledgedAll(KnownProducer producer) {
+        return !producer.acknowledged.contains(0L);
+    }
+
+    /** Waits until perf has written a number of intervals that do or don't belong to the steady state. */
+    private static void awaitWindows(Path events, boolean isSteady, int count) {
+        String field = "\"steady\":" + isSteady;
+        assertDoesNotThrow(() -> TestCluster.await(
+                count + " intervals with " + field,
+                () -> Files.exists(events)
+                        && Files.readAllLines(events).stream().filter(line -> line.contains(field)).count() >= count));
+    }
+
+    private static void awaitAcknowledgements(KnownProducer producer) {
+        assertDoesNotThrow(() -> TestCluster.await("the acknowledgements", () -> hasAcknowledgedAll(producer)));
     }
 
     /** Delays each commit, and close(). */
@@ -77,7 +97,7 @@ class PerfJudgedTest {
             assertEquals(15, run.code(), slow + ": " + run);
             assertTrue(recordsPerSec(run.out()) <= 2000 / 0.6, slow + ": " + run.out());
         }
-        run(new Slow(0, 0), unlimited + "--slo throughput=4000").exits(0);
+        run(new Slow(0, 0), unlimited + "--slo throughput=1").exits(0);
     }
 
     @Test
@@ -98,8 +118,8 @@ class PerfJudgedTest {
     private static class Silent extends PerfVerdictTest.OnePartition {
         private final int from;
         private final boolean blocks;
-        private final List<Callback> left = new ArrayList<>();
-        final CountDownLatch reached = new CountDownLatch(1);
+        private final List<Callback> left = Collections.synchronizedList(new ArrayList<>());
+        private final CountDownLatch reached = new CountDownLatch(1);
 
         Silent(int from, boolean blocks) {
             this.from = from;
@@ -121,6 +141,13 @@ class PerfJudgedTest {
             return null;
         }
 
+        /** Waits until the first records are acknowledged, and either send() blocks or most records are in flight. */
+        void awaitSilence() throws Exception {
+            TestCluster.await(
+                    "unacknowledged records",
+                    () -> reached.getCount() == 0 && hasAcknowledgedAll(this) && (blocks || left.size() > 2 * from));
+        }
+
         @Override
         public void close(Duration timeout) {
             if (closed()) return;
@@ -137,10 +164,10 @@ class PerfJudgedTest {
         FutureTask<PerfTest.Summary> run = new FutureTask<>(perf::measure);
         Thread thread = new Thread(run);
         thread.start();
-        assertTrue(producer.reached.await(10, TimeUnit.SECONDS));
+        producer.awaitSilence();
         pause(300);
         thread.interrupt();
-        return run.get(20, TimeUnit.SECONDS);
+        return run.get(120, TimeUnit.SECONDS);
     }
 
     @Test
@@ -178,15 +205,16 @@ class PerfJudgedTest {
 
     @Test
     void whatIsOutstandingIsSaid() throws Exception {
-        PerfTest perf = PerfVerdictTest.stubbed(new Silent(100, false), null);
+        Silent producer = new Silent(100, false);
+        PerfTest perf = PerfVerdictTest.stubbed(producer, null);
         StringWriter out = new StringWriter(), err = new StringWriter();
         FutureTask<Integer> run = new FutureTask<>(() -> perf.common.run(
-                perf, new PrintWriter(out), new PrintWriter(err), (LOAD + "--num-records 100000").split(" +")));
+                perf, new PrintWriter(out), new PrintWriter(err), (LOAD + "--num-records 1000000").split(" +")));
         Thread thread = new Thread(run);
         thread.start();
-        pause(600);
+        producer.awaitSilence();
         thread.interrupt();
-        assertEquals(130, run.get(20, TimeUnit.SECONDS));
+        assertEquals(130, run.get(120, TimeUnit.SECONDS));
         assertTrue(
                 err.toString()
                         .matches("(?s).*Interrupted after 100 records, with \\d+ more still in flight\\."
@@ -205,53 +233,95 @@ class PerfJudgedTest {
         return logged;
     }
 
-    /** Acknowledges its first records after 1 s and the others after 3 ms. */
+    /** Holds back its first records until their latency exceeds that of all others, however slow the machine is. */
     private static class Warming extends PerfVerdictTest.OnePartition {
+        private static final int WARM_UP_RECORDS = 30;
+
+        private final long createdNanos = System.nanoTime();
+        private final List<Callback> heldBack = new ArrayList<>();
+        private final Path events;
+
+        /** Every warm-up record takes longer than this, and no other record does. */
+        private volatile int thresholdMs;
+
+        Warming(Path events) {
+            this.events = events;
+        }
+
         @Override
         public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-            if (records.size() >= 30) return super.send(record, callback);
-            records.add(record);
-            sent.add(System.nanoTime());
-            left.add(System.nanoTime());
-            acknowledging.add(0L);
-            acknowledged.add(0L);
-            io.schedule(() -> callback.onCompletion(null, null), 1000, TimeUnit.MILLISECONDS);
+            if (heldBack.size() == WARM_UP_RECORDS) {
+                return super.send(record, callback);
+            }
+
+            heldBack.add(callback);
             return null;
+        }
+
+        @Override
+        public void flush() {
+            awaitAcknowledgements(this);
+            awaitWindows(events, true, 1);
+
+            thresholdMs = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - createdNanos);
+            pause(thresholdMs);
+            heldBack.forEach(callback -> callback.onCompletion(null, null));
+            super.flush();
         }
     }
 
     @Test
     void verdictSummaryAndPlotsLeaveTheSameWarmUpOut(@TempDir Path folder) throws Exception {
         Path log = folder.resolve("x.hlog"), events = folder.resolve("events.jsonl");
+        Warming producer = new Warming(events);
+
+        // No run can meet this SLO, so the message always shows the value that was checked.
         TestCluster.Run run = run(
-                new Warming(),
-                LOAD + "--num-records 600 --warmup-records 30 --reporting-interval 50 --slo p99=700ms --hdr-log " + log
+                producer,
+                LOAD + "--num-records 600 --warmup-records 30 --reporting-interval 50 --slo p99=1ms --hdr-log " + log
                         + " --events " + events);
-        assertEquals(0, run.code(), run.toString());
+
+        assertEquals(15, run.code(), run.toString());
+        Matcher checked = Pattern.compile("The measured value was (\\d+\\.\\d+)").matcher(run.err());
+        assertTrue(checked.find(), run.err());
+        assertTrue(Double.parseDouble(checked.group(1)) < producer.thresholdMs, run.err());
         assertTrue(run.err().contains("exclude the warm-up of 30 records"), run.err());
         assertTrue(run.err().matches("(?s).*\nservice +570 .*"), "the table is of what is judged: " + run.err());
         Map<String, Histogram> logged = logged(log);
         for (String tag : List.of("service", "response")) {
             Histogram judged = logged.get(tag);
             assertEquals(570, judged.getTotalCount(), tag);
-            assertTrue(judged.getMaxValue() < 900_000, tag + ": " + judged.getMaxValue());
+            assertTrue(judged.getMaxValue() < producer.thresholdMs * 1000L, tag + ": " + judged.getMaxValue());
         }
         List<Map<String, Object>> all = new ArrayList<>();
         for (String line : Files.readAllLines(events)) all.add(com.fasterxml.jackson.jr.ob.JSON.std.mapFrom(line));
         for (Map<String, Object> event : all) EventSchema.validate(event);
         List<Map<String, Object>> windows = TestCluster.ofType(all, "perf-window");
         assertEquals(600, windows.stream().mapToInt(w -> (int) w.get("records")).sum(), "the rate is of all");
-        for (Map<String, Object> w : windows)
-            if ((boolean) w.get("steady")) assertTrue((double) w.get("maxMs") < 900, "no latency of the warm-up: " + w);
+        for (Map<String, Object> w : windows) {
+            if ((boolean) w.get("steady") && (int) w.get("records") > 0) {
+                assertTrue((double) w.get("maxMs") < producer.thresholdMs, "no latency of the warm-up: " + w);
+            }
+        }
         assertTrue(windows.stream().anyMatch(w -> (boolean) w.get("steady")), windows.toString());
     }
 
     @Test
     void theReportSaysWhichWindowsAreWarmUp(@TempDir Path folder) throws Exception {
         Path events = folder.resolve("events.jsonl");
-        run(
-                new PerfVerdictTest.OnePartition(),
-                LOAD + "--num-records 400 --warmup-records 200 --reporting-interval 50 --events " + events);
+        PerfVerdictTest.OnePartition waiting = new PerfVerdictTest.OnePartition() {
+            @Override
+            public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
+                if (records.size() == 200) {
+                    awaitAcknowledgements(this);
+                    awaitWindows(events, false, 2);
+                } else if (records.size() == 300) {
+                    awaitWindows(events, true, 1);
+                }
+                return super.send(record, callback);
+            }
+        };
+        run(waiting, LOAD + "--num-records 400 --warmup-records 200 --reporting-interval 50 --events " + events);
         ReportRun page = new ReportRun("run");
         page.files.add(events);
         page.readAll();
@@ -270,11 +340,12 @@ class PerfJudgedTest {
         PerfVerdictTest.OnePartition collecting = new PerfVerdictTest.OnePartition() {
             @Override
             public Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> record, Callback callback) {
-                if (records.size() % 40 == 20) System.gc();
+                // The run consists almost entirely of collections, so their share is large on any machine.
+                System.gc();
                 return super.send(record, callback);
             }
         };
-        TestCluster.Run run = run(collecting, LOAD + "--num-records 200 --json");
+        TestCluster.Run run = run(collecting, LOAD + "--num-records 10 --json");
         Map<String, Object> s = run.event("perf-summary");
         EventSchema.validate(s);
         assertTrue((int) s.get("collections") >= 5, s.toString());

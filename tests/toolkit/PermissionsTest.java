@@ -211,7 +211,7 @@ class PermissionsTest {
     @Test
     void aControllersPortAnswersAboutTheQuorumAndNothingElse() {
         String controller = cluster.address("controller");
-        for (String option : List.of("--timeout=5s", "--long", "--json")) {
+        for (String option : List.of(TestCluster.PATIENT, "--long", "--json")) {
             TestCluster.Run asked = TestCluster.run(FindController::run, "-b", controller, option);
             assertEquals(0, asked.code(), asked.toString());
             assertEquals(

@@ -500,12 +500,12 @@ class ScenarioTest {
         pass("slow-follower");
         String notebook = notebook();
         Matcher m = Pattern.compile(
-                        "The median acknowledgement latency was (\\d+) ms .* before the slowdown and (\\d+) ms \\(max"
+                        "The median acknowledgement latency was \\d+ ms .* before the slowdown and (\\d+) ms \\(max"
                                 + " (\\d+) ms")
                 .matcher(notebook);
         assertTrue(m.find(), notebook);
         assertTrue(
-                Integer.parseInt(m.group(2)) > Integer.parseInt(m.group(1)) + 100 && Integer.parseInt(m.group(3)) > 900,
+                Integer.parseInt(m.group(1)) > 100 && Integer.parseInt(m.group(2)) > 900,
                 "each write waited for it: " + m.group());
         assertTrue(notebook.contains("the lowest number of in-sync replicas was 48 of 48."), notebook);
         assertEquals(

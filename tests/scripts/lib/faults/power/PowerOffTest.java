@@ -49,7 +49,9 @@ class PowerOffTest {
     }
 
     private static void assertDelivery(int code, Path ledger) {
-        TestCluster.Run check = TestCluster.run(CheckDelivery::run, ledger.toString(), "--timeout", "5s");
+        // A check of a ledger with lost records may wait for them until the timeout.
+        String timeout = code == 0 ? TestCluster.PATIENT : "--timeout=5s";
+        TestCluster.Run check = TestCluster.run(CheckDelivery::run, ledger.toString(), timeout);
         assertEquals(code, check.code(), check.toString());
     }
 
@@ -66,7 +68,7 @@ class PowerOffTest {
         line.addAll(List.of(command));
         Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
         String printed = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertTrue(process.waitFor(30, TimeUnit.SECONDS) && process.exitValue() == 0, printed);
+        assertTrue(process.waitFor(120, TimeUnit.SECONDS) && process.exitValue() == 0, printed);
     }
 
     /** Returns the partitions of which a node has flushed a log, by the JVM's own record of its fsyncs. */

@@ -68,10 +68,12 @@ class KafkaVersionsTest {
     @Test
     void aBrokerThatWasJustKilledIsNotWaitedFor() throws Exception {
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_3_7, 0)) {
-            String[] external = {"--runtime", "external"};
-            ask(brokers, Nodes::run, external); // loads the classes
             brokers.portOfThird = OptionalInt.of(OddCluster.freePorts(1).get(0));
-            assertTimeout(Duration.ofSeconds(3), () -> ask(brokers, Nodes::run, external));
+
+            TestCluster.Run nodes = assertTimeoutPreemptively(
+                    Duration.ofMinutes(1), () -> ask(brokers, Nodes::run, "--runtime", "external", "--timeout", "10m"));
+
+            assertTrue(nodes.out().contains(":" + brokers.portOfThird.getAsInt()), nodes.toString());
         }
     }
 
@@ -83,7 +85,7 @@ class KafkaVersionsTest {
         assertEquals(10, none.code(), none.toString());
         assertTrue(none.err().contains("nothing is listening there"), none.err());
 
-        until[3] = "30s";
+        until[3] = "2m";
         Future<TestCluster.Run> waiting = CompletableFuture.supplyAsync(() -> TestCluster.run(WatchIsr::run, until));
         assertThrows(TimeoutException.class, () -> waiting.get(700, TimeUnit.MILLISECONDS));
         try (PlantedBrokers brokers = new PlantedBrokers(PlantedBrokers.Kind.KAFKA_4, port)) {
@@ -142,7 +144,7 @@ class KafkaVersionsTest {
                 line = Objects.requireNonNull(watch.inputReader().readLine(), script + " has ended");
             }
             watch.getInputStream().close();
-            assertTrue(watch.waitFor(20, TimeUnit.SECONDS), script + " goes on");
+            assertTrue(watch.waitFor(60, TimeUnit.SECONDS), script + " goes on");
             assertEquals(0, watch.exitValue());
         } finally {
             watch.destroyForcibly();

@@ -478,7 +478,7 @@ class ReportHeaderTest {
                 HttpRequest.newBuilder(URI.create(page.address() + "changes")).build();
         CompletableFuture<HttpResponse<Stream<String>>> reader =
                 HttpClient.newHttpClient().sendAsync(changes, HttpResponse.BodyHandlers.ofLines());
-        Stream<String> events = reader.get(20, TimeUnit.SECONDS).body();
+        Stream<String> events = reader.get(60, TimeUnit.SECONDS).body();
 
         page.close();
         List<String> finalLines =

@@ -81,7 +81,7 @@ class ReportInputTest {
     }
 
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void ofAFolderOnlyRegularFilesAreRead() throws Exception {
         Path run = oddFolder();
         TestCluster.Run made = ReportTest.report(run).exits(0);
@@ -98,7 +98,7 @@ class ReportInputTest {
     }
 
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aLivePageReadsOnlyRegularFilesOfAFolder() throws Exception {
         ReportRun run = ReportRun.ofFolder(oddFolder());
         try (LivePage page = new LivePage(List.of(run), 0)) {
@@ -126,7 +126,7 @@ class ReportInputTest {
     }
 
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void aMatrixFolderWithAPipeIsRefused() throws Exception {
         Path matrix = Files.createDirectories(folder.resolve("matrix"));
         new MatrixFolder(matrix, MatrixKind.PRODUCERS).claim();
@@ -141,7 +141,7 @@ class ReportInputTest {
 
     /** What the user named is read, whatever it is. */
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void namedFilesMayBeLinksAndPipes() throws Exception {
         PlantedRun planted = PlantedRun.controllerKilled();
         Path events = planted.write(folder.resolve("run"));

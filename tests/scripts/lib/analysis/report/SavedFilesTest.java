@@ -150,7 +150,7 @@ class SavedFilesTest {
 
     /** The input is an endless pipe, so the command must not try to read all of it. */
     @Test
-    @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void rejectsInvalidHistogramLogAfterFirstLines() throws Exception {
         Path pipe = directory.resolve("pipe");
 

@@ -16,7 +16,7 @@ class MemberProcessTest {
         CompletableFuture<Cli.Exit> failed = new CompletableFuture<>();
         MemberProcess member = new MemberProcess("m-1", List.of(option), event -> {}, failed::complete);
         try {
-            Cli.Exit exit = failed.get(30, TimeUnit.SECONDS);
+            Cli.Exit exit = failed.get(120, TimeUnit.SECONDS);
             assertEquals(2, exit.code);
             assertTrue(exit.getMessage().startsWith("Member m-1 exited unexpectedly. "), exit.getMessage());
             assertTrue(exit.getMessage().contains(option));

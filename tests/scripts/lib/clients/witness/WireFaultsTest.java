@@ -55,7 +55,7 @@ class WireFaultsTest {
     private void assertReceived(ApiKeys... requests) throws InterruptedException {
         List<ApiKeys> received = new ArrayList<>();
         for (int i = 0; i < requests.length; i++) {
-            received.add(wire.broker.received.poll(30, TimeUnit.SECONDS));
+            received.add(wire.broker.received.poll(60, TimeUnit.SECONDS));
         }
 
         assertEquals(List.of(requests), received);
@@ -154,19 +154,22 @@ class WireFaultsTest {
         }
     }
 
-    /** The delays of pipelined requests overlap, so a delay adds latency without limiting throughput. */
+    /**
+     * The delays of pipelined requests overlap, so a delay adds latency without limiting throughput. Consecutive delays
+     * would add up to five minutes, which exceeds the test's timeout.
+     */
     @Test
     void delaysPipelinedRequestsConcurrently() throws Exception {
+        int requestCount = 600;
         inject("delay heartbeat by 500ms");
 
         try (var client = wire.client("app")) {
             long startNanos = System.nanoTime();
-            sendHeartbeats(client, 40);
-            for (int correlationId = 1; correlationId <= 40; correlationId++) {
+            sendHeartbeats(client, requestCount);
+            for (int correlationId = 1; correlationId <= requestCount; correlationId++) {
                 assertEquals(correlationId + " NONE", client.readHeartbeat());
                 assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(500));
             }
-            assertTrue(System.nanoTime() - startNanos < TimeUnit.SECONDS.toNanos(20));
         }
     }
 

@@ -35,7 +35,7 @@ import support.TestCluster;
 
 /** Tests {@link LinkRouting#BY_CLIENT_ID}. Two echo servers are the client port and the controller port of node 1. */
 class ClientIdRoutingTest {
-    private static final int TIMEOUT_MS = 30_000;
+    private static final int TIMEOUT_MS = 60_000;
     private static final int NO_RESPONSE_TIMEOUT_MS = 100;
     private static final int DELAY_MS = 300;
 

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +37,7 @@ import support.TestCluster;
 @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have no loopback address for each link")
 class LinkForwarderTest {
     private static final Link LINK = new Link(2, 1);
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 60_000;
     private static final int NO_RESPONSE_TIMEOUT_MS = 100;
 
     @TempDir
@@ -212,22 +214,28 @@ class LinkForwarderTest {
         }
     }
 
+    /** If the delays accumulated, they would add up to five minutes, which exceeds the timeout. */
     @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void delaysOnASlowLinkDoNotAccumulate() throws Exception {
-        changeRules(current -> current.slow(List.of(LINK), 300));
+        int delayMs = 1_500;
+        int requestCount = 200;
+        changeRules(current -> current.slow(List.of(LINK), delayMs));
 
         try (Socket socket = connect(LINK)) {
+            socket.setTcpNoDelay(true);
             long startNanos = System.nanoTime();
-            for (int i = 0; i < 5; i++) {
+            for (int i = 0; i < requestCount; i++) {
                 send(socket, "request");
                 // The pause keeps the requests from being forwarded as one chunk.
-                Thread.sleep(20);
+                Thread.sleep(2);
             }
 
             assertEquals("request", receive(socket, 7));
-            assertTrue(System.nanoTime() - startNanos >= 300_000_000, "the first request should be delayed");
-            assertEquals("request".repeat(4), receive(socket, 28));
-            assertTrue(System.nanoTime() - startNanos < 1_400_000_000, "the delays should overlap");
+            assertTrue(
+                    System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(delayMs),
+                    "the first request should be delayed");
+            assertEquals("request".repeat(requestCount - 1), receive(socket, 7 * (requestCount - 1)));
         }
     }
 

@@ -3,9 +3,12 @@ package scripts.lib.core.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.*;
 import java.util.*;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.FutureTask;
 import java.util.stream.*;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
@@ -18,6 +21,8 @@ import support.TestCluster;
 
 /** Proves that addresses are read as Kafka's clients read them, and that one that is dead hides none that lives. */
 class EndpointTest {
+    private static final int HANG_TIMEOUT_MS = 60_000;
+
     /** In the option, the environment and the file, also the blanks of a web page. */
     @Test
     void blanksAroundAddressesAreAllowedWhereverTheyAreGiven(@TempDir Path folder) throws Exception {
@@ -84,25 +89,41 @@ class EndpointTest {
         for (ReachTest.Kind kind : ReachTest.Kind.values()) {
             try (ReachTest.Planted port = new ReachTest.Planted(kind)) {
                 boolean isKafka = kind != ReachTest.Kind.STRANGE && kind != ReachTest.Kind.MUTE;
-                assertEquals(isKafka, Endpoint.answers("localhost", port.server.getLocalPort(), 300), "" + kind);
+                int timeoutMs = kind == ReachTest.Kind.MUTE ? 300 : HANG_TIMEOUT_MS;
+                assertEquals(isKafka, Endpoint.answers("localhost", port.server.getLocalPort(), timeoutMs), "" + kind);
             }
         }
     }
 
-    /** On a small machine, a common pool has one thread. */
+    /** On a small machine, a common pool has one thread. All probes must connect while none has a response yet. */
     @Test
     void deadAddressesDoNotQueue() throws Exception {
-        List<ReachTest.Planted> ports = new ArrayList<>();
-        for (int i = 0; i < 30; i++) ports.add(new ReachTest.Planted(ReachTest.Kind.MUTE));
-        List<Node> nodes = IntStream.range(0, 30)
-                .mapToObj(i -> new Node(i, "localhost", ports.get(i).server.getLocalPort()))
-                .toList();
-        long start = System.nanoTime();
-        Map<String, String> found = Endpoint.obstacles(nodes, 1000, "PLAINTEXT");
-        long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-        for (ReachTest.Planted port : ports) port.close();
-        assertEquals(Set.of(Endpoint.MUTE), found.keySet());
-        assertTrue(seconds < 8, "30 addresses of a second each took " + seconds + " s");
+        List<ServerSocket> servers = new ArrayList<>();
+        List<Socket> probes = new ArrayList<>();
+        List<Node> nodes = new ArrayList<>();
+        for (int id = 0; id < 30; id++) {
+            ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("localhost"));
+            server.setSoTimeout(HANG_TIMEOUT_MS);
+            servers.add(server);
+            nodes.add(new Node(id, "localhost", server.getLocalPort()));
+        }
+
+        var obstacles = new FutureTask<>(() -> Endpoint.obstacles(nodes, 10 * HANG_TIMEOUT_MS, "PLAINTEXT"));
+        new Thread(obstacles).start();
+        try {
+            for (ServerSocket server : servers) {
+                probes.add(server.accept());
+            }
+        } finally {
+            for (Socket probe : probes) {
+                probe.close();
+            }
+            for (ServerSocket server : servers) {
+                server.close();
+            }
+        }
+
+        assertEquals(Set.of(Endpoint.MUTE), obstacles.get().keySet());
     }
 
     private static void assertStartsWith(String expected, String... args) {

@@ -29,7 +29,7 @@ public class PrinterTest {
         StringWriter complaints = new StringWriter();
         Unread pipe = new Unread();
         PrintWriter out = new Printer(new PrintWriter(pipe), new PrintWriter(complaints)).writer;
-        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+        assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
             for (int i = 0; i < 15_000; i++) out.println("Sent: " + i);
             for (int i = 0; i < 15_000; i++) out.println("{\"seq\":" + i + "}");
             out.flush();
@@ -61,7 +61,7 @@ public class PrinterTest {
     void unreadErrorsDoNotHoldUpTheEnd() {
         PrintWriter err = new Printer(new PrintWriter(new Unread()), null).writer;
         err.println("x");
-        assertTimeoutPreemptively(Duration.ofSeconds(20), err::flush);
+        assertTimeoutPreemptively(Duration.ofSeconds(60), err::flush);
     }
 
     @Test

@@ -56,7 +56,7 @@ class WitnessedWritesTest {
 
         // Both records were sent before the fault. The first was acknowledged late, and the second's event is late.
         writes.accept(ackAt(now, 0, 60_000));
-        writes.accept(ackAt(now.minusMillis(300), 0, 0));
+        writes.accept(ackAt(now.minusSeconds(60), 0, 0));
         assertEquals(0, writes.countWrittenSince(faultNanos, writes.partitions()));
 
         writes.accept(ackAt(Instant.now(), 1, 0));

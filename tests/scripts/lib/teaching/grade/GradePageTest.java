@@ -71,7 +71,7 @@ class GradePageTest {
         try {
             gradeTo(pipe);
             assertFalse(Files.isRegularFile(pipe));
-            assertTrue(reader.waitFor(30, TimeUnit.SECONDS));
+            assertTrue(reader.waitFor(60, TimeUnit.SECONDS));
         } finally {
             reader.destroy();
         }

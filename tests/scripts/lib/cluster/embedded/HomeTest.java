@@ -14,6 +14,7 @@ import scripts.Cluster;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.faults.power.DiskCut;
 import support.ChildArchive;
+import support.Terminal;
 import support.TestCluster;
 import support.TestRun;
 
@@ -25,6 +26,8 @@ public class HomeTest {
 
     /** Runs a class where it may mount what it likes, and has all ports. Returns what it prints. */
     public static String isolated(Class<?> main, Path folder) throws Exception {
+        assumeTrue(Terminal.has("unshare"), "a mount namespace needs Linux with unshare");
+
         String network = "(ip link set lo up || busybox ip link set lo up) 2> /dev/null; exec \"$@\"";
         List<String> command = new ArrayList<>(List.of("unshare", "--mount", "--net", "sh", "-c", network, "sh"));
         command.addAll(ChildArchive.java());

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalProcess;
 import scripts.lib.core.os.OwnFiles;
+import support.Terminal;
 import support.TestCluster;
 
 /**
@@ -311,6 +312,8 @@ public class OursTest {
 
     /** Starts a process that looks like kafka01, in a mount namespace of its own in which a command was run first. */
     public static Process likeNode(Path dataDir, String mount) throws Exception {
+        assumeTrue(Terminal.has("unshare"), "a mount namespace needs Linux with unshare");
+
         Path output = Files.createTempFile("sleeper", "");
         List<String> command =
                 new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", mount + " && exec \"$@\"", "sh"));
@@ -344,7 +347,7 @@ public class OursTest {
                 }
                 TestCluster.Run down = cluster(data, "down");
                 assertTrue(down.out().startsWith("Stopped 1 node."), down.toString());
-                assertTrue(ours.waitFor(10, TimeUnit.SECONDS));
+                assertTrue(ours.waitFor(TestCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS));
                 assertTrue(theirs.isAlive(), "a container's node was ended");
             }
         } finally {

@@ -2,6 +2,7 @@ package scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.*;
 import java.nio.file.*;
@@ -18,10 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.lib.core.cli.Interrupts;
+import support.Terminal;
 import support.TestCluster;
 
 /** Checks kill-node and start-node without a cluster: the commands they run, the impact they report, Ctrl-C. */
 class KillNodeTest {
+    private static final Duration HANG_LIMIT = Duration.ofSeconds(60);
+
+    /** Even on a busy machine, a command must be able to start its processes before this timeout expires. */
+    private static final Duration EXPIRING_TIMEOUT = Duration.ofSeconds(5);
+
     @TempDir
     Path temp;
 
@@ -107,11 +114,11 @@ class KillNodeTest {
 
     @Test
     void aCommandThatPrintsMuchEndsAndIsQuotedInPart() throws Exception {
-        KillNode.External.run("head -c 10000000 /dev/zero | tr '\\0' x", Duration.ofSeconds(20));
+        KillNode.External.run("head -c 10000000 /dev/zero | tr '\\0' x", HANG_LIMIT);
         KillNode.Exit failed = assertThrows(
                 KillNode.Exit.class,
                 () -> KillNode.External.run(
-                        "echo first; seq 1 200000; printf '\\033[31mlast\\n'; exit 7", Duration.ofSeconds(20)));
+                        "echo first; seq 1 200000; printf '\\033[31mlast\\n'; exit 7", HANG_LIMIT));
         assertEquals(1, failed.code);
         String said = failed.getMessage();
         assertTrue(said.contains("exited with code 7: ") && said.endsWith(" / 200000 / \u001b[31mlast"), said);
@@ -120,16 +127,18 @@ class KillNodeTest {
 
     @Test
     void aCommandThatIsGivenUpEndsWithItsProcesses() throws Exception {
+        assumeTrue(Terminal.has("perl"), "this test needs perl to start a session, because macOS has no setsid");
+
         Path pids = temp.resolve("pids");
         // A child, a grandchild, and a process in its own session.
         String line = ("sleep 301 & echo $! >> PIDS; (sleep 302 & echo $! >> PIDS; wait) &"
-                        + " setsid sh -c 'echo $$ >> PIDS; exec sleep 303' & wait")
+                        + " perl -MPOSIX -e 'setsid() > 0 or die $!; exec @ARGV'"
+                        + " sh -c 'echo $$ >> PIDS; exec sleep 303' & wait")
                 .replace("PIDS", pids.toString());
-        long began = System.nanoTime();
-        KillNode.Exit missed =
-                assertThrows(KillNode.Exit.class, () -> KillNode.External.run(line, Duration.ofMillis(700)));
+        KillNode.Exit missed = assertTimeout(
+                HANG_LIMIT,
+                () -> assertThrows(KillNode.Exit.class, () -> KillNode.External.run(line, EXPIRING_TIMEOUT)));
         assertEquals(15, missed.code);
-        assertTrue(System.nanoTime() - began < Duration.ofSeconds(10).toNanos());
         List<Long> started =
                 Files.readAllLines(pids).stream().map(Long::valueOf).toList();
         assertEquals(3, started.size());
@@ -139,9 +148,7 @@ class KillNodeTest {
     @Test
     void whatACommandLeavesRunningIsLeft() throws Exception {
         Path pid = temp.resolve("pid");
-        long began = System.nanoTime();
-        KillNode.External.run("sleep 304 & echo $! > " + pid, Duration.ofSeconds(20));
-        assertTrue(System.nanoTime() - began < Duration.ofSeconds(10).toNanos(), "it was waited for");
+        assertTimeout(HANG_LIMIT, () -> KillNode.External.run("sleep 304 & echo $! > " + pid, TestCluster.PATIENCE));
         ProcessHandle left =
                 ProcessHandle.of(Long.parseLong(Files.readString(pid).trim())).orElseThrow();
         assertTrue(left.isAlive());

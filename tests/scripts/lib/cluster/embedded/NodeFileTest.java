@@ -25,6 +25,12 @@ public class NodeFileTest {
 
     private final List<Process> processes = new ArrayList<>();
 
+    /** Messages name the real path, and on macOS the temporary directory is below a symbolic link. */
+    @BeforeEach
+    void resolveLinks() throws IOException {
+        temp = temp.toRealPath();
+    }
+
     @AfterEach
     void end() {
         for (Process p : processes) {
@@ -245,9 +251,20 @@ public class NodeFileTest {
         for (String mode : List.of("kill", "stop", "pause"))
             assertEquals(1, run("1", "--force", "--mode", mode).code());
         assertTrue(process.isAlive());
-        assertFalse(
-                Files.readString(Path.of("/proc/" + process.pid() + "/stat")).matches("(?s).*\\) T .*"),
-                "it is stopped");
+        assertFalse(isPaused(process), "it is stopped");
+    }
+
+    /** macOS has no /proc, and a Linux container often has no ps. */
+    private boolean isPaused(Process target) throws Exception {
+        Path stat = Path.of("/proc/" + target.pid() + "/stat");
+        if (Files.exists(stat)) {
+            return Files.readString(stat).matches("(?s).*\\) T .*");
+        }
+
+        Process ps = process("ps", "-o", "state=", "-p", String.valueOf(target.pid()));
+        String state = ps.inputReader().readLine();
+        assertEquals(0, ps.waitFor(), state);
+        return state.strip().startsWith("T");
     }
 
     @Test
@@ -310,6 +327,12 @@ public class NodeFileTest {
         for (String other : List.of("read other", "read node")) {
             Process stranger = process("sh", "-c", other);
             plantOfEarlierRelease(stranger, command);
+            if (LocalProcess.startTicks(stranger.pid()) == null) {
+                // Without /proc, a matching start time identifies the node, so the stranger must have another one.
+                Map<String, Object> json = json();
+                json.put("started", Instant.EPOCH.toString());
+                write(json);
+            }
             isLeftAlone(stranger);
         }
         Process node = process(command.toArray(String[]::new));

@@ -30,6 +30,14 @@ class ClusterLeftoversTest {
     Path home;
 
     private final List<String> said = new ArrayList<>();
+    private Process survivor;
+
+    @AfterEach
+    void stopSurvivor() {
+        if (survivor != null) {
+            survivor.destroyForcibly();
+        }
+    }
 
     private ProcessCluster cluster() {
         Cli.Common common = new Cli.Common();
@@ -57,7 +65,9 @@ class ClusterLeftoversTest {
     private void plant(int id, ProcessHandle process, Map<String, String> fault, String log) throws Exception {
         LocalNode node = local().node(id);
         node.prepare("");
-        Map<String, Object> json = new HashMap<>(Map.of("pid", process.pid(), "bootId", LocalProcess.bootId()));
+        Map<String, Object> json = new HashMap<>(Map.of("pid", process.pid()));
+        json.put("started", process.info().startInstant().map(Object::toString).orElse(null));
+        json.put("bootId", LocalProcess.bootId());
         json.put("startTicks", Objects.requireNonNullElse(LocalProcess.startTicks(process.pid()), 0L));
         json.put("fault", fault);
         OwnFiles.replace(node.folder.resolve("node.json"), JSON.std.asString(json));
@@ -132,7 +142,9 @@ class ClusterLeftoversTest {
     void aNodeThatEndedByItselfIsToldFromABrokenOne() throws Exception {
         Process ended = new ProcessBuilder("true").start();
         ended.waitFor();
-        plant(1, ProcessHandle.current(), null, "ERROR that it survived");
+        // Without /proc, a node is recognized by the mark on its command line.
+        survivor = new ProcessBuilder("sh", "-c", "read line", LocalProcess.NODE + local().node(1).folder).start();
+        plant(1, survivor.toHandle(), null, "ERROR that it survived");
         plant(2, ended.toHandle(), Map.of("mode", "kill", "since", "now"), "ERROR of a node that was killed");
         plant(3, ended.toHandle(), null, "ERROR java.io.IOException: No space left on device");
         Map<String, String> failures = cluster().failures();

@@ -42,7 +42,12 @@ class LabReportTest {
         double lengthRatio = (double) bars.get(1).length() / bars.get(0).length();
         assertEquals(5.5 / 11.5, lengthRatio, 0.03, "both bars must use the same scale: " + output);
 
-        assertTrue(lines.stream().allMatch(line -> line.startsWith("The run took ") || line.length() < 80), output);
+        // A path is never wrapped, and temporary directories have long paths on macOS.
+        assertTrue(
+                lines.stream()
+                        .map(line -> line.replace(directory.toString(), "runs/example"))
+                        .allMatch(line -> line.startsWith("The run took ") || line.length() < 80),
+                output);
         assertEquals("Report: " + directory.resolve("report.html"), lines.get(lines.size() - 1));
     }
 

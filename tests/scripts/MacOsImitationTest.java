@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
@@ -24,10 +26,11 @@ import scripts.lib.core.os.LocalProcess;
 import support.MacOsImitation;
 import support.TestCluster;
 
-/** Runs whole labs and network faults in a {@link MacOsImitation}. */
+/** Runs whole labs, network faults and the first tier of the tests in a {@link MacOsImitation}. */
 @Tag("shapes")
 class MacOsImitationTest {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(8);
+    private static final int FIRST_TIER_TIMEOUT_MINUTES = 15;
     private static final String RECORDS = "1000";
 
     @TempDir
@@ -57,6 +60,16 @@ class MacOsImitationTest {
             runOnCluster(Cli.OK, Cluster.class, "delete");
             assertEquals(List.of(), TestCluster.processesOf(dataDir), "the nodes and the forwarder should be stopped");
         }
+    }
+
+    /** JUnit's timeout is longer than the child's, so that a hang is reported with the child's output. */
+    @Tag("nightly")
+    @Test
+    @Timeout(value = FIRST_TIER_TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
+    void firstTierPassesWithoutLinuxTools() throws Exception {
+        TestCluster.Child tests = mac.startFirstTier();
+
+        assertEquals(Cli.OK, tests.awaitExit(Duration.ofMinutes(FIRST_TIER_TIMEOUT_MINUTES)), tests.text());
     }
 
     @Test

@@ -39,6 +39,16 @@ public final class MacOsImitation implements AutoCloseable {
     private static final List<String> BUSYBOX_TOOLS =
             List.of("sh", "cat", "env", "head", "kill", "mv", "rm", "sleep", "stty", "tail", "test", "uname");
 
+    /** The first tier needs these tools too. The labs must work without them. */
+    private static final List<String> BUSYBOX_TEST_TOOLS =
+            List.of("cp", "date", "dirname", "false", "mkfifo", "seq", "touch", "tr", "true", "yes");
+
+    /** These tools come with macOS or its command line tools, but not with BusyBox. */
+    private static final List<String> INSTALLED_TEST_TOOLS = List.of("git", "perl");
+
+    /** If this is set, a test that lacks a tool fails instead of being skipped. */
+    private static final String REQUIRE_TOOLS_VARIABLE = "KRAFT_LAB_REQUIRE_TOOLS";
+
     /** BusyBox may be built without nice. The only call is {@code nice -n 19 COMMAND}. */
     private static final String NICE_SCRIPT = "#!/bin/sh\nshift 2\nexec \"$@\"\n";
 
@@ -93,9 +103,28 @@ public final class MacOsImitation implements AutoCloseable {
             Files.createSymbolicLink(tools.resolve(name), copy);
         }
 
-        Path nice = Files.writeString(tools.resolve("nice"), NICE_SCRIPT);
-        Files.setPosixFilePermissions(nice, PosixFilePermissions.fromString("rwxr-xr-x"));
+        writeScript(tools.resolve("nice"), NICE_SCRIPT);
         return tools;
+    }
+
+    private Path installTestTools() throws IOException {
+        Path tools = Files.createDirectories(directory.resolve("test-bin"));
+        for (String name : BUSYBOX_TEST_TOOLS) {
+            Files.createSymbolicLink(tools.resolve(name), directory.resolve("busybox"));
+        }
+        for (String name : INSTALLED_TEST_TOOLS) {
+            writeScript(tools.resolve(name), "#!/bin/sh\nexec '" + requireTool(name) + "' \"$@\"\n");
+        }
+
+        // On macOS, sh is bash. BusyBox's sh would run its built-in setsid, unshare and ip whatever the PATH is.
+        Path bash = Files.copy(requireTool("bash"), tools.resolve("bash"));
+        Files.createSymbolicLink(tools.resolve("sh"), bash);
+        return tools;
+    }
+
+    private static void writeScript(Path file, String text) throws IOException {
+        Files.writeString(file, text);
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /** Returns the tests' class path, in which kraft-lab's jar is replaced with a copy that can't find /proc. */
@@ -157,12 +186,27 @@ public final class MacOsImitation implements AutoCloseable {
         command.addAll(javaCommand());
         command.add(mainClass.getName());
         command.addAll(List.of(args));
+        return startChild(new ProcessBuilder(command));
+    }
 
+    /**
+     * Starts the equivalent of {@code ./jbang test} with the reduced PATH. It keeps this JVM's network and class path,
+     * because tests that check {@code os.name} expect all of Linux's loopback addresses.
+     */
+    public TestCluster.Child startFirstTier() throws Exception {
+        List<String> command = new ArrayList<>(TestCluster.signalled());
+        command.addAll(List.of("env", "PATH=" + installTestTools() + File.pathSeparator + toolDirectory));
+        command.addAll(ChildArchive.java());
+        command.add("AllTests");
+
+        ProcessBuilder builder = new ProcessBuilder(command).directory(Repository.ROOT.toFile());
+        builder.environment().remove(REQUIRE_TOOLS_VARIABLE);
+        return startChild(builder);
+    }
+
+    private TestCluster.Child startChild(ProcessBuilder builder) throws IOException {
         Path output = directory.resolve("command-" + children.size() + ".out");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectInput(new File("/dev/null"))
-                .redirectOutput(output.toFile());
+        builder.redirectErrorStream(true).redirectInput(new File("/dev/null")).redirectOutput(output.toFile());
         builder.environment().keySet().removeAll(List.of("HOSTNAME", "HOST"));
 
         Process process = builder.start();

@@ -336,6 +336,7 @@
             </goals>
             <configuration>
               <outputFile>${release.jar}</outputFile>
+              <createDependencyReducedPom>false</createDependencyReducedPom>
               <filters>
                 <filter>
                   <artifact>*:*</artifact>

@@ -104,7 +104,10 @@ class Accuracy {
 
         for (int round = 0; round < rounds; round++) {
             String ours = "perf-" + round;
-            compareWithBroker("perf", ours, () -> measure(new PerfTest(), load + ours).response().getMean() / 1e3);
+            compareWithBroker(
+                    "perf",
+                    ours,
+                    () -> measure(new PerfTest(), load + ours).response().getMean() / 1e3);
 
             String theirs = "apache-" + round;
             compareWithBroker("ProducerPerformance", theirs, () -> {

@@ -117,8 +117,7 @@ class KillNodeTest {
         KillNode.External.run("head -c 10000000 /dev/zero | tr '\\0' x", HANG_LIMIT);
         KillNode.Exit failed = assertThrows(
                 KillNode.Exit.class,
-                () -> KillNode.External.run(
-                        "echo first; seq 1 200000; printf '\\033[31mlast\\n'; exit 7", HANG_LIMIT));
+                () -> KillNode.External.run("echo first; seq 1 200000; printf '\\033[31mlast\\n'; exit 7", HANG_LIMIT));
         assertEquals(1, failed.code);
         String said = failed.getMessage();
         assertTrue(said.contains("exited with code 7: ") && said.endsWith(" / 200000 / \u001b[31mlast"), said);

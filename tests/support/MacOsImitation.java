@@ -46,9 +46,6 @@ public final class MacOsImitation implements AutoCloseable {
     /** These tools come with macOS or its command line tools, but not with BusyBox. */
     private static final List<String> INSTALLED_TEST_TOOLS = List.of("git", "perl");
 
-    /** If this is set, a test that lacks a tool fails instead of being skipped. */
-    private static final String REQUIRE_TOOLS_VARIABLE = "KRAFT_LAB_REQUIRE_TOOLS";
-
     /** BusyBox may be built without nice. The only call is {@code nice -n 19 COMMAND}. */
     private static final String NICE_SCRIPT = "#!/bin/sh\nshift 2\nexec \"$@\"\n";
 
@@ -199,9 +196,7 @@ public final class MacOsImitation implements AutoCloseable {
         command.addAll(ChildArchive.java());
         command.add("AllTests");
 
-        ProcessBuilder builder = new ProcessBuilder(command).directory(Repository.ROOT.toFile());
-        builder.environment().remove(REQUIRE_TOOLS_VARIABLE);
-        return startChild(builder);
+        return startChild(new ProcessBuilder(command).directory(Repository.ROOT.toFile()));
     }
 
     private TestCluster.Child startChild(ProcessBuilder builder) throws IOException {

@@ -313,7 +313,9 @@ public class DashboardTest {
             // An open gap is shown too: nothing is acknowledged for three seconds after the fault.
             append(
                     events,
-                    text(new PlantedRun(start.plusMillis(300), "en").fault(0, 1, "kill").controller(3, -1, -1)));
+                    text(new PlantedRun(start.plusMillis(300), "en")
+                            .fault(0, 1, "kill")
+                            .controller(3, -1, -1)));
             awaitOnPage(
                     browser,
                     "the open gap",

@@ -115,8 +115,7 @@ class HeadlineTest {
                 "verdict fail | No write acknowledged for ",
                 "Node 2 is the active controller in epoch 7. 48 of 48 replicas are in sync");
         producer("p2", began, 0);
-        awaitShown(
-                writing("p2"), "verdict incomplete | 1 of 2 producers has received no acknowledgement for ");
+        awaitShown(writing("p2"), "verdict incomplete | 1 of 2 producers has received no acknowledgement for ");
         event(Instant.now(), "producer", "state", "end", "producer", "p1", "topic", "t");
         awaitShown(writing("p2"), "verdict pass | Writes are being acknowledged.");
     }
@@ -179,10 +178,7 @@ class HeadlineTest {
         event(began.plusSeconds(2), "fault", "node", 2, "mode", "kill", "name", "kafka02");
         event(began.plusSeconds(3), "node", "node", 2, "state", "refuses");
         producer("p1", began, 0);
-        awaitShown(
-                writing("p1"),
-                "verdict incomplete",
-                "Node 2 was the active controller, but it isn't responding.");
+        awaitShown(writing("p1"), "verdict incomplete", "Node 2 was the active controller, but it isn't responding.");
         event(began.plusSeconds(9), "restored", "node", 2, "name", "kafka02");
         event(began.plusSeconds(10), "node", "node", 2, "state", "answers");
         awaitShown(writing("p1"), "verdict pass", "Node 2 is the active controller in epoch 7.");

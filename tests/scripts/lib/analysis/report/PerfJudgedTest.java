@@ -55,7 +55,10 @@ class PerfJudgedTest {
         assertDoesNotThrow(() -> TestCluster.await(
                 count + " intervals with " + field,
                 () -> Files.exists(events)
-                        && Files.readAllLines(events).stream().filter(line -> line.contains(field)).count() >= count));
+                        && Files.readAllLines(events).stream()
+                                        .filter(line -> line.contains(field))
+                                        .count()
+                                >= count));
     }
 
     private static void awaitAcknowledgements(KnownProducer producer) {
@@ -282,7 +285,8 @@ class PerfJudgedTest {
                         + " --events " + events);
 
         assertEquals(15, run.code(), run.toString());
-        Matcher checked = Pattern.compile("The measured value was (\\d+\\.\\d+)").matcher(run.err());
+        Matcher checked =
+                Pattern.compile("The measured value was (\\d+\\.\\d+)").matcher(run.err());
         assertTrue(checked.find(), run.err());
         assertTrue(Double.parseDouble(checked.group(1)) < producer.thresholdMs, run.err());
         assertTrue(run.err().contains("exclude the warm-up of 30 records"), run.err());

@@ -40,7 +40,8 @@ class LabScreenTest {
             screen = newScreen();
             screen.seen(Map.of("type", "ack"));
             member("processed", "m-1", "records", 40);
-            TestCluster.await("the end of the first second", () -> !line("acks/s").matches("acks/s +- .*"));
+            TestCluster.await(
+                    "the end of the first second", () -> !line("acks/s").matches("acks/s +- .*"));
 
             return line("processed/s").startsWith("processed/s    40 ")
                     && line("acks/s").startsWith("acks/s          1 ");

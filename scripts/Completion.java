@@ -269,7 +269,10 @@ public class Completion implements Callable<Integer> {
     /** Returns the command that asks this script what there is now. */
     private static String ownCommand() {
         String java = ProcessHandle.current().info().command().orElse("java");
-        String classPath = System.getProperty("java.class.path");
+        // The shell runs this command in any directory.
+        String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toAbsolutePath().toString())
+                .collect(Collectors.joining(File.pathSeparator));
         List<String> words = new ArrayList<>(List.of(java));
         words.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         words.addAll(List.of("-cp", classPath, Completion.class.getName()));

@@ -11,7 +11,7 @@ permissions:
 jobs:
   nightly:
     name: All tests except the soak tests
-    # The Kubernetes tests need cgroup v1, which GitHub's own runners lack. They fail there, and the other tests run.
+    # The Kubernetes tests need cgroup v1, which GitHub's own runners lack, so they are left out there.
     # To include them, set the repository variable NIGHTLY_RUNNER to the label of a Debian runner with cgroup v1.
     runs-on: ${{ vars.NIGHTLY_RUNNER || 'ubuntu-latest' }}
     timeout-minutes: 150
@@ -27,4 +27,5 @@ jobs:
       - name: Run the nightly tier as root, in a clone that root owns
         run: |
           sudo cp -R . "$RUNNER_TEMP/kraft-lab"
-          sudo env CI=true "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "$RUNNER_TEMP/kraft-lab/.ci/run" --nightly
+          sudo env CI=true "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "$RUNNER_TEMP/kraft-lab/.ci/run" \
+            --nightly --all -v ${{ !vars.NIGHTLY_RUNNER && '--without=kubernetes' || '' }}

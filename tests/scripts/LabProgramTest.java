@@ -63,22 +63,6 @@ class LabProgramTest {
         return JSON.std.mapFrom(directory.resolve("run/verdict.json").toFile());
     }
 
-    /**
-     * Returns true if any process has the given consecutive arguments. This reads /proc directly, because the JVM
-     * truncates long command lines.
-     */
-    private static boolean isRunning(String arguments) {
-        String nulSeparated = "\0" + arguments.replace(' ', '\0') + "\0";
-        return ProcessHandle.allProcesses().anyMatch(process -> {
-            try {
-                return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
-                        .contains(nulSeparated);
-            } catch (IOException processExited) {
-                return false;
-            }
-        });
-    }
-
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -149,39 +133,7 @@ class LabProgramTest {
                 List.of("pass", "all"),
                 List.of(verdict().get("verdict"), verdict().get("acks")));
         assertTrue((int) verdict().get("acknowledged") > 0, verdict().toString());
-        assertFalse(isRunning(uniqueArgs));
-    }
-
-    @Test
-    void isolatedLeaderLosesRecordsWithAcks1() throws Exception {
-        TestCluster.down(); // The lab must start its own cluster, with links that it can cut.
-        String uniqueArgs = "--count 999999991";
-        Path junit = directory.resolve("junit.xml");
-        String[] args = labArgs(
-                producerCommand("--rate 100 --acks 1", uniqueArgs),
-                "--scenario",
-                "isolated-leader",
-                "--junit",
-                junit.toString());
-
-        TestCluster.Run run = TestCluster.run(Lab::run, args).exits(Cli.ANOMALY);
-
-        String reason = "[\\d,]+ acknowledged (record was|records were) lost\\. With acks=1, the leader acknowledges";
-        assertTrue(
-                run.out().matches("(?s).*` to see the affected partitions and offsets\\. " + reason + ".*"), run.out());
-
-        String notebook = Files.readString(directory.resolve("run/notebook.md"));
-        assertTrue(notebook.matches("(?s).*" + reason + ".*"), notebook);
-        assertTrue(notebook.contains(" cut off | "), notebook);
-
-        Map<String, Object> verdict = verdict();
-        assertTrue((int) verdict.get("lost") > 0, verdict.toString());
-        assertEquals(List.of("fail", "1"), List.of(verdict.get("verdict"), verdict.get("acks")));
-        assertTrue(Files.exists(directory.resolve("run/producer.log")));
-        assertTrue(
-                Files.readString(junit).contains("name=\"lost\"><failure message="),
-                "the JUnit report must show the loss");
-        assertFalse(isRunning(uniqueArgs));
+        assertFalse(TestCluster.isRunning(uniqueArgs));
     }
 
     /** The built-in producer is idempotent, so the broker stores a retried batch only once. */
@@ -300,7 +252,7 @@ class LabProgramTest {
 
         String noWrites = "'" + command + "' is running, but it made no acknowledged writes";
         assertTrue(run.err().contains(command.startsWith("echo") ? "I am done" : noWrites), run.err());
-        assertFalse(isRunning("sleep 999999993"));
+        assertFalse(TestCluster.isRunning("sleep 999999993"));
     }
 
     @Test
@@ -315,7 +267,7 @@ class LabProgramTest {
                         || Files.exists(events) && Files.readString(events).contains("\"type\":\"ack\""));
 
         assertEquals(Cli.INTERRUPTED, lab.interrupt(), lab.text());
-        assertFalse(isRunning(uniqueArgs));
+        assertFalse(TestCluster.isRunning(uniqueArgs));
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.net.*;
 import java.nio.channels.*;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
@@ -380,6 +381,22 @@ public class TestCluster {
                         .map(a -> Stream.of(a).anyMatch(x -> x.startsWith(MARK + dataDir + File.separator)))
                         .orElse(false))
                 .toList();
+    }
+
+    /**
+     * Returns true if any process has the given consecutive arguments. This reads /proc directly, because the JVM
+     * truncates long command lines. It finds nothing on a system without /proc.
+     */
+    public static boolean isRunning(String arguments) {
+        String nulSeparated = "\0" + arguments.replace(' ', '\0') + "\0";
+        return ProcessHandle.allProcesses().anyMatch(process -> {
+            try {
+                return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"), StandardCharsets.ISO_8859_1)
+                        .contains(nulSeparated);
+            } catch (IOException processExited) {
+                return false;
+            }
+        });
     }
 
     public static PrintWriter quiet() {

@@ -92,6 +92,7 @@ public final class TestExecution implements TestExecutionListener {
                 .configurationParameter(
                         "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$OrderAnnotation")
                 .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
+        options.excludedTags().forEach(tag -> request.filters(TagFilter.excludeTags(tag)));
         if (options.lane() != null) {
             String[] tagsAndHalf = options.lane().split(HALF);
             request.filters(TagFilter.includeTags(tagsAndHalf[0]));

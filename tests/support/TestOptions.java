@@ -8,14 +8,16 @@ import java.util.Map;
  * The command line of {@code ./jbang test}.
  *
  * @param failsOnSkip whether a skipped test counts as a failure
+ * @param excludedTags the tags of tests that are left out
  * @param names parts of class or package names; if there are none, all classes are selected
  * @param lane the tag expression of the lane that this JVM runs, or null in the JVM that starts the lanes
  * @param only the classes and {@code Class#method}s that a retry is limited to
  */
 public record TestOptions(
-        TestTier tier, boolean verbose, boolean failsOnSkip, List<String> names, String lane, List<String> only) {
+        TestTier tier, boolean verbose, boolean failsOnSkip, List<String> excludedTags, List<String> names, String lane, List<String> only) {
     static final String LANE = "--lane=";
     static final String ONLY = "--only=";
+    private static final String WITHOUT = "--without=";
 
     private static final Map<String, TestTier> TIERS = Map.of(
             "--fast",
@@ -35,6 +37,7 @@ public record TestOptions(
         boolean verbose = false;
         boolean failsOnSkip = false;
         String lane = null;
+        List<String> excludedTags = new ArrayList<>();
         List<String> names = new ArrayList<>();
         List<String> only = new ArrayList<>();
 
@@ -49,6 +52,8 @@ public record TestOptions(
                 verbose = true;
             } else if (arg.equals("--no-skips")) {
                 failsOnSkip = true;
+            } else if (arg.startsWith(WITHOUT)) {
+                excludedTags.add(knownTag(arg.substring(WITHOUT.length())));
             } else if (arg.startsWith(LANE)) {
                 lane = arg.substring(LANE.length());
             } else if (arg.startsWith(ONLY)) {
@@ -63,11 +68,18 @@ public record TestOptions(
         if (tier == null) {
             tier = names.isEmpty() ? TestTier.DEFAULT : TestTier.ALL;
         }
-        return new TestOptions(tier, verbose, failsOnSkip, names, lane, only);
+        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, lane, only);
+    }
+
+    private static String knownTag(String tag) {
+        if (!TestTier.Tags.NOT_UNIT.contains(tag)) {
+            throw new IllegalArgumentException("Unknown tag '" + tag + "'. Choose from " + TestTier.Tags.NOT_UNIT);
+        }
+        return tag;
     }
 
     /** Returns these options for the tests of one lane. */
     public TestOptions inLane(String laneTags, List<String> onlyThese) {
-        return new TestOptions(tier, verbose, failsOnSkip, names, laneTags, onlyThese);
+        return new TestOptions(tier, verbose, failsOnSkip, excludedTags, names, laneTags, onlyThese);
     }
 }

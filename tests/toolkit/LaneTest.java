@@ -79,6 +79,15 @@ class LaneTest {
         assertEquals(expected, new TreeSet<>(methods("--all")));
     }
 
+    @Test
+    void aTagCanBeLeftOut() {
+        Set<String> leftOut = new TreeSet<>(methods("--all"));
+        leftOut.removeAll(methods("--all", "--without=kubernetes"));
+
+        assertEquals(methods("^Kubernetes(Hooks|Load|Cleanup)"), leftOut);
+        assertThrows(IllegalArgumentException.class, () -> methods("--without=kubernets"));
+    }
+
     /** A mistyped tag would silently put a test into another tier. */
     @Test
     void testsUseOnlyKnownTags() {

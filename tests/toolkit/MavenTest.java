@@ -16,6 +16,7 @@ import scripts.lib.cluster.embedded.ClassArchive;
 import scripts.lib.core.cli.Cli;
 import support.FileServer;
 import support.MavenBuild;
+import support.Repository;
 import support.TestCluster;
 
 /** Runs {@code mvn package}, which includes the unit tests, and then uses the release outside the checkout. */
@@ -46,12 +47,10 @@ class MavenTest {
     @Test
     void theReleaseCatalogRunsTheLabWithFewRequests() throws Exception {
         try (FileServer server = new FileServer(MavenBuild.RELEASE)) {
-            AloneTest.jbang(directory, "trust", "add", server.url()).exits(0);
+            runJBang("trust", "add", server.url()).exits(0);
             String catalog = "@" + server.url() + "jbang-catalog.json";
-            String dataDir = TestCluster.HOME.resolve("release-lab").toString();
 
-            TestCluster.Run lab = AloneTest.jbang(
-                    directory, "lab" + catalog, "--timeouts", "fast", "--records", "1000", "--data-dir", dataDir);
+            TestCluster.Run lab = runJBang("lab" + catalog, "--timeouts", "fast", "--records", "1000");
 
             List<String> lines = lab.exits(Cli.OK).out().lines().toList();
             assertTrue(lines.get(lines.size() - 1).startsWith("PASS: "), lab.toString());
@@ -76,6 +75,23 @@ class MavenTest {
         TestCluster.Run run = runJar("labb").exits(Cli.USAGE);
 
         assertTrue(run.err().startsWith("Unknown command 'labb'."), run.toString());
+    }
+
+    @Test
+    void completionFindsTheJarFromAnyDirectory() throws Exception {
+        TestCluster.Run run = AloneTest.run(
+                MavenBuild.RELEASE, ClassArchive.java(), "-jar", "kraft-lab.jar", "completion", "bash");
+
+        assertTrue(run.exits(Cli.OK).out().contains(MavenBuild.RELEASE + "/kraft-lab.jar"), run.toString());
+    }
+
+    /** With a home of its own, the lab takes the brokers from the JAR instead of reusing an earlier class path. */
+    private TestCluster.Run runJBang(String... arguments) throws Exception {
+        Path home = TestCluster.HOME.resolve("release");
+        String[] jbang = {
+            "env", "KRAFT_LAB_HOME=" + home, "JBANG_DIR=" + home + "-jbang", Repository.ROOT + "/jbang"
+        };
+        return AloneTest.run(directory, TestCluster.with(jbang, arguments));
     }
 
     private TestCluster.Run runJar(String... arguments) throws Exception {

@@ -1,88 +1,75 @@
 package toolkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import scripts.Lab;
 import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
+import support.FinishedLab;
 import support.TestCluster;
-import support.TestRun;
 
 /** Checks the README's two claims on a real cluster. It needs only Java, so every user's test run includes it. */
 @Tag("readme")
 class ReadmeTest {
-    private static final int RECORDS = 1_000;
-
-    @TempDir
-    Path directory;
-
-    @BeforeEach
-    void requireCluster() {
-        TestRun.needs("cluster");
-    }
-
     @Test
     void theClassicLabLosesNothing() throws Exception {
-        TestCluster.Run run = runLab("--timeouts", "fast", "--records", String.valueOf(RECORDS))
-                .exits(Cli.OK);
+        FinishedLab lab = FinishedLab.classic();
 
-        List<String> lines = run.out().lines().toList();
-        assertTrue(lines.get(lines.size() - 1).startsWith("PASS: "), run.out());
-        assertTrue(run.out().contains("48 of 48"), run.out());
+        assertTrue(lab.lastLine().startsWith("PASS: "), lab.run().out());
+        assertTrue(lab.run().out().contains("48 of 48"), lab.run().out());
 
-        Map<String, Object> verdict = verdict();
+        Map<String, Object> verdict = lab.verdict();
         assertEquals(0, verdict.get("lost"), verdict.toString());
         assertTrue((int) verdict.get("acknowledged") > 0, verdict.toString());
-        assertEquals(RECORDS, ((Map<?, ?>) verdict.get("load")).get("found"), verdict.toString());
+        assertEquals(FinishedLab.CLASSIC_RECORDS, ((Map<?, ?>) verdict.get("load")).get("found"), verdict.toString());
 
         for (String file : List.of("notebook.md", "notebook.ipynb", "report.html")) {
-            assertTrue(Files.size(directory.resolve("run").resolve(file)) > 0, file);
+            assertTrue(Files.size(lab.out().resolve(file)) > 0, file);
         }
     }
 
     /** The README's example is a Python program. Here resilient-producer takes its place as the user's program. */
     @Test
-    void anIsolatedLeaderLosesRecordsWithAcks1() throws Exception {
+    void anIsolatedLeaderLosesRecordsWithAcks1(@TempDir Path directory) throws Exception {
         String java = ChildArchive.java().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
-        String program = java + " scripts.ResilientProducer --topic {topic} -b {bootstrap} --rate 100 --acks 1";
+        String uniqueArguments = "--count 999999991";
+        String program = java + " scripts.ResilientProducer --topic {topic} -b {bootstrap} --rate 100 --acks 1 " + uniqueArguments;
+        Path junit = directory.resolve("junit.xml");
 
-        TestCluster.Run run = runLab(
-                        "--scenario",
-                        "isolated-leader",
-                        "--timeouts",
-                        "fast",
-                        "--records",
-                        String.valueOf(RECORDS),
-                        "--producer-command",
-                        program)
-                .exits(Cli.ANOMALY);
+        FinishedLab lab = FinishedLab.run(
+                "--scenario",
+                "isolated-leader",
+                "--timeouts",
+                "fast",
+                "--records",
+                "1000",
+                "--producer-command",
+                program,
+                "--junit",
+                junit.toString());
 
-        assertTrue(run.out().lines().anyMatch(line -> line.startsWith("FAIL: ")), run.out());
-        assertTrue(run.out().contains("Set acks=all."), run.out());
-        assertTrue((int) verdict().get("lost") > 0, verdict().toString());
-    }
+        String printed = lab.run().exits(Cli.ANOMALY).out();
+        String reason = "[\\d,]+ acknowledged (record was|records were) lost\\. With acks=1, the leader acknowledges.*";
+        assertTrue(printed.lines().anyMatch(line -> line.startsWith("FAIL: ")), printed);
+        assertTrue(printed.contains("Set acks=all."), printed);
+        assertTrue(printed.matches("(?s).*` to see the affected partitions and offsets\\. " + reason), printed);
+        assertTrue(lab.notebook().matches("(?s).*" + reason), lab.notebook());
+        assertTrue(lab.notebook().contains(" cut off | "), lab.notebook());
 
-    /** Nodes whose data is below TestCluster.HOME are stopped even if the tests are interrupted. */
-    private TestCluster.Run runLab(String... options) {
-        String dataDir =
-                TestCluster.HOME.resolve("readme-" + directory.getFileName()).toString();
-        return TestCluster.run(
-                Lab::run,
-                TestCluster.with(options, "--out", directory.resolve("run").toString(), "--data-dir", dataDir));
-    }
-
-    private Map<String, Object> verdict() throws Exception {
-        return JSON.std.mapFrom(directory.resolve("run/verdict.json").toFile());
+        Map<String, Object> verdict = lab.verdict();
+        assertTrue((int) verdict.get("lost") > 0, verdict.toString());
+        assertEquals(List.of("fail", "1"), List.of(verdict.get("verdict"), verdict.get("acks")));
+        assertTrue(Files.exists(lab.out().resolve("producer.log")));
+        assertTrue(Files.readString(junit).contains("name=\"lost\"><failure message="), "JUnit must show the loss");
+        assertFalse(TestCluster.isRunning(uniqueArguments));
     }
 }

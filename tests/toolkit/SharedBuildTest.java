@@ -91,9 +91,9 @@ class SharedBuildTest extends LauncherFixture {
     void theDevelopmentCommandsPrintTheirHelpWithoutJava() throws Exception {
         for (String command : List.of("test", "format")) {
             String launcher = Repository.ROOT.resolve("jbang").toString();
-            Ended help = run(Map.of("JAVA_HOME", ""), "", launcher, command, "--help");
+            Ended help = run(COUNTING_JVMS, "", launcher, command, "--help");
 
-            assertEquals(0, help.code(), help.err());
+            assertEquals(List.of(0, ""), List.of(help.code(), help.err()));
             assertTrue(help.out().startsWith("Usage: " + command), help.out());
         }
     }

@@ -14,6 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
+    <first.source.root>${project.basedir}</first.source.root>
     <release.jar>${project.build.directory}/release/kraft-lab.jar</release.jar>
   </properties>
 
@@ -126,7 +127,7 @@
 
   <build>
     <!-- The package names start with 'scripts', so the repository root is the source root. -->
-    <sourceDirectory>${project.basedir}</sourceDirectory>
+    <sourceDirectory>${first.source.root}</sourceDirectory>
     <testSourceDirectory>tests</testSourceDirectory>
 
     <plugins>
@@ -389,4 +390,41 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- VS Code and Eclipse ignore a source root inside an earlier one. This profile therefore registers tests/ before
+         the repository root. They later turn tests/ into the test root. -->
+    <profile>
+      <id>eclipse</id>
+      <activation>
+        <property>
+          <name>m2e.version</name>
+        </property>
+      </activation>
+      <properties>
+        <first.source.root>tests</first.source.root>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>build-helper-maven-plugin</artifactId>
+            <version>3.6.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>add-source</goal>
+                </goals>
+                <configuration>
+                  <sources>
+                    <source>${project.basedir}</source>
+                  </sources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

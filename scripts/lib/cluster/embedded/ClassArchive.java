@@ -32,7 +32,6 @@ public final class ClassArchive {
     private final Path archive;
     private final Path classes;
     private final Path classPath;
-    private final Path jarStates;
 
     /** Uses the folder that all clusters of this user share, or one in the data directory where others can write. */
     public ClassArchive(Path dataDir, String kafka) throws IOException {
@@ -50,7 +49,6 @@ public final class ClassArchive {
         archive = real.resolve(key + ".jsa");
         classes = real.resolve(key + ".classes");
         classPath = real.resolve(key + ".args");
-        jarStates = real.resolve(key + ".jars");
     }
 
     public static String java() {
@@ -103,38 +101,13 @@ public final class ClassArchive {
         return options;
     }
 
-    /**
-     * Chooses the class path. An archive fits only one, so all commands use the first one for as long as its jars are
-     * unchanged. The release JAR keeps its path when it is upgraded, and may then contain another Kafka version.
-     */
+    /** Keeps the stored class path if it is usable. A new one needs a new archive. */
     void settleClassPath() throws IOException {
-        List<File> jars = knownJars();
-        boolean isUsable = !jars.isEmpty() && jars.stream().allMatch(File::exists);
-        if (isUsable && Files.exists(jarStates) && Files.readString(jarStates).equals(describe(jars))) {
-            return;
-        }
-
-        // Earlier releases didn't record the state of the jars, and they used only jars with a version in their names.
-        if (!isUsable || Files.exists(jarStates)) {
+        StoredClassPath stored = new StoredClassPath(classPath);
+        if (!stored.isUsable()) {
             Files.deleteIfExists(archive);
-            OwnFiles.replace(classPath, BrokerJars.argument(kafka));
+            stored.replace(BrokerJars.argument(kafka));
         }
-        OwnFiles.replace(jarStates, describe(knownJars()));
-    }
-
-    private List<File> knownJars() throws IOException {
-        String known = Files.exists(classPath) ? Files.readString(classPath).replaceAll("-cp \"|\"\\s*", "") : "";
-        return Stream.of(known.split(File.pathSeparator))
-                .filter(jar -> !jar.isEmpty())
-                .map(File::new)
-                .toList();
-    }
-
-    /** The JVM rejects an archive if the size or the modification time of a jar has changed. */
-    private static String describe(List<File> jars) {
-        return jars.stream()
-                .map(jar -> jar.length() + " " + jar.lastModified() + " " + jar + "\n")
-                .collect(Collectors.joining());
     }
 
     // ---- Creation ----

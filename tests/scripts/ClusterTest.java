@@ -368,7 +368,7 @@ class ClusterTest {
                     () -> err.toString().startsWith("Waiting for another command that is using " + data));
             assertEquals("", out.toString());
         }
-        down.join(10_000);
+        down.join(TestCluster.PATIENCE.toMillis());
         assertEquals("Nothing was running.\n", out.toString());
     }
 

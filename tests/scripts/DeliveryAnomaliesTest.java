@@ -184,7 +184,7 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
                         + "\",\"source\":\"kill-node\",\"type\":\"fault\",\"node\":2,\"mode\":\"kill\"}\n");
         plantEveryKind();
         Path findings = TestCluster.HOME.resolve("findings.jsonl");
-        String options = "--timeout 3s --events-from " + events + " --events " + findings;
+        String options = TestCluster.PATIENT + " --events-from " + events + " --events " + findings;
         TestCluster.Run run =
                 TestCluster.run(CheckDelivery::run, TestCluster.with(options.split(" "), ledger.toString()));
         assertEquals(13, run.code(), run.toString());
@@ -319,7 +319,7 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
                         config.toString())
                 .produce();
         assertTrue(sent.acknowledged() > 0, sent.toString());
-        TestCluster.Run run = TestCluster.run(CheckDelivery::run, ledger.toString(), "--json", "--timeout", "3s");
+        TestCluster.Run run = TestCluster.run(CheckDelivery::run, ledger.toString(), "--json", "--timeout", "5s");
         assertEquals(14, run.code(), run.toString());
         Map<String, Object> verdict = run.event("verdict");
         assertEquals(List.of("incomplete", 0), List.of(verdict.get("verdict"), verdict.get("lost")), run.toString());

@@ -12,6 +12,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.serialization.StringSerializer;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.*;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.core.cli.Cli;
@@ -71,6 +72,8 @@ class DeliveryTest extends DeliveryFixture {
         producer.common.listener = event -> {
             if ("send-error".equals(event.get("type"))) errors.add(event);
         };
+        AtomicLong lastSequence = new AtomicLong(Long.MAX_VALUE);
+        stopOnAcknowledgement(producer, lastSequence);
         int id = TestCluster.follower();
         ExecutorService pool = Executors.newSingleThreadExecutor();
         try {
@@ -82,9 +85,8 @@ class DeliveryTest extends DeliveryFixture {
                     () -> producing.isDone() || errors.stream().anyMatch(e -> (int) e.get("attempt") >= 2));
             assertEquals(0, TestCluster.startNode("" + id).code());
 
-            long beforeResume = producer.acknowledged();
-            TestCluster.await("more writes", () -> producing.isDone() || producer.acknowledged() > beforeResume + 20);
-            producer.stop();
+            lastSequence.set(producer.acknowledged() + 20);
+            TestCluster.await("more writes", producing::isDone);
 
             ResilientProducer.Summary sent = producing.get();
             count = (int) sent.messages();
@@ -96,6 +98,27 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals("pass", verdict.get("verdict"));
         assertTrue((int) verdict.get("duplicates") > 0, verdict.toString());
         assertEquals(count, verdict.get("acknowledged"));
+    }
+
+    /**
+     * Stops a naive producer at the first acknowledgement of a record, once it has reached the given sequence number.
+     * The producer prints that acknowledgement before it starts the next record, so no record is left unacknowledged.
+     */
+    private static void stopOnAcknowledgement(ResilientProducer producer, AtomicLong lastSequence) {
+        Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
+        producer.common.out = new PrintWriter(TestCluster.quiet()) {
+            @Override
+            public void println(String line) {
+                if (!line.startsWith("Sent: ")) {
+                    return;
+                }
+
+                long sequence = Long.parseLong(line.substring("Sent: ".length()));
+                if (acknowledged.add(sequence) && sequence >= lastSequence.get()) {
+                    producer.stop();
+                }
+            }
+        };
     }
 
     @Test
@@ -178,13 +201,15 @@ class DeliveryTest extends DeliveryFixture {
     @Test
     @Order(13)
     void atAHighRateALineASecondIsPrintedAndEventsAreAllThereWhenAskedFor() throws Exception {
+        long startNanos = System.nanoTime();
         TestCluster.Run run =
                 TestCluster.run(ResilientProducer::run, "--topic", TOPIC, "--rate", "5000", "--count", "10000");
+        long elapsedSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
         assertEquals(0, run.code(), run.toString());
         assertTrue(
-                run.out().lines().count() <= 6
-                        && run.out().lines().allMatch(l -> l.matches("Sent: \\d+ \\(\\d+ a second\\)")),
-                run.toString());
+                run.out().lines().count() <= elapsedSeconds + 1,
+                "at most one line per second and a final line, in " + elapsedSeconds + " s: " + run);
+        assertTrue(run.out().lines().allMatch(l -> l.matches("Sent: \\d+ \\(\\d+ a second\\)")), run.toString());
         assertTrue(run.out().contains("Sent: 10000 ("), run.toString());
         TestCluster.Run json = TestCluster.run(
                 ResilientProducer::run,

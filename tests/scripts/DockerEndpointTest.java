@@ -129,7 +129,9 @@ class DockerEndpointTest {
             String host = unix
                     ? "unix://" + file
                     : "tcp://127.0.0.1:" + ((InetSocketAddress) silent.getLocalAddress()).getPort();
-            Ended run = killNode(Map.of("DOCKER_HOST", host), "--runtime", "docker", "--timeout", "1500ms");
+            Ended run = assertTimeout(
+                    TestCluster.BELOW_DEFAULT_TIMEOUT,
+                    () -> killNode(Map.of("DOCKER_HOST", host), "--runtime", "docker", "--timeout", "1500ms"));
             assertEquals(10, run.code, run.said);
             assertTrue(run.said.startsWith("Cannot reach a Docker engine at " + host + " (timed out). "), run.said);
         }

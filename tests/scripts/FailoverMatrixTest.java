@@ -285,7 +285,7 @@ class FailoverMatrixTest {
                         .map(run::get)
                         .toList());
         assertTrue(
-                (int) run.get("acknowledged") > 0 && ((Number) run.get("partitionGapMs")).longValue() >= 0,
+                (int) run.get("acknowledged") > 0 && ((Number) run.get("partitionGapMs")).longValue() > 0,
                 run.toString());
     }
 

@@ -511,6 +511,7 @@ class FindMaxRateTest {
         PerfTest.Summary all = configured(find, TestCluster.with(SEARCH, "--e2e", "--timeout", "500ms"))
                 .load(100, Duration.ofSeconds(1))
                 .all();
+        assertTrue(all.records() > 0, "records were sent");
         assertEquals(all.records(), all.read().missing(), "nothing was read");
     }
 

@@ -31,7 +31,7 @@ class HiddenSettingsTest {
     void findControllerSaysThatTheVotersAreUnknown() {
         brokers.isLeaderless = true;
 
-        TestCluster.Run run = TestCluster.run(FindController::run, "-b", brokers.address(), "--timeout", "5s")
+        TestCluster.Run run = TestCluster.run(FindController::run, "-b", brokers.address(), "--timeout", "8s")
                 .exits(Cli.NO_CONTROLLER);
 
         assertTrue(brokers.asked.contains(ApiKeys.DESCRIBE_CONFIGS), brokers.asked.toString());

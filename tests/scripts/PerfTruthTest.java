@@ -208,7 +208,7 @@ class PerfTruthTest {
     /** Perf stops sending after twice its duration, so only a run that took that long may leave records unsent. */
     static void assertSentAllDueRecords(long due, long sent, Duration duration, long startNanos) {
         boolean wasCutOff = System.nanoTime() - startNanos >= 2 * duration.toNanos();
-        assertTrue(wasCutOff ? sent <= due : sent == due, sent + " of " + due + " records were sent.");
+        assertTrue(wasCutOff ? sent > 0 && sent <= due : sent == due, sent + " of " + due + " records were sent.");
     }
 
     /**

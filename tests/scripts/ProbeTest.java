@@ -103,9 +103,6 @@ class ProbeTest {
 
     /** A probe's answers. */
     record Asked(List<ProbeAnswer> answers) {
-        /** A probe that waited for the default timeout of a Kafka client would take at least this long. */
-        private static final Duration HANG_LIMIT = Duration.ofSeconds(60);
-
         static Asked probe(String own, String... args) throws Exception {
             ProbeCluster script = new ProbeCluster();
             script.common.configure(
@@ -116,7 +113,7 @@ class ProbeTest {
             script.common.listener = event -> assertDoesNotThrow(() -> EventSchema.validate(event));
             Probe probe = script.probe();
             if (own != null) probe.own = own;
-            return new Asked(assertTimeout(HANG_LIMIT, () -> probe.run()));
+            return new Asked(assertTimeout(TestCluster.BELOW_DEFAULT_TIMEOUT, () -> probe.run()));
         }
 
         /** The outcomes of a question by node. */

@@ -60,7 +60,7 @@ class QuorumLossTest {
     void findControllerNamesWhoAnswers() throws Exception {
         Map<String, String> home = Map.of("KRAFT_LAB_HOME", TestCluster.HOME.toString());
         TestCluster.Child find = TestCluster.child(home, FindController.class, "--timeout", "4s", "--json");
-        assertEquals(11, find.awaitExit(), find.text());
+        assertEquals(11, find.awaitExit(TestCluster.BELOW_DEFAULT_TIMEOUT), find.text());
         String answering = survivor + " at localhost:" + NodeSpec.clientPort(survivor);
         assertTrue(
                 find.text()
@@ -133,21 +133,21 @@ class QuorumLossTest {
         assertTrue(
                 asked.of("describe topics", 0).detail().endsWith("on silent nodes: frozen metadata"), asked.toString());
 
-        ProbeTest.Asked named = ProbeTest.Asked.probe(null, "--topic", ProbeTest.TOPIC, "--check-timeout", "2s");
+        ProbeTest.Asked named = ProbeTest.Asked.probe(null, "--topic", ProbeTest.TOPIC, "--check-timeout", "3s");
         assertEquals(Map.of(survivor, "ok", second, "hangs"), named.of("produce acks=1"), named.toString());
         assertEquals(Map.of(survivor, "hangs", second, "hangs"), named.of("produce acks=all"), named.toString());
         assertEquals(Map.of(survivor, "ok", second, "hangs"), named.of("read committed"), named.toString());
         assertTrue(named.of("read committed", survivor).isInvisible(), named.toString());
         assertTrue(named.toString().contains("acknowledged and invisible"), named.toString());
 
-        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", "not_there", "--check-timeout", "2s");
+        TestCluster.Run run = TestCluster.run(ProbeCluster::run, "--topic", "not_there", "--check-timeout", "3s");
         assertEquals(11, run.code(), run.toString());
         assertTrue(
                 run.out().startsWith("QUESTION ")
                         && run.err().startsWith("No active controller was found, and broker " + second),
                 run.toString());
 
-        ProbeTest.Asked all = ProbeTest.Asked.probe(late, "--all", "--check-timeout", "2s");
+        ProbeTest.Asked all = ProbeTest.Asked.probe(late, "--all", "--check-timeout", "3s");
         for (String q : List.of("group join", "transaction"))
             assertEquals(Map.of(0, "hangs"), all.of(q), all.toString());
     }

@@ -85,7 +85,7 @@ class ReportedRecordsClusterTest {
 
     private static Map<String, Object> runThroughWitness(
             int expectedExitCode, String option, String pattern, String program) throws Exception {
-        String[] args = {"--json", "--timeout", "3s", option, pattern, "--", "/usr/bin/python3", "-c", program};
+        String[] args = {"--json", TestCluster.PATIENT, option, pattern, "--", "/usr/bin/python3", "-c", program};
         return TestCluster.run(Witness::run, args).exits(expectedExitCode).event("said-verdict");
     }
 
@@ -126,7 +126,7 @@ class ReportedRecordsClusterTest {
     @Test
     void checksLogFileAfterTheRun() throws Exception {
         Path log = Files.writeString(directory.resolve("app.log"), "order a1 stored\norder nowhere stored\n");
-        String[] args = {"" + log, "--topic", TOPIC, "--stored", "order (\\S+) stored", "--timeout", "3s"};
+        String[] args = {"" + log, "--topic", TOPIC, "--stored", "order (\\S+) stored", TestCluster.PATIENT};
 
         TestCluster.Run run = TestCluster.run(CheckDelivery::run, args).exits(Cli.ANOMALY);
 

@@ -79,9 +79,10 @@ class TransactionsTest {
                             .toString()
                             .contains("partition 0 has an open transaction that starts at offset 28"),
                     open.toString());
+            // The check waits for the open transaction until its timeout expires.
             assertEquals(
                     List.of("incomplete", 5, 3, 0),
-                    figures(delivery(14, ledger), "verdict", "aborted", "unseen", "lost"));
+                    figures(delivery(14, ledger, "--timeout=4s"), "verdict", "aborted", "unseen", "lost"));
             producer.commitTransaction();
             awaitMarker();
             assertEquals(
@@ -168,10 +169,14 @@ class TransactionsTest {
     }
 
     private static Map<String, Object> delivery(int code, List<String> lines) throws Exception {
+        return delivery(code, lines, TestCluster.PATIENT);
+    }
+
+    private static Map<String, Object> delivery(int code, List<String> lines, String timeoutOption) throws Exception {
         List<String> whole = new ArrayList<>(lines);
         whole.add("{\"end\":true,\"sent\":" + (lines.size() - 1) + "}");
         Path file = Files.write(TestCluster.HOME.resolve("transactions.jsonl"), whole);
-        return verdict(code, TestCluster.run(CheckDelivery::run, file.toString(), "--json", "--timeout", "1s"));
+        return verdict(code, TestCluster.run(CheckDelivery::run, file.toString(), "--json", timeoutOption));
     }
 
     private static Map<String, Object> verdict(int code, TestCluster.Run run) throws Exception {

@@ -88,7 +88,7 @@ class TruncatedTailTest {
         assertCheckDoesNotWaitForTheLogToGrowBack(ledger, lost);
 
         List<Object> ofLoad = figures(
-                TestCluster.run(CheckDelivery::run, load.toString(), "--json", "--timeout", "3s"),
+                TestCluster.run(CheckDelivery::run, load.toString(), "--json", TestCluster.PATIENT),
                 13,
                 "acknowledged",
                 "found",
@@ -143,7 +143,7 @@ class TruncatedTailTest {
     }
 
     private static Map<String, Object> check(Path ledger) throws Exception {
-        TestCluster.Run run = TestCluster.run(CheckDelivery::run, ledger.toString(), "--json", "--timeout", "3s");
+        TestCluster.Run run = TestCluster.run(CheckDelivery::run, ledger.toString(), "--json", TestCluster.PATIENT);
         assertEquals(13, run.code(), run.toString());
         return run.event("verdict");
     }

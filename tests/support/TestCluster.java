@@ -44,6 +44,12 @@ public class TestCluster {
     /** For what starts a node: beside other tests, that can take longer than the 30 s that scripts wait. */
     public static final String PATIENT = "--timeout=" + PATIENCE.toSeconds() + "s";
 
+    /**
+     * Shows that a command honours a short timeout: one that waited for the default of 30 s would exceed this limit. It
+     * is just below that default, so that a busy machine doesn't reach it.
+     */
+    public static final Duration BELOW_DEFAULT_TIMEOUT = Duration.ofSeconds(25);
+
     private static volatile boolean ending;
     private static boolean ours;
     private static int children;

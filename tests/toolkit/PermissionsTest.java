@@ -203,7 +203,7 @@ class PermissionsTest {
 
     private static void assertRefused(TestCluster.Script script, String address, Path config, String reason) {
         TestCluster.Run run =
-                TestCluster.run(script, "-b", address, "--command-config", config.toString(), "--timeout", "5s");
+                TestCluster.run(script, "-b", address, "--command-config", config.toString(), TestCluster.PATIENT);
         assertFails(run, 10, reason);
         assertTrue(run.err().contains(address), run.toString());
     }

@@ -2,14 +2,16 @@ package scripts.lib.analysis.outage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import scripts.lib.core.events.Event;
 
 /** Tests the outage analysis on large event streams, including its memory use. */
@@ -42,26 +44,41 @@ class OutageScaleTest {
     }
 
     /**
-     * The analysis must examine only the stalls near each fault. If it examined all of them for each of these faults,
-     * it would run into the timeout.
+     * The analysis must examine only the stalls near each fault. It creates an object for each stall that it examines,
+     * so the allocated memory measures its work regardless of the machine's speed.
      */
     @Test
-    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void analyzesThousandsOfFaults() {
+    void examinesOnlyTheStallsNearEachFault() {
+        long oneFaultBytes = bytesAllocatedByAnalysis(1);
+        long manyFaultsBytes = bytesAllocatedByAnalysis(100);
+
+        assertTrue(
+                manyFaultsBytes < 5 * oneFaultBytes,
+                "1 fault allocated " + oneFaultBytes + " bytes, but 100 faults allocated " + manyFaultsBytes);
+    }
+
+    /** Analyzes 50 s with one record per millisecond and evenly spaced faults. */
+    private static long bytesAllocatedByAnalysis(int faultCount) {
+        int durationMs = 50_000;
+        int faultIntervalMs = durationMs / faultCount;
         OutageStream stream = new OutageStream();
-        for (int sentMs = 0; sentMs < 300_000; sentMs++) {
-            if (sentMs % 100 == 50) {
+        for (int sentMs = 0; sentMs < durationMs; sentMs++) {
+            if (sentMs % faultIntervalMs == 200) {
                 stream.add(killEvent(sentMs));
             }
-            if (sentMs % 100 == 90) {
+            if (sentMs % faultIntervalMs == 400) {
                 stream.add(event(sentMs, "restored", Map.of("node", 1)));
             }
             stream.add(ackEvent(sentMs, sentMs + ACK_LATENCY_MS));
         }
 
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long bytesBefore = threads.getCurrentThreadAllocatedBytes();
         OutageFindings findings = OutageAnalysis.of(stream);
+        long bytes = threads.getCurrentThreadAllocatedBytes() - bytesBefore;
 
-        assertEquals(3000, findings.outages().size());
+        assertEquals(faultCount, findings.outages().size());
+        return bytes;
     }
 
     /** Runs in the child JVM. It analyzes a run with one record per millisecond and one outage halfway through. */

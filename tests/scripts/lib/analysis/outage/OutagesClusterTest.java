@@ -34,6 +34,15 @@ class OutagesClusterTest {
     /** A thread may be suspended between measuring a time and writing the event that reports it. */
     private static final int TIMESTAMP_TOLERANCE_MS = 1_000;
 
+    /**
+     * The watcher dates an election by the request that revealed it, but only if the response took less than 500 ms.
+     * Otherwise it uses the time of the response. The rest allows for the log's rounding to milliseconds.
+     */
+    private static final int MAX_ELECTION_BACKDATING_MS = 500 + 2;
+
+    /** A member reports only commits that took at least 200 ms. The client's log may show a slightly shorter pause. */
+    private static final int MIN_COMMIT_PAUSE_MS = 150;
+
     private final List<Map<String, Object>> events = Collections.synchronizedList(new ArrayList<>());
     private final ExecutorService background = Executors.newCachedThreadPool();
     private LeaderWatch watch;
@@ -94,6 +103,21 @@ class OutagesClusterTest {
                 .map(e -> Instant.parse((String) e.get("ts")))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** Compares the reported election with the winner's log. None of these bounds depends on the machine's speed. */
+    private void assertElectionMatchesLog(Outage outage) throws Exception {
+        Outage.Elected elected = outage.moments().elected();
+        assertNotNull(elected, outage.toString());
+
+        Instant won = wonAt(elected.node(), elected.epoch());
+        Instant answered = answered(elected.epoch());
+        String times = "won at " + won + ", reported at " + answered + ": " + outage;
+
+        assertTrue(ms(won, answered) > -2, "no answer before there was a leader (the log has milliseconds); " + times);
+        assertTrue(elected.at().isAfter(outage.fault().applied()), "the election follows the fault; " + times);
+        assertTrue(ms(elected.at(), won) <= MAX_ELECTION_BACKDATING_MS, "the election is dated too early; " + times);
+        assertFalse(elected.at().isAfter(answered), "the election is dated too late; " + times);
     }
 
     /** Returns from how many ISRs a node was seen to be missing. */
@@ -168,7 +192,6 @@ class OutagesClusterTest {
         Future<ResilientProducer.Summary> producing = background.submit(producer::produce);
         int asked = watch.requests();
         long began = System.nanoTime();
-        List<Double> answered = new ArrayList<>();
         for (int times = 1; times <= kills; times++) {
             long before = System.nanoTime();
             for (int p = 0; p < 8; p++)
@@ -178,10 +201,7 @@ class OutagesClusterTest {
             for (int p = 0; p < 8; p++)
                 assertTrue(awaitAck(producer, p, killed), "partition " + p + " acknowledges again");
             Outage o = OutageEvents.found(events()).outages().get(times - 1);
-            assertNotNull(o.moments().elected(), o.toString());
-            answered.add(ms(
-                    wonAt(o.moments().elected().node(), o.moments().elected().epoch()),
-                    answered(o.moments().elected().epoch())));
+            assertElectionMatchesLog(o);
             node("" + o.fault().node(), "--restore");
             awaitBackInSync(times);
         }
@@ -189,9 +209,6 @@ class OutagesClusterTest {
         assertTrue(perSecond < 6 * 100, "at most one question in 10 ms to each: " + perSecond + " a second");
         producer.stop();
         ResilientProducer.Summary sent = producing.get(60, TimeUnit.SECONDS);
-        assertTrue(
-                answered.stream().allMatch(ms -> ms > -2),
-                "no answer before there was a leader (the log has milliseconds): " + answered);
 
         for (Map<String, Object> e : events()) EventSchema.validate(e);
         OutageFindings seen = OutageEvents.found(events());
@@ -202,6 +219,7 @@ class OutagesClusterTest {
                 assertPhasesAddUp(g);
             }
             assertPhasesAddUp(o.all());
+            assertEachPhaseWasSeen(o);
             assertTrue(
                     o.since(o.moments().led()) > o.since(o.moments().elected().at())
                             && o.since(o.moments().inSync())
@@ -209,15 +227,6 @@ class OutagesClusterTest {
                     o.toString());
             assertNull(o.fault().during());
         }
-
-        // On a busy machine, the watcher can see a change too late to assign it to a partition's gap.
-        List<Gap> gaps =
-                seen.outages().stream().flatMap(o -> o.partitions().stream()).toList();
-        assertTrue(gaps.stream().anyMatch(g -> g.measuredMs() != null), "the producer measured it too: " + gaps);
-        Set<Gap.Phase> allPhases = Set.of(Gap.Phase.ELECT, Gap.Phase.LEAD, Gap.Phase.ACK);
-        assertTrue(
-                gaps.stream().anyMatch(g -> g.phases().ms().keySet().containsAll(allPhases)),
-                "each phase was seen: " + gaps);
 
         double longest =
                 seen.outages().stream().mapToDouble(o -> o.worst().ms()).max().orElseThrow();
@@ -236,9 +245,17 @@ class OutagesClusterTest {
 
     private static void assertPhasesAddUp(Gap gap) {
         assertEquals(gap.ms(), gap.phases().sum(), 1, gap.toString());
-        if (gap.measuredMs() != null) {
-            assertEquals(gap.measuredMs(), gap.phases().sum(), TIMESTAMP_TOLERANCE_MS, gap.toString());
-        }
+        assertNotNull(gap.measuredMs(), "the producer measured it too: " + gap);
+        assertEquals(gap.measuredMs(), gap.phases().sum(), TIMESTAMP_TOLERANCE_MS, gap.toString());
+    }
+
+    /** On a busy machine, the watcher can see a change too late to assign it to the gap of every partition. */
+    private static void assertEachPhaseWasSeen(Outage outage) {
+        Set<Gap.Phase> phases = Set.of(Gap.Phase.ELECT, Gap.Phase.LEAD, Gap.Phase.ACK);
+        assertTrue(
+                outage.partitions().stream()
+                        .anyMatch(gap -> gap.phases().ms().keySet().containsAll(phases)),
+                "each phase was seen: " + outage);
     }
 
     private static boolean awaitAck(ResilientProducer producer, int partition, long after) throws Exception {
@@ -265,12 +282,9 @@ class OutagesClusterTest {
                     () -> ofType("controller").stream()
                             .skip(seen)
                             .anyMatch(e -> (int) e.get("controller") > 0 && (int) e.get("controller") != paused));
-            Outage.Elected elected =
-                    OutageEvents.found(events()).outages().get(0).moments().elected();
-            assertNotEquals(paused, elected.node());
-            assertTrue(
-                    ms(wonAt(elected.node(), elected.epoch()), answered(elected.epoch())) > -2,
-                    "no answer before there was a leader (the log has milliseconds): " + elected);
+            Outage outage = OutageEvents.found(events()).outages().get(0);
+            assertElectionMatchesLog(outage);
+            assertNotEquals(paused, outage.moments().elected().node());
         } finally {
             node("" + paused, "--restore");
         }
@@ -333,10 +347,14 @@ class OutagesClusterTest {
 
         GroupOutage cost = outage.consumers().get(0);
         assertEquals(cost.worst().ms(), cost.worst().phases().sum(), 50, cost.toString());
-        Instant firstLogged = firstCommitAfter(member.text(), outage.fault().applied());
+        Instant committed = cost.moments().committed();
+        assertNotNull(committed, cost.toString());
+
+        // On a busy machine, the slowest commit doesn't have to be the one that ends the longest pause.
+        List<Instant> logged = commitsThatEndAPause(member.text(), outage.fault().applied());
         assertTrue(
-                ms(firstLogged, cost.moments().committed()) > -TIMESTAMP_TOLERANCE_MS,
-                "the client logged its first commit after the fault only at " + firstLogged + ": " + cost);
+                logged.stream().anyMatch(at -> Math.abs(ms(at, committed)) < TIMESTAMP_TOLERANCE_MS),
+                "the client's log shows that commits resumed at " + logged + ": " + cost);
     }
 
     /** ProbeTest and QuorumLossTest share this cluster, and expect it to have no groups. */
@@ -361,14 +379,23 @@ class OutagesClusterTest {
             + " -Dorg.slf4j.simpleLogger.dateTimeFormat=\"yyyy-MM-dd'T'HH:mm:ss.SSSXXX\""
             + " -Dorg.slf4j.simpleLogger.log.org.apache.kafka.clients.consumer.internals.ConsumerCoordinator=debug";
 
-    private static Instant firstCommitAfter(String log, Instant after) {
-        return Pattern.compile("(?m)^(\\S+) .*Committed offset")
+    /** Returns the times after the fault at which the client logged a commit that followed a pause. */
+    private static List<Instant> commitsThatEndAPause(String log, Instant fault) {
+        List<Instant> commits = Pattern.compile("(?m)^(\\S+) .*Committed offset")
                 .matcher(log)
                 .results()
                 .map(line -> OffsetDateTime.parse(line.group(1)).toInstant())
-                .filter(at -> at.isAfter(after))
-                .findFirst()
-                .orElseThrow();
+                .toList();
+
+        List<Instant> pauseEnds = new ArrayList<>();
+        Instant previous = fault;
+        for (Instant commit : commits) {
+            if (commit.isAfter(fault) && ms(previous, commit) >= MIN_COMMIT_PAUSE_MS) {
+                pauseEnds.add(commit);
+            }
+            previous = commit;
+        }
+        return pauseEnds;
     }
 
     private OutageFindings withGroup(Path file) throws Exception {

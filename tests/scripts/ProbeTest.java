@@ -44,13 +44,22 @@ class ProbeTest {
             Set<String> transactionalIds,
             Map<String, Map<String, String>> configs,
             Map<TopicPartition, Long> ends) {
+        /** The client retries a request for the offsets of a deleted topic until this timeout expires. */
+        private static final int LIST_OFFSETS_TIMEOUT_MS = 5_000;
+
+        /** Starts over if a topic is deleted between two requests, which causes an error or a timeout. */
         static State now() throws Exception {
+            long deadlineNanos = System.nanoTime() + TestCluster.PATIENCE.toNanos();
             while (true) {
                 try {
                     return look();
                 } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) throw e;
-                } // deleted in between
+                    boolean mayBeDeleted = e.getCause() instanceof UnknownTopicOrPartitionException
+                            || e.getCause() instanceof TimeoutException;
+                    if (!mayBeDeleted || System.nanoTime() - deadlineNanos > 0) {
+                        throw e;
+                    }
+                }
             }
         }
 
@@ -86,7 +95,8 @@ class ProbeTest {
                     t.partitions()
                             .forEach(p -> ask.put(new TopicPartition(t.name(), p.partition()), OffsetSpec.latest()));
                 Map<TopicPartition, Long> ends = new HashMap<>();
-                admin.listOffsets(ask).all().get().forEach((p, o) -> ends.put(p, o.offset()));
+                ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(LIST_OFFSETS_TIMEOUT_MS);
+                admin.listOffsets(ask, options).all().get().forEach((p, o) -> ends.put(p, o.offset()));
                 return new State(
                         topics,
                         admin.listGroups().all().get().stream()

@@ -44,13 +44,22 @@ class ProbeTest {
             Set<String> transactionalIds,
             Map<String, Map<String, String>> configs,
             Map<TopicPartition, Long> ends) {
+        /** The client retries a request for the offsets of a deleted topic until this timeout expires. */
+        private static final int LIST_OFFSETS_TIMEOUT_MS = 5_000;
+
+        /** Starts over if a topic is deleted between two requests, which causes an error or a timeout. */
         static State now() throws Exception {
+            long deadlineNanos = System.nanoTime() + TestCluster.PATIENCE.toNanos();
             while (true) {
                 try {
                     return look();
                 } catch (ExecutionException e) {
-                    if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) throw e;
-                } // deleted in between
+                    boolean mayBeDeleted = e.getCause() instanceof UnknownTopicOrPartitionException
+                            || e.getCause() instanceof TimeoutException;
+                    if (!mayBeDeleted || System.nanoTime() - deadlineNanos > 0) {
+                        throw e;
+                    }
+                }
             }
         }
 
@@ -89,7 +98,8 @@ class ProbeTest {
                     t.partitions()
                             .forEach(p -> ask.put(new TopicPartition(t.name(), p.partition()), OffsetSpec.latest()));
                 Map<TopicPartition, Long> ends = new HashMap<>();
-                admin.listOffsets(ask).all().get().forEach((p, o) -> ends.put(p, o.offset()));
+                ListOffsetsOptions options = new ListOffsetsOptions().timeoutMs(LIST_OFFSETS_TIMEOUT_MS);
+                admin.listOffsets(ask, options).all().get().forEach((p, o) -> ends.put(p, o.offset()));
                 return new State(
                         topics,
                         admin.listGroups().all().get().stream()
@@ -106,9 +116,6 @@ class ProbeTest {
 
     /** A probe's answers. */
     record Asked(List<ProbeAnswer> answers) {
-        /** A probe that waited for the default timeout of a Kafka client would take at least this long. */
-        private static final Duration HANG_LIMIT = Duration.ofSeconds(60);
-
         static Asked probe(String own, String... args) throws Exception {
             ProbeCluster script = new ProbeCluster();
             script.common.configure(
@@ -119,7 +126,7 @@ class ProbeTest {
             script.common.listener = event -> assertDoesNotThrow(() -> EventSchema.validate(event));
             Probe probe = script.probe();
             if (own != null) probe.own = own;
-            return new Asked(assertTimeout(HANG_LIMIT, () -> probe.run()));
+            return new Asked(assertTimeout(TestCluster.BELOW_DEFAULT_TIMEOUT, () -> probe.run()));
         }
 
         /** The outcomes of a question by node. */

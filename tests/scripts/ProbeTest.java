@@ -87,11 +87,8 @@ class ProbeTest {
                                                 (a, b) -> b,
                                                 TreeMap::new))));
                 Map<TopicPartition, OffsetSpec> ask = new HashMap<>();
-                // A probe's topic may be deleted at any moment, and listOffsets would then retry until it times out.
-                List<String> lasting = topics.stream()
-                        .filter(topic -> !topic.startsWith("__") && !topic.startsWith(Probe.OWN))
-                        .toList();
-                for (TopicDescription t : admin.describeTopics(lasting)
+                for (TopicDescription t : admin.describeTopics(
+                                topics.stream().filter(t -> !t.startsWith("__")).toList())
                         .allTopicNames()
                         .get()
                         .values())

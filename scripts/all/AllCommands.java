@@ -8,6 +8,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -48,7 +49,7 @@ public final class AllCommands {
     private static void listCommands(List<Alias> aliases) {
         System.out.println("Usage: java -jar kraft-lab.jar COMMAND [OPTION...]");
         for (Alias alias : aliases) {
-            System.out.printf("%n  %s%n  %s%n", alias.name(), alias.description());
+            System.out.printf(Locale.ROOT, "%n  %s%n  %s%n", alias.name(), alias.description());
         }
     }
 

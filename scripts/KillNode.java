@@ -1578,6 +1578,10 @@ public class KillNode implements Callable<Integer> {
                 out.flush(); // of a Printer, checkError() does not
                 boolean isLost = out.checkError() && StandardStream.isStdoutOnDisk();
                 String lost = "The output couldn't be written. Check whether the disk is full.";
+                // After Ctrl-C, another nonzero code would race with the JVM's own exit code.
+                if (code != OK && hook.getState() != Thread.State.NEW) {
+                    return INTERRUPTED;
+                }
                 return isLost && code == OK ? explain(new Exit(FAILED, lost)) : code;
             } catch (OutOfMemoryError e) {
                 String advice = "Increase the heap size, for example with JAVA_TOOL_OPTIONS=-Xmx8g.";

@@ -36,6 +36,7 @@
 //SOURCES ../lib/cluster/embedded/LocalNode.java
 //SOURCES ../lib/cluster/embedded/NodeSpec.java
 //SOURCES ../lib/cluster/embedded/NodesFolder.java
+//SOURCES ../lib/cluster/embedded/StoredClassPath.java
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/network/FirstRequest.java
 //SOURCES ../lib/cluster/network/Flow.java

@@ -249,6 +249,7 @@
 //SOURCES ../lib/cluster/embedded/QuorumRerouting.java
 //SOURCES ../lib/cluster/embedded/RunData.java
 //SOURCES ../lib/cluster/embedded/StartProgress.java
+//SOURCES ../lib/cluster/embedded/StoredClassPath.java
 //SOURCES ../lib/cluster/embedded/Timeouts.java
 //SOURCES ../lib/cluster/embedded/VersionUpgrade.java
 //SOURCES ../lib/cluster/embedded/VoterChange.java

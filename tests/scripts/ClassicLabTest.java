@@ -71,7 +71,8 @@ class ClassicLabTest {
         String printed = lab.run().out();
 
         assertTrue(printed.matches("(?s).* Killed kafka0\\d \\(SIGKILL\\) at \\d{4}-\\S+\\.\n.*"), printed);
-        assertTrue(printed.lines().anyMatch(line -> line.matches("#  FAULT +AT +CONTROLLER +LEADERS, ISR .*")), printed);
+        assertTrue(
+                printed.lines().anyMatch(line -> line.matches("#  FAULT +AT +CONTROLLER +LEADERS, ISR .*")), printed);
     }
 
     @Test
@@ -106,7 +107,11 @@ class ClassicLabTest {
                         .count(),
                 notebook);
 
-        assertFalse(Pattern.compile("\\p{IsCyrillic}").matcher(notebook + lab.run().out()).find(), notebook);
+        assertFalse(
+                Pattern.compile("\\p{IsCyrillic}")
+                        .matcher(notebook + lab.run().out())
+                        .find(),
+                notebook);
         assertFalse(notebook.contains("didn't complete") || notebook.contains("didn't finish"));
         for (String text : List.of(
                 lab.lastLine(),
@@ -159,7 +164,8 @@ class ClassicLabTest {
         String notebook = lab.notebook();
         Map<String, Integer> counts = new TreeMap<>();
 
-        for (String line : notebook.lines().filter(LOG_SENTENCE.asMatchPredicate()).toList()) {
+        for (String line :
+                notebook.lines().filter(LOG_SENTENCE.asMatchPredicate()).toList()) {
             Matcher elected = ELECTED.matcher(line);
             Matcher changed = ISR_CHANGED.matcher(line);
             if (elected.find()) {
@@ -204,7 +210,10 @@ class ClassicLabTest {
         for (Outage outage : outages) {
             Map<?, ?> fault = (Map<?, ?>) ((List<?>) page.get("outages")).get(outage.number() - 1);
             assertEquals(
-                    List.of(outage.fault().node(), outage.fault().mode(), outage.worst().ms()),
+                    List.of(
+                            outage.fault().node(),
+                            outage.fault().mode(),
+                            outage.worst().ms()),
                     List.of(fault.get("node"), fault.get("mode"), number((Map<?, ?>) fault.get("gap"), "ms")));
 
             Map<String, Double> delaysMs = Map.of(
@@ -213,7 +222,10 @@ class ClassicLabTest {
                     "allAck", outage.since(outage.moments().lastAck()),
                     "inSync", outage.since(outage.moments().inSync()));
             delaysMs.forEach((key, ms) -> assertEquals(
-                    ms / 1000, number(fault, key) - number(fault, "at"), 0.0021, key + " of " + fault + " and " + outage));
+                    ms / 1000,
+                    number(fault, key) - number(fault, "at"),
+                    0.0021,
+                    key + " of " + fault + " and " + outage));
         }
     }
 
@@ -243,7 +255,10 @@ class ClassicLabTest {
     private static boolean hasIsr(Set<String> ids) {
         return events.stream()
                 .anyMatch(event -> event.get("isr") instanceof List<?> isr
-                        && isr.stream().map(String::valueOf).collect(Collectors.toSet()).equals(ids));
+                        && isr.stream()
+                                .map(String::valueOf)
+                                .collect(Collectors.toSet())
+                                .equals(ids));
     }
 
     private static void assertConsumersRecover(List<GroupOutage> groups) {

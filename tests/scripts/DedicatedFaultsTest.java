@@ -22,6 +22,7 @@ import support.TestRun;
  */
 @Tag("records")
 @Order(41)
+@Tag("nightly")
 class DedicatedFaultsTest {
     private static Path temp;
     private static String bootstrap, quorum, start, kill;

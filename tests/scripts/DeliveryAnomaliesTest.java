@@ -296,6 +296,7 @@ class DeliveryAnomaliesTest extends DeliveryFixture {
      * With acks=1 and both followers dead, records that the leader acknowledged are above the high watermark and cannot
      * be read until the followers are back.
      */
+    @Tag("nightly")
     @Test
     @Order(11)
     void acknowledgedAboveTheHighWatermarkIsUnseenUntilTheFollowersAreBack() throws Exception {

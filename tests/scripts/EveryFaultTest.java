@@ -57,15 +57,15 @@ class EveryFaultTest {
     @BeforeAll
     static void runTheLab() throws Exception {
         TestCluster.down();
-        String wireFaults = WIRE_FAULTS.stream()
-                .map(fault -> fault + "\nawait writes\n")
-                .collect(Collectors.joining());
+        String wireFaults =
+                WIRE_FAULTS.stream().map(fault -> fault + "\nawait writes\n").collect(Collectors.joining());
         Path scenario = Files.writeString(TestCluster.HOME.resolve("every-fault.txt"), wireFaults + OTHER_FAULTS);
 
         FinishedLab lab = FinishedLab.run("--scenario", scenario.toString(), "--timeouts", "fast", "--records", "1000");
 
         lab.run().exits(Cli.OK);
-        assertEquals(List.of(0, 0), List.of(lab.verdict().get("lost"), lab.verdict().get("duplicates")));
+        assertEquals(
+                List.of(0, 0), List.of(lab.verdict().get("lost"), lab.verdict().get("duplicates")));
         events = lab.events();
     }
 
@@ -86,7 +86,8 @@ class EveryFaultTest {
 
     @Test
     void theSlowNodeIsPausedAndRestored() {
-        assertEquals(Set.of(3), values("fault", "node", event -> event.get("mode").equals("pause")));
+        assertEquals(
+                Set.of(3), values("fault", "node", event -> event.get("mode").equals("pause")));
         assertTrue(values("restored", "node", event -> true).contains(3));
     }
 
@@ -95,7 +96,8 @@ class EveryFaultTest {
         assertEquals(
                 Set.of("start", "paused", "resumed", "killed"),
                 values("member", "state", event -> event.get("member").equals("m-1")));
-        assertTrue(values("member", "state", event -> event.get("member").equals("m-2")).contains("end"));
+        assertTrue(values("member", "state", event -> event.get("member").equals("m-2"))
+                .contains("end"));
     }
 
     private static Set<Object> values(String type, String field, Predicate<Map<String, Object>> filter) {

@@ -45,6 +45,7 @@ class ExploreTest {
                 home.resolve("cluster").toString());
     }
 
+    @Tag("nightly")
     @Test
     void findsShrinksAndReplaysTheLossOfAcks1() throws Exception {
         TestCluster.Run run =
@@ -62,6 +63,7 @@ class ExploreTest {
         assertClusterIsGone();
     }
 
+    @Tag("nightly")
     @Test
     void ctrlCPrintsTheSummaryAndLeavesNothingBehind() throws Exception {
         TestCluster.Child lab = TestCluster.child(Lab.class, args("--explore", "1h", "--seed", ISOLATING_SEED));

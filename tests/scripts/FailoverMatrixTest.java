@@ -175,6 +175,7 @@ class FailoverMatrixTest {
                         TestCluster.DATA));
     }
 
+    @Tag("nightly")
     @Test
     @Order(3)
     void runsAreDoneOnceAndTheRestIsDoneLater() throws Exception {
@@ -219,6 +220,7 @@ class FailoverMatrixTest {
     }
 
     /** On a cluster of its own: one that is up may have others' records. */
+    @Tag("nightly")
     @Test
     @Order(4)
     void withoutAFlushAPowerCutOfAllNodesTakesWhatWasAcknowledged() throws Exception {
@@ -235,6 +237,7 @@ class FailoverMatrixTest {
     }
 
     /** The matrix starts nodes with links for it, and others for the rest. */
+    @Tag("nightly")
     @Test
     @Order(4)
     void aLeaderIsCutOffWithoutDocker() throws Exception {
@@ -251,6 +254,7 @@ class FailoverMatrixTest {
     }
 
     /** The last node in sync loses records that another one has: only with ELR does that one lead. */
+    @Tag("nightly")
     @Test
     @Order(4)
     void eligibleLeadersKeepWhatTheLastReplicaInSyncLoses() throws Exception {
@@ -289,6 +293,7 @@ class FailoverMatrixTest {
                 run.toString());
     }
 
+    @Tag("nightly")
     @Test
     @Order(3)
     void aKilledMembersPartitionsAreProcessedByOthers() throws Exception {
@@ -328,6 +333,7 @@ class FailoverMatrixTest {
      * How long a paused leader acknowledges before it truncates is not controlled here: at a high rate at least one of
      * three pauses must lose records, and the matrix must find them.
      */
+    @Tag("nightly")
     @Test
     @Order(4)
     void aLeaderThatWasPausedLosesWhatItAcknowledgesAfterwards() throws Exception {
@@ -358,6 +364,7 @@ class FailoverMatrixTest {
                 table);
     }
 
+    @Tag("nightly")
     @Test
     @Order(5)
     void ctrlCLeavesAWholeClusterAndWhatWasDone() throws Exception {
@@ -399,6 +406,7 @@ class FailoverMatrixTest {
      * Nodes that failover-matrix started are not restored before they end: with two of three killed, that would take
      * longer than the ten seconds that Ctrl-C allows.
      */
+    @Tag("nightly")
     @Test
     @Order(6)
     void ctrlCEndsTheNodesOfItsOwn() throws Exception {

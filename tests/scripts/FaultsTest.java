@@ -295,6 +295,7 @@ class FaultsTest {
      * A client may first connect to the paused node, which is still in the metadata: it must turn to another one and
      * not report the quorum as lost.
      */
+    @Tag("nightly")
     @Test
     @Order(7)
     void aNodeThatWasJustPausedCanBeKilled() throws Exception {
@@ -359,6 +360,7 @@ class FaultsTest {
      * A paused node does not handle SIGTERM until it resumes, and a controller drains: the interrupt may come in the
      * middle of the stop.
      */
+    @Tag("nightly")
     @Test
     @Order(9)
     void anInterruptedStopForAWhileIsUndoneToo() throws Exception {
@@ -408,6 +410,7 @@ class FaultsTest {
     }
 
     /** A program took a dead node's port while it was down; and the disk with the events is full. */
+    @Tag("nightly")
     @Test
     @Order(14)
     void whatAnswersAtADeadNodesPortIsNotTakenForTheNode() throws Exception {

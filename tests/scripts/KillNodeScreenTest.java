@@ -12,6 +12,7 @@ import support.TestCluster;
 /** Tests what kill-node and start-node show on a terminal with 80 columns. */
 @Order(41)
 @Tag("faults")
+@Tag("nightly")
 class KillNodeScreenTest {
     private static final String IMPACT = " With this fault, 2 of 3 voters remain, so the quorum holds\\. Of \\d+ .*\\.";
 

@@ -41,6 +41,7 @@ class LabFoundTest {
         assertEquals(0, status().code(), "refused, and the cluster is as it was");
     }
 
+    @Tag("nightly")
     @Test
     void ctrlCWithANodeKilledStartsItAgain() throws Exception {
         Path events = out.resolve("events.jsonl");
@@ -85,6 +86,7 @@ class LabFoundTest {
     }
 
     /** What a lab left that was killed is not judged with the next one: its group, and the topics' records. */
+    @Tag("nightly")
     @Test
     void aLabAfterOneThatWasKilledPasses() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("wait.txt"), "wait 5m\n");
@@ -105,6 +107,7 @@ class LabFoundTest {
         assertEquals(0, status().code(), "it is left running");
     }
 
+    @Tag("nightly")
     @Test
     void ctrlCWhileAFollowerIsSlowLeavesItWhole() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("slow.txt"), "slow 2 for 60s\n");

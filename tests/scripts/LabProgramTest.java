@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -137,6 +135,7 @@ class LabProgramTest {
     }
 
     /** The built-in producer is idempotent, so the broker stores a retried batch only once. */
+    @Tag("nightly")
     @Test
     void droppedProduceResponsesCauseNoDuplicates() throws Exception {
         TestCluster.healthy();
@@ -154,6 +153,7 @@ class LabProgramTest {
                 List.of("pass", 0), List.of(verdict().get("verdict"), verdict().get("duplicates")));
     }
 
+    @Tag("nightly")
     @Test
     void isolatedLeaderLosesNoRecordsWithAcksAll() throws Exception {
         TestCluster.down();
@@ -171,6 +171,7 @@ class LabProgramTest {
                         verdict().get("lost")));
     }
 
+    @Tag("nightly")
     @Test
     void checksUserGroupCommitsAgainstDeliveredRecords() throws Exception {
         TestCluster.healthy();
@@ -227,6 +228,7 @@ class LabProgramTest {
     }
 
     /** A client that gives up loses no acknowledged records, but its exit counts as an impact of the fault. */
+    @Tag("nightly")
     @Test
     void failsRunIfProgramExitsEarly() throws Exception {
         TestCluster.healthy();
@@ -243,6 +245,7 @@ class LabProgramTest {
         assertEquals(TIMEOUT_EXIT_CODE, ((Map<?, ?>) verdict().get("program")).get("exitCode"));
     }
 
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"echo I am done; exit 3", "sleep 999999993"})
     void reportsProgramThatWritesNoRecords(String command) throws Exception {

@@ -8,20 +8,13 @@ import java.nio.file.*;
 import java.time.*;
 import java.util.*;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
-import scripts.lib.analysis.outage.Gap;
-import scripts.lib.analysis.outage.GroupOutage;
-import scripts.lib.analysis.outage.Outage;
-import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.report.DashboardTest;
 import scripts.lib.analysis.report.ReportTest;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.cluster.embedded.NodeSpec;
-import scripts.lib.experiments.lab.LabChartsTest;
-import support.Golden;
 import support.TestCluster;
 
 /** Interrupts and repeats the lab. Ordered last, because it takes the ports of the shared cluster. */

@@ -244,6 +244,7 @@ class ProbeTest {
         }
     }
 
+    @Tag("nightly")
     @Test
     @Order(2)
     void withOneNodeKilledTheOthersDoIt() throws Exception {
@@ -274,6 +275,7 @@ class ProbeTest {
     }
 
     /** The partitions that have leaders can be written all the same. */
+    @Tag("nightly")
     @Test
     @Order(2)
     void partitionsWithoutALeaderAreNamed() throws Exception {

@@ -23,6 +23,7 @@ import support.TestCluster;
 /** Runs {@code failover-matrix --programs} with real clients on a temporary cluster. */
 @Order(62)
 @Tag("records")
+@Tag("nightly")
 class ProgramMatrixClusterTest {
     private static final int BATCH_SIZE = 50;
 

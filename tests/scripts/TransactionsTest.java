@@ -25,6 +25,7 @@ import support.TestCluster;
 class TransactionsTest {
     private static final String TOPIC = "transactions";
 
+    @Tag("nightly")
     @Test
     void whatWasAbortedIsNoRecordAndWhatIsOpenIsNotJudged() throws Exception {
         TestCluster.healthy();

@@ -21,6 +21,7 @@ import support.TestCluster;
  */
 @Order(61)
 @Tag("records")
+@Tag("nightly")
 class TruncatedTailTest {
     private static final String TOPIC = "truncated", LOAD = "truncated-load";
     private static final int RECORDS = 400;

@@ -219,6 +219,7 @@ class WitnessTest {
      * Briefly paused followers stay in the ISR. If the leader dies during the pause, exactly the records that it
      * acknowledged without replicating them are lost.
      */
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"1", "all"})
     void unreplicatedRecordsAreLostOnlyWithAcks1(String acks) throws Exception {

@@ -216,6 +216,7 @@ class WitnessedGroupsTest {
         }
     }
 
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"classic", "consumer"})
     void rebalanceAndLeaderChangeCauseNoFalsePositives(String protocol) throws Exception {

@@ -14,7 +14,13 @@ import java.util.Map;
  * @param only the classes and {@code Class#method}s that a retry is limited to
  */
 public record TestOptions(
-        TestTier tier, boolean verbose, boolean failsOnSkip, List<String> excludedTags, List<String> names, String lane, List<String> only) {
+        TestTier tier,
+        boolean verbose,
+        boolean failsOnSkip,
+        List<String> excludedTags,
+        List<String> names,
+        String lane,
+        List<String> only) {
     static final String LANE = "--lane=";
     static final String ONLY = "--only=";
     private static final String WITHOUT = "--without=";

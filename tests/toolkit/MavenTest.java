@@ -79,8 +79,8 @@ class MavenTest {
 
     @Test
     void completionFindsTheJarFromAnyDirectory() throws Exception {
-        TestCluster.Run run = AloneTest.run(
-                MavenBuild.RELEASE, ClassArchive.java(), "-jar", "kraft-lab.jar", "completion", "bash");
+        TestCluster.Run run =
+                AloneTest.run(MavenBuild.RELEASE, ClassArchive.java(), "-jar", "kraft-lab.jar", "completion", "bash");
 
         assertTrue(run.exits(Cli.OK).out().contains(MavenBuild.RELEASE + "/kraft-lab.jar"), run.toString());
     }
@@ -88,9 +88,7 @@ class MavenTest {
     /** With a home of its own, the lab takes the brokers from the JAR instead of reusing an earlier class path. */
     private TestCluster.Run runJBang(String... arguments) throws Exception {
         Path home = TestCluster.HOME.resolve("release");
-        String[] jbang = {
-            "env", "KRAFT_LAB_HOME=" + home, "JBANG_DIR=" + home + "-jbang", Repository.ROOT + "/jbang"
-        };
+        String[] jbang = {"env", "KRAFT_LAB_HOME=" + home, "JBANG_DIR=" + home + "-jbang", Repository.ROOT + "/jbang"};
         return AloneTest.run(directory, TestCluster.with(jbang, arguments));
     }
 

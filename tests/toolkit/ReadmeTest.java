@@ -42,7 +42,8 @@ class ReadmeTest {
     void anIsolatedLeaderLosesRecordsWithAcks1(@TempDir Path directory) throws Exception {
         String java = ChildArchive.java().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         String uniqueArguments = "--count 999999991";
-        String program = java + " scripts.ResilientProducer --topic {topic} -b {bootstrap} --rate 100 --acks 1 " + uniqueArguments;
+        String program = java + " scripts.ResilientProducer --topic {topic} -b {bootstrap} --rate 100 --acks 1 "
+                + uniqueArguments;
         Path junit = directory.resolve("junit.xml");
 
         FinishedLab lab = FinishedLab.run(

@@ -263,6 +263,7 @@ class OutagesClusterTest {
         return producer.awaitAckAfter(partition, after, TestCluster.PATIENCE);
     }
 
+    @Tag("nightly")
     @Test
     @Order(3)
     void aPausedController() throws Exception {
@@ -299,6 +300,7 @@ class OutagesClusterTest {
                 "the paused one, which for a moment still believes in its epoch, is not believed: " + since);
     }
 
+    @Tag("nightly")
     @Test
     @Order(1) // Runs before the kills, which can leave a follower without any partition to lead.
     void aBrokerStopped() throws Exception {
@@ -316,6 +318,7 @@ class OutagesClusterTest {
     }
 
     /** Compares when the group could commit again with the commits that its client logs. */
+    @Tag("nightly")
     @Test
     @Order(4)
     void aGroupsCoordinator() throws Exception {
@@ -351,7 +354,8 @@ class OutagesClusterTest {
         assertNotNull(committed, cost.toString());
 
         // On a busy machine, the slowest commit doesn't have to be the one that ends the longest pause.
-        List<Instant> logged = commitsThatEndAPause(member.text(), outage.fault().applied());
+        List<Instant> logged =
+                commitsThatEndAPause(member.text(), outage.fault().applied());
         assertTrue(
                 logged.stream().anyMatch(at -> Math.abs(ms(at, committed)) < TIMESTAMP_TOLERANCE_MS),
                 "the client's log shows that commits resumed at " + logged + ": " + cost);

@@ -153,6 +153,7 @@ class OffsetResetTest {
         }
     }
 
+    @Tag("nightly")
     @Test
     void replacesShareGroupUnlessItReadsOtherTopics() throws Exception {
         consumeAsShareGroup(topic);

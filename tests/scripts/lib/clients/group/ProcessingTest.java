@@ -373,6 +373,7 @@ class ProcessingTest {
 
     // ---- Healthy ----
 
+    @Tag("nightly")
     @ParameterizedTest(name = "{0}, {1}")
     @CsvSource({
         "at-least-once, classic, 0",

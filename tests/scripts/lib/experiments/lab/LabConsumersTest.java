@@ -34,6 +34,7 @@ import support.TestCluster;
 /** Runs the consumer groups of several consecutive labs on one cluster that is already running. */
 @Tag("records")
 @Order(64)
+@Tag("nightly")
 class LabConsumersTest {
     private static final Messages EN = LabJournal.messages("en");
     private static final String TOPIC = "several-labs";

@@ -16,6 +16,7 @@ import support.TestCluster;
 /** Tests a cluster with dedicated controllers: what scripts show of it, and what clients notice of its controllers. */
 @Tag("shapes")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("nightly")
 class ClusterShapesTest {
     private static final String TOPIC = "shaped";
 

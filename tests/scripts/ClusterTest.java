@@ -292,6 +292,7 @@ class ClusterTest {
     }
 
     /** The archive comes from a node's first run, is created when no node runs, and leaves other files alone. */
+    @Tag("nightly")
     @Test
     @Order(20)
     void theClassArchiveIsCreatedInTheBackgroundAfterDown() throws Exception {

@@ -29,6 +29,7 @@ import support.TestEngine;
  */
 @Tag("docker")
 @Order(97)
+@Tag("nightly")
 class ComposeTest {
     private static final List<String> NODES = List.of("kafka01", "kafka02", "kafka03");
     /** Settings that depend only on where the nodes run. */

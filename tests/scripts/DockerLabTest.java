@@ -97,6 +97,7 @@ class DockerLabTest {
         });
     }
 
+    @Tag("nightly")
     @Test
     @Order(2)
     void theLabOnAClusterOfTheUsersIsDrivenByHooks() throws Exception {
@@ -123,6 +124,7 @@ class DockerLabTest {
         assertTrue(unsaid.err().contains("--kill-command and --start-command"), unsaid.err());
     }
 
+    @Tag("nightly")
     @Test
     @Order(3)
     void containersThatWereUpAreLeftUpAndOtherTimeoutsAreRefused() throws Exception {
@@ -156,6 +158,7 @@ class DockerLabTest {
     }
 
     /** The classic scenario also kills a broker there, since no producer notices the controllers. */
+    @Tag("nightly")
     @Test
     @Order(7)
     void theClassicLabOnDedicatedControllersInContainers() throws Exception {

@@ -55,6 +55,7 @@ class KnownFailuresTest {
         assertTrue(Files.readString(directory.resolve("fixed/notebook.md")).contains("have now copied these records"));
     }
 
+    @Tag("nightly")
     @Test
     void aTransactionScenarioIsIncompleteIfItsFaultAffectsNoRequest() throws Exception {
         Path scenario = Files.writeString(

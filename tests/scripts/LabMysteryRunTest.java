@@ -26,6 +26,7 @@ import support.TestCluster;
 /** Solves each kind of mystery on a real cluster, using only the commands that are available to a student. */
 @Order(91)
 @Tag("lab")
+@Tag("nightly")
 class LabMysteryRunTest {
     private final Path dataDir = TestCluster.HOME.resolve("mystery");
     private final StringWriter labOutput = new StringWriter();

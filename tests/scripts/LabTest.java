@@ -135,6 +135,7 @@ public class LabTest {
         nothingIsLeft();
     }
 
+    @Tag("nightly")
     @Test
     @Order(5)
     void aSecondCtrlCEndsAtOnceAndSaysWhatIsLeft() throws Exception {

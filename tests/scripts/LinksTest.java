@@ -267,6 +267,7 @@ class LinksTest {
         links.change(rules -> rules.cut(LinkFaultInjector.between(2, List.of(1, 3))), common);
     }
 
+    @Tag("nightly")
     @Test
     void ctrlCHealsCutLinks() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("cut.txt"), "cut 1-2\ncut 2->3\nwait 60s\n");

@@ -28,6 +28,7 @@ import support.TestCluster;
 
 /** Runs whole labs, network faults and the first tier of the tests in a {@link MacOsImitation}. */
 @Tag("shapes")
+@Tag("nightly")
 class MacOsImitationTest {
     private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(8);
     private static final int FIRST_TIER_TIMEOUT_MINUTES = 15;
@@ -63,7 +64,6 @@ class MacOsImitationTest {
     }
 
     /** JUnit's timeout is longer than the child's, so that a hang is reported with the child's output. */
-    @Tag("nightly")
     @Test
     @Timeout(value = FIRST_TIER_TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
     void firstTierPassesWithoutLinuxTools() throws Exception {

@@ -92,6 +92,7 @@ class SigkillTest {
             FIRST_KILL = "\"type\":\"fault\"",
             NO_QUORUM = "\"phase\":\"Two of three\",\"state\":\"end\"";
 
+    @Tag("nightly")
     @Test
     void labsThatAreKilledLeaveAClusterForTheNextOne() throws Exception {
         killLabs(BOOTING, FIRST_KILL, NO_QUORUM);
@@ -198,6 +199,7 @@ class SigkillTest {
     }
 
     /** A paused node is the worst it can leave behind: only the next command would ever resume it. */
+    @Tag("nightly")
     @Test
     @Order(2)
     void aMatrixThatIsKilledIsResumed() throws Exception {

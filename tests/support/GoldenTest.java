@@ -40,6 +40,7 @@ class GoldenTest {
     }
 
     @Tag("lab")
+    @Tag("nightly")
     @Test
     void aLabThatCutsThePower() throws Exception {
         TestCluster.down();

@@ -13,6 +13,7 @@ import support.TestCluster;
 /** Exports the lab as a single JAR, and starts that JAR as it is. */
 @Order(91)
 @Tag("shell")
+@Tag("nightly")
 class FatJarTest {
     @Test
     void theExportedLabStarts(@TempDir Path directory) throws Exception {

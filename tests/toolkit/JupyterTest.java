@@ -28,6 +28,7 @@ import support.TestCluster;
 /** Runs the English notebooks in a new kernel with a small load, and checks that translations share their code. */
 @Order(96)
 @Tag("shell")
+@Tag("nightly")
 class JupyterTest {
     private static final String ENGLISH = "examples/lab.ipynb";
     private static final String RUSSIAN = "examples/lab-ru.ipynb";

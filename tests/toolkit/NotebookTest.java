@@ -22,6 +22,7 @@ import support.TestCluster;
  */
 @Order(95)
 @Tag("shell")
+@Tag("nightly")
 public class NotebookTest {
     private static final List<String> PRINTED =
             List.of("Up in ", "48 of 48", "exit code 11", "PASS: ", "Stopped 3 nodes.");

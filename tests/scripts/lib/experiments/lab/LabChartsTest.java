@@ -226,6 +226,7 @@ public class LabChartsTest {
     }
 
     @Tag("browser")
+    @Tag("nightly")
     @Test
     void mermaidDrawsThem() throws Exception {
         List<List<String>> all = new ArrayList<>();

@@ -468,6 +468,7 @@ class ScenarioTest {
     }
 
     @Tag("lab")
+    @Tag("nightly")
     @Test
     void rollingRestart() throws Exception {
         assertEquals("rolling-restart", pass("rolling-restart").get("scenario"));
@@ -495,6 +496,7 @@ class ScenarioTest {
     }
 
     @Tag("lab")
+    @Tag("nightly")
     @Test
     void slowFollowerStaysInTheIsrAndIsWaitedFor() throws Exception {
         pass("slow-follower");
@@ -516,6 +518,7 @@ class ScenarioTest {
     }
 
     @Tag("lab")
+    @Tag("nightly")
     @Test
     void aFileIsDoneAndWhatItLeavesBrokenIsMended() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("mine.txt"), """
@@ -552,6 +555,7 @@ class ScenarioTest {
 
     /** The second kill fails at once, which is faster than waiting for a step to time out. */
     @Tag("lab")
+    @Tag("nightly")
     @Test
     void recordsAreCheckedAfterAStepFails() throws Exception {
         Path file = Files.writeString(TestCluster.HOME.resolve("failing.txt"), "kill 2\nkill 2\nkill 3\n");

@@ -176,6 +176,7 @@ class ClusterTest {
     }
 
     /** All homes begin with the same ports. */
+    @Tag("nightly")
     @Test
     @Order(6)
     void aHomeWhoseClusterIsDownSaysThatTheNodesAreOthers() throws Exception {
@@ -209,6 +210,7 @@ class ClusterTest {
     }
 
     /** Two students, with no other settings than their homes. */
+    @Tag("nightly")
     @Test
     @Order(6)
     void aKillInOneHomeLeavesTheOthersNodesAlone() throws Exception {

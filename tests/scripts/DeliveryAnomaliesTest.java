@@ -18,6 +18,7 @@ import support.TestCluster;
 @Order(59)
 @Tag("records")
 class DeliveryAnomaliesTest extends DeliveryFixture {
+    @Tag("nightly")
     @Test
     @Order(5)
     void deletedAcknowledgedRecordsAreExpiredAndNotLost() throws Exception {

@@ -156,6 +156,7 @@ class DeliveryTest extends DeliveryFixture {
 
     // ---- Many producers, and high rates ----
 
+    @Tag("nightly")
     @Test
     @Order(12)
     void fourProducersAt20000ASecondThroughAKillHaveOneLedgerAndNoFalseAlarm() throws Exception {
@@ -198,6 +199,7 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals(List.of(101L, 101L), List.of(sent.messages(), sent.acknowledged()), sent.toString());
     }
 
+    @Tag("nightly")
     @Test
     @Order(13)
     void atAHighRateALineASecondIsPrintedAndEventsAreAllThereWhenAskedFor() throws Exception {

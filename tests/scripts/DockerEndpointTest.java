@@ -115,6 +115,7 @@ class DockerEndpointTest {
     }
 
     /** A hung daemon still accepts connections but never answers. */
+    @Tag("nightly")
     @ParameterizedTest
     @CsvSource({"unix", "tcp"})
     void anEngineThatHangsIsGivenUp(String scheme) throws Exception {
@@ -165,6 +166,7 @@ class DockerEndpointTest {
      * The docker command does not always forward a signal to its plugin, which would go on creating containers in the
      * background.
      */
+    @Tag("nightly")
     @Test
     void anInterruptedLabEndsComposeAndWhatItStarted() throws Exception {
         TestCluster.down(); // frees its ports

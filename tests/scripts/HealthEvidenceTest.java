@@ -134,6 +134,7 @@ class HealthEvidenceTest {
     }
 
     /** A tenth of this timeout isn't enough to connect and describe the quorum, so the limit must grow. */
+    @Tag("nightly")
     @Test
     void waitsForADistantCluster() {
         brokers.responseDelayMs = 400;
@@ -141,6 +142,7 @@ class HealthEvidenceTest {
         assertOutput(Cli.OK, "The cluster is healthy", health("--timeout=12s"));
     }
 
+    @Tag("nightly")
     @Test
     void findControllerWaitsForADistantCluster() {
         brokers.responseDelayMs = 600;

@@ -331,6 +331,7 @@ class ProbeTest {
         }
     }
 
+    @Tag("nightly")
     @Test
     @Order(4)
     void whatAKilledProbeLeftTheNextOneDeletes() throws Exception {
@@ -395,6 +396,7 @@ class ProbeTest {
                 });
     }
 
+    @Tag("nightly")
     @ParameterizedTest
     @ValueSource(strings = {"describeTopics", "describeTopics createTopics", "listTopics createTopics"})
     @Order(3)

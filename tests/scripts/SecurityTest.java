@@ -203,6 +203,7 @@ class SecurityTest {
 
     /** The last one, since it replaces the cluster. */
     @Order(Integer.MAX_VALUE)
+    @Tag("nightly")
     @Test
     void anExpiredCertificateIsNamed() {
         assertEquals(0, cluster(data, "down").code());

@@ -64,9 +64,7 @@ public final class TestExecution implements TestExecutionListener {
 
     /** Returns every compiled test method, whatever its tags and the name of its class. */
     public static List<TestIdentifier> findAllMethods() {
-        return methods(LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectClasspathRoots(Set.of(testJar())))
-                .build());
+        return methods(unfilteredRequest().build());
     }
 
     private static List<TestIdentifier> methods(LauncherDiscoveryRequest request) {
@@ -83,15 +81,9 @@ public final class TestExecution implements TestExecutionListener {
                 : options.names().stream().map(TestExecution::classNamePattern).toArray(String[]::new);
         PostDiscoveryFilter onlyRetried = test -> FilterResult.includedIf(isAmong(test, options.only()));
 
-        LauncherDiscoveryRequestBuilder request = LauncherDiscoveryRequestBuilder.request()
-                .selectors(selectClasspathRoots(Set.of(testJar())))
+        LauncherDiscoveryRequestBuilder request = unfilteredRequest()
                 .filters(includeClassNamePatterns(classNames))
-                .filters(TagFilter.includeTags(options.tier().tagExpression()), onlyRetried)
-                .configurationParameter(
-                        "junit.jupiter.testclass.order.default", "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
-                .configurationParameter(
-                        "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$OrderAnnotation")
-                .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
+                .filters(TagFilter.includeTags(options.tier().tagExpression()), onlyRetried);
         options.excludedTags().forEach(tag -> request.filters(TagFilter.excludeTags(tag)));
         if (options.lane() != null) {
             String[] tagsAndHalf = options.lane().split(HALF);
@@ -101,6 +93,16 @@ public final class TestExecution implements TestExecutionListener {
             }
         }
         return request.build();
+    }
+
+    private static LauncherDiscoveryRequestBuilder unfilteredRequest() {
+        return LauncherDiscoveryRequestBuilder.request()
+                .selectors(selectClasspathRoots(Set.of(testJar())))
+                .configurationParameter(
+                        "junit.jupiter.testclass.order.default", "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
+                .configurationParameter(
+                        "junit.jupiter.testmethod.order.default", "org.junit.jupiter.api.MethodOrderer$OrderAnnotation")
+                .configurationParameter("junit.jupiter.execution.timeout.default", "10 m");
     }
 
     private static PostDiscoveryFilter inHalf(int half) {

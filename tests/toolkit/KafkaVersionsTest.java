@@ -21,6 +21,7 @@ import support.TestCluster;
 
 /** Tests what scripts make of clusters that know less than the version they are written for. */
 @Tag("slow")
+@Tag("nightly")
 class KafkaVersionsTest {
     private static TestCluster.Run ask(PlantedBrokers brokers, TestCluster.Script script, String... args) {
         TestCluster.Run run = TestCluster.run(script, TestCluster.with(args, "-b", brokers.address()));

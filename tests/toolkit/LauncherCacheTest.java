@@ -16,6 +16,7 @@ import org.junit.jupiter.api.*;
  */
 @Tag("slow")
 @Tag("processes")
+@Tag("nightly")
 class LauncherCacheTest extends LauncherFixture {
     /** Answers with a file, as curl does: an error page is written too, unless -f forbids it. */
     private static final String CURL = """

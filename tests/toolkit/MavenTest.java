@@ -66,7 +66,8 @@ class MavenTest {
         for (ContractTest.Alias alias : ContractTest.scripts()) {
             assertTrue(list.contains(alias.description()), list);
             TestCluster.Run help = runJar(alias.name(), "--help").exits(Cli.OK);
-            assertTrue(help.out().contains("java -jar " + MavenBuild.RELEASE), help.toString());
+            String unwrapped = help.out().replaceAll("\\\\\n +", "");
+            assertTrue(unwrapped.contains("java -jar " + MavenBuild.RELEASE), help.toString());
         }
     }
 

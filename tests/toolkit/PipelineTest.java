@@ -90,10 +90,14 @@ class PipelineTest {
         // leaders overtake each other
         assertTrue(run.out().matches("\\d+\n\\d+\n\\d+\n"), run.toString());
         assertTrue(run.err().endsWith("\n0\n"), "the producer's own exit: " + run.err());
-        TestCluster.Run slow = bash(pipe.replace("--rate 500", "").replace("jq", "jq --unbuffered"));
+
+        // Only the acknowledgements of one partition arrive in order.
+        TestCluster.createTopic("piped", "--if-not-exists", "--partitions", "1");
+        TestCluster.Run slow = bash(pipe.replace("--rate 500", "--topic piped").replace("jq", "jq --unbuffered"));
         assertEquals("1\n2\n3\n", slow.out(), slow.toString());
         assertTrue(slow.err().endsWith("\n0\n"), "the producer's own exit: " + slow.err());
-        TestCluster.Run plain = bash("./jbang resilient-producer | head -2; echo \"${PIPESTATUS[0]}\" >&2");
+        TestCluster.Run plain =
+                bash("./jbang resilient-producer --topic piped | head -2; echo \"${PIPESTATUS[0]}\" >&2");
         assertEquals("Sent: 1\nSent: 2\n", plain.out(), plain.toString());
         assertTrue(plain.err().endsWith("\n0\n"), "the producer's own exit: " + plain.err());
     }

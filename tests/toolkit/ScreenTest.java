@@ -196,6 +196,7 @@ public class ScreenTest {
     // ---- Progress bars ----
 
     @Tag("screen")
+    @Tag("nightly")
     @Test
     void longWorkHasABar() throws Exception {
         TestCluster.healthy();
@@ -240,6 +241,7 @@ public class ScreenTest {
     }
 
     @Tag("screen")
+    @Tag("nightly")
     @Test
     void theMatrixHasABarAndCtrlCEndsIt() throws Exception {
         TestCluster.healthy();
@@ -328,6 +330,7 @@ public class ScreenTest {
      * Uses Russian, which is wider than English. A folder takes the page's name, so only the page cannot be written.
      */
     @Tag("screen")
+    @Tag("nightly")
     @Test
     void theLabShowsWhatGoesOnInRussianAndLeavesItsTextInOrder() throws Exception {
         TestCluster.down();
@@ -391,6 +394,7 @@ public class ScreenTest {
      * AliasTest asks the same of every script without a terminal.
      */
     @Tag("screen")
+    @Tag("nightly")
     @Test
     void pipedOutputHasNoControlCharacter() throws Exception {
         TestCluster.healthy();

@@ -365,6 +365,7 @@ public class DashboardTest {
     }
 
     @Tag("screen")
+    @Tag("nightly")
     @Test
     void thePageFollowsAClusterThatLosesItsQuorum() throws Exception {
         Browser.required();

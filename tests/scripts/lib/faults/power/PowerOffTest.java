@@ -83,6 +83,7 @@ class PowerOffTest {
                 .collect(Collectors.toSet());
     }
 
+    @Tag("nightly")
     @Test
     void allAtOnceLoseWhatTheyHadNotFlushed() throws Exception {
         TestCluster.healthy();
@@ -144,6 +145,7 @@ class PowerOffTest {
     }
 
     /** With acks=1 the leader alone has a record for a while: here its followers are paused meanwhile. */
+    @Tag("nightly")
     @Test
     void whatOnlyTheLeaderHadIsLostWithIt() throws Exception {
         TestCluster.healthy();
@@ -287,6 +289,7 @@ class PowerOffTest {
         assertEquals(DiskCut.State.MADE, cut.state());
     }
 
+    @Tag("nightly")
     @Test
     void aHalfMadeCutIsRefusedByStartNodeAndCompletedByPowerOff() throws Exception {
         TestCluster.healthy();

@@ -67,6 +67,7 @@ class AloneTest {
     }
 
     /** Runs {@code jbang outages@HOST} without a clone: sources, nested sources and resources come over HTTP. */
+    @Tag("nightly")
     @Test
     void jbangBuildsFromACatalogFarAway(@TempDir Path folder) throws Exception {
         buildFromFarAway(folder, List.of("outages"));

@@ -10,9 +10,16 @@ import java.util.Map;
 /**
  * A command in {@code jbang-catalog.json}.
  *
+ * @param group the heading under which the command is listed
  * @param arguments the arguments that precede the user's
  */
-record Alias(String name, String description, String mainClass, List<String> arguments, List<String> jvmOptions) {
+record Alias(
+        String name,
+        String group,
+        String description,
+        String mainClass,
+        List<String> arguments,
+        List<String> jvmOptions) {
     /** Returns the commands in the order of the catalog, without those for developing kraft-lab. */
     static List<Alias> readAll() throws IOException {
         Map<?, ?> fieldsByName;
@@ -27,6 +34,7 @@ record Alias(String name, String description, String mainClass, List<String> arg
             if (script.startsWith("scripts/")) {
                 aliases.add(new Alias(
                         (String) entry.getKey(),
+                        (String) fields.get("group"),
                         (String) fields.get("description"),
                         script.replace(".java", "").replace('/', '.'),
                         strings(fields.get("arguments")),

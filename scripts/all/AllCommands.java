@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.TerminalWidth;
 
 /**
  * The entry point of the release JAR, which runs any command: {@code java -jar kraft-lab.jar COMMAND [OPTION...]}.
@@ -21,6 +22,8 @@ import scripts.lib.core.cli.Invocation;
  */
 public final class AllCommands {
     private static final List<String> HELP_WORDS = List.of("help", "--help", "-h");
+
+    private static final int HELP_COLUMNS = 80;
 
     private AllCommands() {}
 
@@ -31,6 +34,12 @@ public final class AllCommands {
         boolean asksForHelp = args.length == 0 || HELP_WORDS.contains(args[0]);
         if (asksForHelp && args.length < 2) {
             listCommands(aliases);
+            return;
+        }
+
+        // All commands print the same version.
+        if (args[0].equals("--version")) {
+            run(aliases.get(0), Stream.of("--version"));
             return;
         }
 
@@ -48,8 +57,15 @@ public final class AllCommands {
 
     private static void listCommands(List<Alias> aliases) {
         System.out.println("Usage: java -jar kraft-lab.jar COMMAND [OPTION...]");
+
+        String group = "";
         for (Alias alias : aliases) {
-            System.out.printf(Locale.ROOT, "%n  %s%n  %s%n", alias.name(), alias.description());
+            if (!alias.group().equals(group)) {
+                group = alias.group();
+                System.out.printf(Locale.ROOT, "%n%s%n", group);
+            }
+            String row = String.format(Locale.ROOT, "  %-18s  %s", alias.name(), alias.description());
+            System.out.println(TerminalWidth.wrap(row, HELP_COLUMNS));
         }
     }
 

@@ -61,14 +61,22 @@ class MavenTest {
 
     @Test
     void theJarRunsEveryCommand() throws Exception {
-        String list = runJar("help").exits(Cli.OK).out();
+        String list = runJar("help").exits(Cli.OK).out().replaceAll("\\s+", " ");
 
         for (ContractTest.Alias alias : ContractTest.scripts()) {
-            assertTrue(list.contains(alias.description()), list);
+            assertTrue(list.contains(alias.group()), list);
+            assertTrue(list.contains(alias.name() + " " + alias.description()), list);
             TestCluster.Run help = runJar(alias.name(), "--help").exits(Cli.OK);
             String unwrapped = help.out().replaceAll("\\\\\n +", "");
             assertTrue(unwrapped.contains("java -jar " + MavenBuild.RELEASE), help.toString());
         }
+    }
+
+    @Test
+    void theJarPrintsItsVersion() throws Exception {
+        assertEquals(
+                runJar("lab", "--version").exits(Cli.OK).out(),
+                runJar("--version").exits(Cli.OK).out());
     }
 
     @Test

@@ -73,8 +73,10 @@ public final class AllCommands {
         String[] arguments =
                 Stream.concat(alias.arguments().stream(), userArguments).toArray(String[]::new);
 
-        MethodHandles.publicLookup()
-                .findStatic(Class.forName(alias.mainClass()), "main", MethodType.methodType(void.class, String[].class))
+        // An entry script's class needn't be public.
+        Class<?> script = Class.forName(alias.mainClass());
+        MethodHandles.privateLookupIn(script, MethodHandles.lookup())
+                .findStatic(script, "main", MethodType.methodType(void.class, String[].class))
                 .invokeExact(arguments);
     }
 }

@@ -92,12 +92,13 @@ class PipelineTest {
         assertTrue(run.err().endsWith("\n0\n"), "the producer's own exit: " + run.err());
 
         // Only the acknowledgements of one partition arrive in order.
-        TestCluster.createTopic("piped", "--if-not-exists", "--partitions", "1");
-        TestCluster.Run slow = bash(pipe.replace("--rate 500", "--topic piped").replace("jq", "jq --unbuffered"));
+        TestCluster.createTopic("in_order", "--if-not-exists", "--partitions", "1");
+        TestCluster.Run slow =
+                bash(pipe.replace("--rate 500", "--topic in_order").replace("jq", "jq --unbuffered"));
         assertEquals("1\n2\n3\n", slow.out(), slow.toString());
         assertTrue(slow.err().endsWith("\n0\n"), "the producer's own exit: " + slow.err());
         TestCluster.Run plain =
-                bash("./jbang resilient-producer --topic piped | head -2; echo \"${PIPESTATUS[0]}\" >&2");
+                bash("./jbang resilient-producer --topic in_order | head -2; echo \"${PIPESTATUS[0]}\" >&2");
         assertEquals("Sent: 1\nSent: 2\n", plain.out(), plain.toString());
         assertTrue(plain.err().endsWith("\n0\n"), "the producer's own exit: " + plain.err());
     }

@@ -155,7 +155,6 @@ class HealthTest {
     }
 
     /** The broker's partitions are on a second log directory. The broker notices its removal within seconds. */
-    @Tag("nightly")
     @Test
     @Order(4)
     void reportsOfflineLogDirectory() throws Exception {

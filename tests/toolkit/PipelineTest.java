@@ -91,7 +91,7 @@ class PipelineTest {
         assertTrue(run.out().matches("\\d+\n\\d+\n\\d+\n"), run.toString());
         assertTrue(run.err().endsWith("\n0\n"), "the producer's own exit: " + run.err());
 
-        // Only the acknowledgements of one partition arrive in order.
+        // Acknowledgements arrive in order only within a partition.
         TestCluster.createTopic("in_order", "--if-not-exists", "--partitions", "1");
         TestCluster.Run slow =
                 bash(pipe.replace("--rate 500", "--topic in_order").replace("jq", "jq --unbuffered"));

@@ -43,7 +43,7 @@ import scripts.lib.core.cli.Cli;
  *
  * <p>{@code stub}: the same three producers against {@link StubBroker}, which shows the limit of each client.
  *
- * <p>{@code lab}: the whole command {@code ./jbang lab}, against the revision that {@code --baseline} names.
+ * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
  * <p>{@code ledger}: the JVM of {@code resilient-producer} with and without --ledger, at --rate: records/s over the
  * time that it prints, and CPU of the process.
@@ -116,13 +116,6 @@ class Bench implements Callable<Integer> {
             description = "The directory in which librdkafka is installed, such as a conda environment.")
     Path librdkafka;
 
-    @Option(
-            names = "--baseline",
-            paramLabel = "REVISION",
-            defaultValue = "3b93e1d1",
-            description = "The revision that the lab benchmark compares with (default: ${DEFAULT-VALUE}).")
-    String baseline;
-
     @Option(names = "--lab-options", defaultValue = "", description = "The options of both labs in the lab benchmark.")
     String labOptions;
 
@@ -146,7 +139,7 @@ class Bench implements Callable<Integer> {
             switch (what) {
                 case "start" -> compareStart();
                 case "command" -> compareCommand();
-                case "lab" -> new LabTime(commands, labOptions).compare(baseline, rounds);
+                case "lab" -> new LabTime(commands, labOptions).compare(rounds);
                 case "perf" -> producers(loads("perf")).withApacheOnCluster();
                 case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
                 case "stub" ->

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Compares the run time and the outages of the whole lab with those of an earlier revision. */
+/** Compares the run time and the outages of the whole lab with and without batched replication. */
 final class LabTime {
+    private static final String BATCHED = "--batch-replication";
     private static final String WHOLE_COMMAND = "whole command";
     private static final String OWN_TIME = "without waits for Kafka";
     private static final long ARCHIVE_TIMEOUT_NANOS = 120_000_000_000L;
@@ -24,33 +25,27 @@ final class LabTime {
         this.labOptions = labOptions;
     }
 
-    void compare(String revision, int rounds) throws Exception {
-        Path checkout = commands.home.resolve("baseline");
-        commands.time("git clone --quiet " + commands.repository + " " + checkout);
-        commands.time("git -C " + checkout + " checkout --quiet " + revision);
-        Path current = commands.jbang();
-        Path baseline = checkout.resolve("jbang");
-        warmUp(current);
-        warmUp(baseline);
+    void compare(int rounds) throws Exception {
+        warmUp();
 
-        List<Map<String, Double>> currentRuns = new ArrayList<>();
-        List<Map<String, Double>> baselineRuns = new ArrayList<>();
+        List<Map<String, Double>> batchedRuns = new ArrayList<>();
+        List<Map<String, Double>> defaultRuns = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             if (round % 2 == 1) {
-                currentRuns.add(measure("A", current));
-                baselineRuns.add(measure("B", baseline));
+                batchedRuns.add(measure("A", BATCHED));
+                defaultRuns.add(measure("B", ""));
             } else {
-                baselineRuns.add(measure("B", baseline));
-                currentRuns.add(measure("A", current));
+                defaultRuns.add(measure("B", ""));
+                batchedRuns.add(measure("A", BATCHED));
             }
         }
 
-        printTable(revision, currentRuns, baselineRuns);
+        printTable(batchedRuns, defaultRuns);
     }
 
     /** A first run builds the script and creates the class data sharing archives. */
-    private void warmUp(Path launcher) throws Exception {
-        commands.time(launcher + " lab --timeouts fast --records 1000 --out " + emptyRunDirectory());
+    private void warmUp() throws Exception {
+        commands.time(commands.jbang() + " lab --timeouts fast --records 1000 --out " + emptyRunDirectory());
 
         long deadlineNanos = System.nanoTime() + ARCHIVE_TIMEOUT_NANOS;
         while (!commands.hasBrokerArchive() && System.nanoTime() - deadlineNanos < 0) {
@@ -65,10 +60,10 @@ final class LabTime {
     }
 
     /** Runs the lab, and returns its figures in seconds. */
-    private Map<String, Double> measure(String label, Path launcher) throws Exception {
+    private Map<String, Double> measure(String label, String option) throws Exception {
         Path run = emptyRunDirectory();
-        double wallSeconds =
-                commands.time(launcher + " lab " + labOptions + " --out " + run).wall();
+        double wallSeconds = commands.time(commands.jbang() + " lab " + labOptions + " " + option + " --out " + run)
+                .wall();
         Map<String, Object> verdict =
                 JSON.std.mapFrom(run.resolve("verdict.json").toFile());
 
@@ -96,10 +91,9 @@ final class LabTime {
         return ((Number) milliseconds).doubleValue() / 1000;
     }
 
-    private static void printTable(
-            String revision, List<Map<String, Double>> current, List<Map<String, Double>> baseline) {
+    private static void printTable(List<Map<String, Double>> current, List<Map<String, Double>> baseline) {
         String row = "%-24s %-26s %-26s %s%n";
-        System.out.printf(Locale.ROOT, row, "median (range), s", "A: working tree", "B: " + revision, "ratio A/B");
+        System.out.printf(Locale.ROOT, row, "median (range), s", "A: batched", "B: default", "ratio A/B");
 
         for (String figure : current.get(0).keySet()) {
             List<Double> currentValues = current.stream()

@@ -29,6 +29,7 @@ import scripts.lib.checks.delivery.LoadLedger;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
@@ -163,9 +164,12 @@ public class CheckDelivery implements Callable<Integer> {
             PowerLoss powerLoss = PowerCuts.read(files().get(0), null);
             return List.copyOf(DeliveryCheck.checkLoad(common, files(), topics, powerLoss));
         }
-        return DeliveryCheck.isWitnessed(files().get(0))
-                ? DeliveryCheck.checkClients(common, files(), eventsFrom, topics)
-                : List.copyOf(DeliveryCheck.checkEachTopic(common, files(), eventsFrom, topics));
+        if (!DeliveryCheck.isWitnessed(files().get(0))) {
+            return List.copyOf(DeliveryCheck.checkEachTopic(common, files(), eventsFrom, topics));
+        }
+
+        output.addUnchecked(UncheckedTraffic.report(common, files()));
+        return DeliveryCheck.checkClients(common, files(), eventsFrom, topics);
     }
 
     private List<File> files() {

@@ -98,7 +98,8 @@ public class Grade implements Callable<Integer> {
 
         Grades grades = Grades.read(submissions);
         Messages messages = Grades.messages(grades.language());
-        String csv = new Gradebook(grades, messages).csv();
+        Gradebook marks = new Gradebook(grades, messages);
+        String csv = marks.csv();
         Optional<Path> gradebook = chooseGradebook(csv);
 
         int width = TerminalWidth.of(common.out);
@@ -123,6 +124,9 @@ public class Grade implements Callable<Integer> {
         } else if (!common.json) {
             common.out.println(reportFile);
             gradebook.ifPresent(file -> common.say("%s", messages.text("grade.gradebook", file)));
+        }
+        if (gradebook.isPresent()) {
+            marks.importWarning().ifPresent(warning -> common.say("%s", warning));
         }
         return grades.exitCode();
     }

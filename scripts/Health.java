@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.health.ClusterHealth;
 import scripts.lib.cluster.health.HealthEvent;
 import scripts.lib.cluster.health.HealthQuery;
@@ -53,6 +54,9 @@ public class Health implements Callable<Integer> {
     String restart;
 
     @Mixin
+    NodesFolder home = new NodesFolder();
+
+    @Mixin
     Cli.Common common = new Cli.Common();
 
     public static void main(String... args) {
@@ -68,7 +72,7 @@ public class Health implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         Optional<Integer> nodeToRestart = Optional.ofNullable(restart).map(Health::parseNodeId);
-        ClusterHealth health = HealthQuery.run(common, nodeToRestart);
+        ClusterHealth health = HealthQuery.run(common, nodeToRestart, home.dataDir);
         Optional<RestartForecast> forecast = nodeToRestart.map(id -> RestartForecast.of(health, id));
 
         common.emit("health", HealthEvent.fields(health, forecast));

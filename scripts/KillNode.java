@@ -119,6 +119,7 @@ public class KillNode implements Callable<Integer> {
     private static final long QUORUM_QUERY_TIMEOUT_MS = 4_000;
     private static final int QUORUM_QUERY_ATTEMPTS = 4;
     private static final int MAX_LISTED_TOPICS = 10;
+    private static final String LINKS_UNKNOWN = "The links between the remaining nodes can't be checked.";
     private static final String LINKED_CLUSTER = "a local cluster that was started with './jbang cluster up --links'";
 
     /** For clients that ask while nodes are paused: they give up soon and leave that node alone for a while. */
@@ -281,7 +282,7 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        Impact impact = impact(known, ids(nodes), runtime.cutLinks());
+        Impact impact = impact(known, ids(nodes), runtime.linkFaults());
         String subject = impact.describe(nodes);
         if (forecast != null) {
             forecast.accept(impact.effects);
@@ -510,10 +511,7 @@ public class KillNode implements Callable<Integer> {
         try (Admin admin = common.admin(IMPATIENT)) {
             return switch (word.substring(0, colon)) {
                 case "leader" -> leader(admin, of);
-                case "coordinator" -> {
-                    var groups = admin.describeConsumerGroups(List.of(of)).describedGroups();
-                    yield groups.get(of).get().coordinator().idString();
-                }
+                case "coordinator" -> coordinator(admin, of).idString();
                 case "transaction-coordinator" -> {
                     var transactions = admin.describeTransactions(List.of(of));
                     yield "" + transactions.description(of).get().coordinatorId();
@@ -528,12 +526,39 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    /** The admin client describes each type of group with a different request. */
+    public static Node coordinator(Admin admin, String group) throws ExecutionException, InterruptedException {
+        List<String> ids = List.of(group);
+        try {
+            return admin.describeConsumerGroups(ids).all().get().get(group).coordinator();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof GroupIdNotFoundException)) {
+                throw e;
+            }
+
+            var streams = admin.describeStreamsGroups(ids)
+                    .all()
+                    .thenApply(found -> found.get(group).coordinator());
+            var share = admin.describeShareGroups(ids)
+                    .all()
+                    .thenApply(found -> found.get(group).coordinator());
+            return Stream.of(streams, share)
+                    .map(future -> future.toCompletionStage()
+                            .exceptionally(other -> null)
+                            .toCompletableFuture()
+                            .join())
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElseThrow(() -> e);
+        }
+    }
+
     /** Returns the active controller. With ZooKeeper, describeCluster() names it; with KRaft, that is any broker. */
     private int controller() throws Exception {
         int leader = Quorum.ask(common, common.timeout.toMillis(), List.of()).leader;
-        if (leader == Quorum.NONE)
+        if (leader == ImpactModel.NONE)
             throw new Exit(NO_CONTROLLER, "No active controller was found. Run './jbang find-controller' for details.");
-        if (leader != Quorum.ZOOKEEPER) return leader;
+        if (leader != ImpactModel.ZOOKEEPER) return leader;
         try (Admin admin = common.admin(IMPATIENT)) {
             return admin.describeCluster().controller().get().id();
         }
@@ -582,12 +607,29 @@ public class KillNode implements Callable<Integer> {
     }
 
     /** Asks the same of the cluster without those who are dead already, and without these nodes as well. */
-    private Impact impact(List<Target> known, List<Integer> nodes, Set<CutLink> cuts) throws Exception {
+    private Impact impact(List<Target> known, List<Integer> nodes, Optional<ImpactModel.LinkFaults> links)
+            throws Exception {
         List<Integer> before = ids(known.stream().filter(this::isGoneOrReplaced).toList());
-        List<Integer> after = new ArrayList<>(before);
-        after.addAll(nodes);
-        Quorum quorum = queryQuorum(known, before).withCuts(cuts);
-        return new Impact(List.of(quorum.effect(after), partitions(quorum, before, after)), quorum.leader);
+        Quorum quorum = queryQuorum(known, before);
+        ImpactModel now =
+                quorum.model(links.orElse(ImpactModel.LinkFaults.NONE)).without(before);
+        ImpactModel after = now.without(nodes);
+
+        List<Effect> effects = new ArrayList<>(List.of(quorumEffect(after)));
+        if (links.isEmpty()) {
+            effects.add(new Effect(LINKS_UNKNOWN, false, "links-unknown", List.of()));
+        }
+
+        try (Admin admin = common.admin(IMPATIENT)) {
+            List<Integer> brokers = ids(known.stream()
+                    .filter(node -> node.isBroker() && !before.contains(node.id))
+                    .toList());
+            Topics topics = Topics.query(admin, brokers, nodes);
+            effects.addAll(topics.effects(now, after));
+        } catch (ExecutionException e) {
+            effects.add(Effect.unknown("" + e.getCause().getMessage()));
+        }
+        return new Impact(effects, quorum.leader);
     }
 
     /**
@@ -604,7 +646,7 @@ public class KillNode implements Callable<Integer> {
         Quorum quorum;
         do {
             quorum = Quorum.ask(common, timeoutMs, known);
-        } while (quorum.leader == Quorum.NONE && --attempts > 0 && System.nanoTime() < deadline);
+        } while (quorum.leader == ImpactModel.NONE && --attempts > 0 && System.nanoTime() < deadline);
         return quorum;
     }
 
@@ -634,21 +676,8 @@ public class KillNode implements Callable<Integer> {
         return !Endpoint.answers(node.host, node.port, 1000, protocol);
     }
 
-    /** The first node can't open connections to the second. The opposite direction is a separate link. */
-    public record CutLink(int from, int to) {}
-
-    /** The metadata quorum. @param alive of its voters  @param leader the active controller, or NONE that is known */
-    record Quorum(Collection<Target> voters, Collection<Integer> alive, int leader, Set<CutLink> cuts) {
-        static final int NONE = -1, ZOOKEEPER = -2;
-
-        Quorum(Collection<Target> voters, Collection<Integer> alive, int leader) {
-            this(voters, alive, leader, Set.of());
-        }
-
-        Quorum withCuts(Set<CutLink> cutLinks) {
-            return new Quorum(voters, alive, leader, cutLinks);
-        }
-
+    /** The metadata quorum. The leader is an ID, or one of the constants of {@link ImpactModel}. */
+    record Quorum(Collection<Target> voters, Collection<Integer> caughtUp, int leader) {
         /** Asks with a client of its own: it leaves a broker alone for a while that did not answer this. */
         static Quorum ask(Common common, long timeoutMs, List<Target> known) throws Exception {
             try (Admin admin = common.admin(IMPATIENT)) {
@@ -656,11 +685,11 @@ public class KillNode implements Callable<Integer> {
                 return of(admin.describeMetadataQuorum(options).quorumInfo().get());
             } catch (ExecutionException e) {
                 if (e.getCause() instanceof UnsupportedVersionException)
-                    return new Quorum(List.of(), List.of(), ZOOKEEPER);
+                    return new Quorum(List.of(), List.of(), ImpactModel.ZOOKEEPER);
                 // The login or a right is missing, not the quorum.
                 if (e.getCause() instanceof ApiException answer && !(answer instanceof RetriableException)) throw e;
                 List<Target> voters = known.stream().filter(Target::isVoter).toList();
-                return new Quorum(voters, ids(voters), NONE);
+                return new Quorum(voters, ids(voters), ImpactModel.NONE);
             }
         }
 
@@ -672,145 +701,159 @@ public class KillNode implements Callable<Integer> {
                 for (var at : node.endpoints())
                     voters.replace(id, External.target(id, at.host(), at.port(), "controller"));
             });
-            return new Quorum(voters.values(), Voters.followers(quorum), quorum.leaderId());
+            return new Quorum(voters.values(), Voters.caughtUp(quorum), quorum.leaderId());
         }
 
-        boolean isCut(int from, int to) {
-            return cuts.contains(new CutLink(from, to));
-        }
-
-        /** A voter with a cut link to the active controller doesn't follow it, but it can follow a new one. */
-        private List<Integer> survivors(Collection<Integer> dead) {
-            return voters.stream()
-                    .map(Target::id)
-                    .filter(id -> (alive.contains(id) || isCut(id, leader)) && !dead.contains(id))
-                    .toList();
-        }
-
-        /** Counts a controller and its followers. To win an election, it must also be able to request their votes. */
-        private long support(int controller, Collection<Integer> dead) {
-            return survivors(dead).stream()
-                    .filter(id -> !isCut(id, controller) && (controller == leader || !isCut(controller, id)))
-                    .count();
-        }
-
-        /** Returns the active controller if it keeps a majority, and otherwise the voter with the most support. */
-        private int controllerWithout(Collection<Integer> dead) {
-            if (!dead.contains(leader) && support(leader, dead) * 2 > voters.size() && leader >= 0) {
-                return leader;
-            }
-            return survivors(dead).stream()
-                    .max(Comparator.comparingLong(id -> support(id, dead)))
-                    .orElse(NONE);
-        }
-
-        private long left(Collection<Integer> dead) {
-            return support(controllerWithout(dead), dead);
-        }
-
-        /** Returns the dead brokers, and those that will be fenced because they can't reach the active controller. */
-        Set<Integer> unavailable(Collection<Integer> dead) {
-            Set<Integer> unavailable = new TreeSet<>(dead);
-            if (elects(dead)) {
-                int controller = controllerWithout(dead);
-                cuts.stream().filter(cut -> cut.to == controller).forEach(cut -> unavailable.add(cut.from));
-            }
-            return unavailable;
-        }
-
-        /** Returns whether leaders are elected while these nodes are dead. */
-        boolean elects(Collection<Integer> dead) {
-            return leader == ZOOKEEPER || leader != NONE && left(dead) * 2 > voters.size();
-        }
-
-        Effect effect(Collection<Integer> dead) {
-            long leftCount = left(dead);
-            List<Object> numbers = List.of(leftCount, voters.size());
-            if (leader == ZOOKEEPER) {
-                return new Effect(
-                        "The cluster uses ZooKeeper, so it has no KRaft quorum.", false, "zookeeper", numbers);
-            }
-            if (voters.isEmpty()) {
-                return new Effect("The active controller and the voters are unknown.", true, "no-voters", numbers);
-            }
-
-            String remaining = "With this fault, " + leftCount + " of " + voters.size() + " voters "
-                    + (leftCount == 1 ? "remains" : "remain")
-                    + (leftCount < survivors(dead).size() ? " connected despite the cut links" : "");
-            if (leader == NONE) {
-                return new Effect("No active controller was found. " + remaining + ".", true, "no-controller", numbers);
-            }
-
-            boolean holds = elects(dead);
-            String sentence = remaining + ", so the quorum " + (holds ? "holds." : "is lost.");
-            return new Effect(sentence, !holds, holds ? "holds" : "lost", numbers);
+        ImpactModel model(ImpactModel.LinkFaults links) {
+            List<Integer> voterIds = voters.stream().map(Target::id).toList();
+            return new ImpactModel(voterIds, caughtUp, leader, Set.of(), Set.of(), links);
         }
     }
 
-    private Effect partitions(Quorum quorum, Collection<Integer> before, Collection<Integer> after) throws Exception {
-        try (Admin admin = common.admin(IMPATIENT)) {
-            ListTopicsOptions all = new ListTopicsOptions().listInternal(true);
-            Set<String> names = admin.listTopics(all).names().get();
+    static Effect quorumEffect(ImpactModel after) {
+        long leftCount = after.connectedVoters();
+        List<Object> numbers = List.of(leftCount, after.voters().size());
+        if (after.controller() == ImpactModel.ZOOKEEPER) {
+            return new Effect("The cluster uses ZooKeeper, so it has no KRaft quorum.", false, "zookeeper", numbers);
+        }
+        if (after.voters().isEmpty()) {
+            return new Effect("The active controller and the voters are unknown.", true, "no-voters", numbers);
+        }
+
+        String remaining =
+                "With this fault, " + leftCount + " of " + after.voters().size() + " voters "
+                        + (leftCount == 1 ? "remains" : "remain")
+                        + (leftCount < after.remainingVoters().size() ? " connected despite the cut links" : "");
+        if (after.controller() == ImpactModel.NONE) {
+            return new Effect("No active controller was found. " + remaining + ".", true, "no-controller", numbers);
+        }
+
+        boolean holds = after.hasQuorum();
+        if (holds && !after.withSlowLinksCut().hasQuorum()) {
+            return new Effect(remaining + ", but slow links may cost the quorum.", true, "slow", numbers);
+        }
+        String sentence = remaining + ", so the quorum " + (holds ? "holds." : "is lost.");
+        return new Effect(sentence, !holds, holds ? "holds" : "lost", numbers);
+    }
+
+    /**
+     * The topics that the principal can describe.
+     *
+     * @param minIsrs the min ISR of each topic
+     * @param gaps the effects that describe missing evidence
+     */
+    record Topics(Collection<TopicDescription> topics, Map<String, Integer> minIsrs, MinIsrCap cap, List<Effect> gaps) {
+        /** Queries the topics, and checks that none is hidden on the nodes that are about to fail. */
+        static Topics query(Admin admin, List<Integer> liveBrokers, List<Integer> failing)
+                throws ExecutionException, InterruptedException {
+            // Kafka silently omits the topics that the principal can't describe, but it lists their log directories.
+            Set<String> hidden = topicsOnDisk(
+                    admin, liveBrokers.stream().filter(failing::contains).toList());
+            Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                    .names()
+                    .get();
+            hidden.removeAll(names);
+
+            List<Effect> gaps = new ArrayList<>();
+            if (!hidden.isEmpty()) {
+                String topics = hidden.size() + (hidden.size() == 1 ? " topic" : " topics");
+                String sentence = "The impact on " + topics + " is unknown, because the principal lacks DESCRIBE.";
+                gaps.add(new Effect(sentence, true, "hidden", List.of(hidden.size())));
+            }
+
+            Map<String, Integer> minIsrs = minIsrs(admin, names, liveBrokers, gaps);
+            var topics = admin.describeTopics(names).allTopicNames().get().values();
+            return new Topics(topics, minIsrs, minIsrCap(admin, topics, minIsrs), gaps);
+        }
+
+        private static Set<String> topicsOnDisk(Admin admin, List<Integer> brokers)
+                throws ExecutionException, InterruptedException {
+            return admin.describeLogDirs(brokers).allDescriptions().get().values().stream()
+                    .flatMap(logDirs -> logDirs.values().stream())
+                    .flatMap(logDir -> logDir.replicaInfos().keySet().stream())
+                    .map(partition -> partition.topic())
+                    .collect(toCollection(TreeSet::new));
+        }
+
+        /** Any live broker may become a leader, so a topic without its own value gets the highest default. */
+        private static Map<String, Integer> minIsrs(
+                Admin admin, Set<String> names, List<Integer> liveBrokers, List<Effect> gaps)
+                throws ExecutionException, InterruptedException {
             var resources = names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name));
             var configs = admin.describeConfigs(resources.toList()).all().get();
-            var topics = admin.describeTopics(names).allTopicNames().get();
-            MinIsrCap cap = minIsrCap(admin, topics.values(), configs);
-            return new Topics(topics.values(), configs, cap).effect(quorum, before, after);
-        } catch (ExecutionException e) {
-            String why = e.getCause().getMessage();
-            return Effect.unknown("" + why);
-        }
-    }
 
-    /** Queries the brokers' version only if a topic's min ISR exceeds its number of replicas. */
-    private MinIsrCap minIsrCap(Admin admin, Collection<TopicDescription> topics, Map<ConfigResource, Config> configs)
-            throws InterruptedException {
-        for (TopicDescription topic : topics) {
-            int minIsr = Topics.minIsr(topic, configs).orElse(0);
-            for (TopicPartitionInfo partition : topic.partitions()) {
-                if (minIsr > partition.replicas().size() && partition.leader() != null) {
-                    return MinIsrCap.query(admin, partition.leader().id(), (int) QUORUM_QUERY_TIMEOUT_MS);
+            int highestDefault = 0;
+            try {
+                if (!configs.values().stream().allMatch(MinIsrSetting::isSetOnTopic)) {
+                    highestDefault = MinIsrSetting.highestDefault(admin, liveBrokers);
+                }
+            } catch (ExecutionException e) {
+                String sentence = "A broker may have a higher min ISR, because the brokers' settings couldn't be read.";
+                gaps.add(new Effect(sentence, false, "defaults-unknown", List.of()));
+            }
+
+            Map<String, Integer> minIsrs = new HashMap<>();
+            for (var topic : configs.entrySet()) {
+                int floor = MinIsrSetting.isSetOnTopic(topic.getValue()) ? 0 : highestDefault;
+                MinIsrSetting.of(topic.getValue())
+                        .ifPresent(value -> minIsrs.put(topic.getKey().name(), Math.max(value, floor)));
+            }
+            return minIsrs;
+        }
+
+        /** Queries the brokers' version only if a topic's min ISR exceeds its number of replicas. */
+        private static MinIsrCap minIsrCap(
+                Admin admin, Collection<TopicDescription> topics, Map<String, Integer> minIsrs)
+                throws InterruptedException {
+            for (TopicDescription topic : topics) {
+                int minIsr = minIsrs.getOrDefault(topic.name(), 0);
+                for (TopicPartitionInfo partition : topic.partitions()) {
+                    if (minIsr > partition.replicas().size() && partition.leader() != null) {
+                        return MinIsrCap.query(admin, partition.leader().id(), (int) QUORUM_QUERY_TIMEOUT_MS);
+                    }
                 }
             }
-        }
-        return MinIsrCap.UNKNOWN;
-    }
-
-    /** All topics that may be seen, and their settings. */
-    record Topics(Collection<TopicDescription> topics, Map<ConfigResource, Config> configs, MinIsrCap cap) {
-        static Optional<Integer> minIsr(TopicDescription topic, Map<ConfigResource, Config> configs) {
-            Config config = configs.get(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
-            return Optional.ofNullable(config.get("min.insync.replicas"))
-                    .map(ConfigEntry::value)
-                    .map(Integer::valueOf);
+            return MinIsrCap.UNKNOWN;
         }
 
-        Effect effect(Quorum quorum, Collection<Integer> before, Collection<Integer> after) {
+        /** Returns the effect on the partitions, followed by anything that makes it uncertain. */
+        List<Effect> effects(ImpactModel before, ImpactModel after) {
+            Effect expected = effect(before, after);
+            Effect worstCase = effect(before, after.withSlowLinksCut());
+
+            List<Effect> effects = new ArrayList<>(List.of(expected));
+            if (!worstCase.equals(expected)) {
+                String sentence = "Slow links may stop writes to more partitions.";
+                effects.add(new Effect(sentence, worstCase.isHarmful, "slow-links", List.of()));
+            }
+            effects.addAll(gaps);
+            return effects;
+        }
+
+        private Effect effect(ImpactModel before, ImpactModel after) {
             int total = 0, under = 0, offline = 0;
             List<String> stopping = new ArrayList<>();
             for (TopicDescription topic : topics) {
-                Optional<Integer> minIsr = minIsr(topic, configs);
-                if (minIsr.isEmpty()) {
+                if (!minIsrs.containsKey(topic.name())) {
                     return Effect.unknown("the broker doesn't report min.insync.replicas");
                 }
 
                 int stopped = under + offline;
                 for (TopicPartitionInfo partition : topic.partitions()) {
                     total++;
-                    if (!isOnline(partition, quorum, before)) continue;
-
                     int wanted = cap.effectiveMinIsr(
-                            minIsr.get(), partition.replicas().size());
-                    if (!isOnline(partition, quorum, after)) {
+                            minIsrs.get(topic.name()), partition.replicas().size());
+                    int inSyncBefore = inSync(partition, before);
+                    int inSyncAfter = inSync(partition, after);
+                    if (inSyncBefore > 0 && inSyncAfter == 0) {
                         offline++;
-                    } else if (inSync(partition, quorum, before) >= wanted
-                            && inSync(partition, quorum, after) < wanted) {
+                    } else if (inSyncBefore >= wanted && inSyncAfter < wanted) {
                         under++;
                     }
                 }
                 if (under + offline > stopped) stopping.add(topic.name());
             }
-            boolean isOld = quorum.leader == Quorum.NONE;
+            boolean isOld = after.controller() == ImpactModel.NONE;
             String counts = describeCounts(total, under, offline)
                     + (isOld ? ", according to the last known metadata." : ".")
                     + describeStoppedWrites(stopping);
@@ -835,32 +878,13 @@ public class KillNode implements Callable<Integer> {
             return " Writes with acks=all stop in " + topicNames.size() + noun + listed + ".";
         }
 
-        /** While there is a quorum, another replica in sync succeeds a dead leader. */
-        private static boolean isOnline(TopicPartitionInfo partition, Quorum quorum, Collection<Integer> dead) {
-            Node leader = partition.leader();
-            boolean isNamed = leader != null && !leader.isEmpty();
-            // Of several replicas in sync one leads, also where none is named: it lacks the listener that was asked.
-            if (quorum.elects(dead)) {
-                return (isNamed || partition.isr().size() > 1) && inSync(partition, quorum, dead) > 0;
-            }
-            return isNamed && !dead.contains(leader.id());
-        }
-
-        /** Counts the replicas that stay in sync. A follower that can't reach the leader drops out of the ISR. */
-        private static long inSync(TopicPartitionInfo partition, Quorum quorum, Collection<Integer> dead) {
-            Set<Integer> unavailable = quorum.unavailable(dead);
-            List<Integer> isr = partition.isr().stream().map(Node::id).toList();
-
-            // Kafka elects the first in-sync replica in the order of the assignment.
-            List<Integer> candidates = Stream.concat(
-                            Stream.ofNullable(partition.leader()), partition.replicas().stream())
-                    .map(Node::id)
-                    .filter(id -> isr.contains(id) && !unavailable.contains(id))
-                    .distinct()
-                    .toList();
-            return candidates.stream()
-                    .filter(id -> !quorum.isCut(id, candidates.get(0)))
-                    .count();
+        private static int inSync(TopicPartitionInfo partition, ImpactModel cluster) {
+            return cluster.inSyncReplicas(
+                    partition.leader() == null
+                            ? ImpactModel.NONE
+                            : partition.leader().id(),
+                    partition.isr().stream().map(Node::id).toList(),
+                    partition.replicas().stream().map(Node::id).toList());
         }
     }
 
@@ -878,9 +902,9 @@ public class KillNode implements Callable<Integer> {
 
         List<Target> nodes() throws Exception;
 
-        /** Returns the links between nodes that are cut, as far as the runtime knows them. */
-        default Set<CutLink> cutLinks() throws IOException {
-            return Set.of();
+        /** Returns the faults of the links between nodes, or nothing if the runtime can't see the links. */
+        default Optional<ImpactModel.LinkFaults> linkFaults() throws IOException {
+            return Optional.of(ImpactModel.LinkFaults.NONE);
         }
 
         /** Refuses a mode that it does not have, before anything is done. */
@@ -1008,16 +1032,12 @@ public class KillNode implements Callable<Integer> {
         }
 
         @Override
-        public Set<CutLink> cutLinks() throws IOException {
+        public Optional<ImpactModel.LinkFaults> linkFaults() throws IOException {
             Path rules = dataDir.resolve("links/rules");
-            List<String> lines = Files.exists(rules) ? Files.readAllLines(rules) : List.of();
-
-            // A rule for node 0 concerns the clients.
-            return lines.stream()
-                    .filter(line -> line.matches("cut [1-9]\\d* \\d+"))
-                    .map(line -> line.split(" "))
-                    .map(words -> new CutLink(Integer.parseInt(words[1]), Integer.parseInt(words[2])))
-                    .collect(toSet());
+            return Optional.of(
+                    Files.exists(rules)
+                            ? ImpactModel.LinkFaults.parse(Files.readAllLines(rules))
+                            : ImpactModel.LinkFaults.NONE);
         }
 
         private NodeFile file(Target node) throws IOException {
@@ -1380,6 +1400,11 @@ public class KillNode implements Callable<Integer> {
     record External(Common common, String killCommand, String startCommand) implements NodeRuntime {
         public String name() {
             return "hooks"; // in events, as in earlier releases
+        }
+
+        @Override
+        public Optional<ImpactModel.LinkFaults> linkFaults() {
+            return Optional.empty();
         }
 
         public List<Target> nodes() throws Exception {
@@ -2738,6 +2763,16 @@ public class KillNode implements Callable<Integer> {
             return followers(lastFetchMs);
         }
 
+        /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
+        public static Set<Integer> caughtUp(QuorumInfo quorum) {
+            Map<Integer, Long> lastCaughtUpMs = new TreeMap<>();
+            for (var voter : quorum.voters()) {
+                lastCaughtUpMs.put(
+                        voter.replicaId(), voter.lastCaughtUpTimestamp().orElse(NEVER_FETCHED));
+            }
+            return followers(lastCaughtUpMs);
+        }
+
         /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
         static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
             long leaderTimeMs = Collections.max(lastFetchMs.values());
@@ -2805,6 +2840,216 @@ public class KillNode implements Callable<Integer> {
         }
     }
     // ---- End of MinIsrCap. ----
+
+    // ---- Common to the steps that read min ISR. Edit in scripts/lib/core/cli. ----
+
+    /**
+     * Reads min.insync.replicas. Unless a topic has its own value, each leader applies its own default. That
+     * default can differ between brokers, and it even overrides a cluster-wide dynamic value.
+     */
+    public static final class MinIsrSetting {
+        private static final String NAME = "min.insync.replicas";
+
+        /** Returns the value in the settings of a topic or a broker. A broker may omit it. */
+        public static OptionalInt of(Config settings) {
+            ConfigEntry entry = settings.get(NAME);
+            boolean isNumber =
+                    entry != null && entry.value() != null && entry.value().matches("\\d{1,9}");
+            return isNumber ? OptionalInt.of(Integer.parseInt(entry.value())) : OptionalInt.empty();
+        }
+
+        /** Returns true if the topic has its own value, which is the same on every broker. */
+        public static boolean isSetOnTopic(Config topicSettings) {
+            ConfigEntry entry = topicSettings.get(NAME);
+            return entry != null && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG;
+        }
+
+        /** Returns the highest default of these brokers, or 0 if none of them reports one. */
+        public static int highestDefault(Admin admin, Collection<Integer> brokerIds)
+                throws ExecutionException, InterruptedException {
+            List<ConfigResource> brokers = brokerIds.stream()
+                    .map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)))
+                    .toList();
+            return admin.describeConfigs(brokers).all().get().values().stream()
+                    .flatMapToInt(settings -> of(settings).stream())
+                    .max()
+                    .orElse(0);
+        }
+    }
+    // ---- End of MinIsrSetting. ----
+
+    // ---- Common to the steps that predict an impact. Edit in scripts/lib/core/cli. ----
+
+    /**
+     * Predicts whether the quorum and the partitions keep working once the cluster has reacted to a loss of nodes. The
+     * forecasts of health and kill-node both use this model.
+     *
+     * @param controller the active controller's ID, {@link #NONE} or {@link #ZOOKEEPER}
+     * @param caughtUpVoters the voters that have the latest metadata. A voter that lags can't help to commit anything.
+     * @param downVoters a combined node can vote while its broker is down, so the two roles are listed separately
+     */
+    public record ImpactModel(
+            Collection<Integer> voters,
+            Collection<Integer> caughtUpVoters,
+            int controller,
+            Collection<Integer> downVoters,
+            Collection<Integer> downBrokers,
+            LinkFaults links) {
+        public static final int NONE = -1;
+
+        /** The cluster has no metadata quorum, so the model assumes that it can always elect partition leaders. */
+        public static final int ZOOKEEPER = -2;
+
+        /** The connections that the first node opens to the second. The opposite direction is a separate link. */
+        public record Link(int from, int to) {}
+
+        /** The links between nodes that are cut, and those that are slow enough to cause timeouts. */
+        public record LinkFaults(Set<Link> cut, Set<Link> slow) {
+            public static final LinkFaults NONE = new LinkFaults(Set.of(), Set.of());
+
+            /** This is far below every timeout of a local cluster. */
+            private static final int MAX_HARMLESS_DELAY_MS = 200;
+
+            /** Parses the lines of a local cluster's links/rules file. Rules for node 0 concern only the clients. */
+            public static LinkFaults parse(List<String> rules) {
+                Set<Link> cut = new HashSet<>();
+                Set<Link> slow = new HashSet<>();
+                List<Integer> nodes = new ArrayList<>();
+                List<Integer> isolated = new ArrayList<>();
+                for (String rule : rules) {
+                    if (!rule.matches("[a-z]+ [1-9]\\d*( \\d+)*")) {
+                        continue;
+                    }
+
+                    String[] words = rule.split(" ");
+                    List<Integer> numbers =
+                            Stream.of(words).skip(1).map(Integer::valueOf).toList();
+                    switch (words[0]) {
+                        case "node" -> nodes.add(numbers.get(0));
+                        case "off", "alone" -> isolated.add(numbers.get(0));
+                        case "cut" -> cut.add(new Link(numbers.get(0), numbers.get(1)));
+                        case "slow" -> {
+                            if (numbers.get(2) > MAX_HARMLESS_DELAY_MS) {
+                                slow.add(new Link(numbers.get(0), numbers.get(1)));
+                            }
+                        }
+                        default -> throw new IllegalArgumentException("unknown link rule: " + rule);
+                    }
+                }
+
+                for (int node : isolated) {
+                    nodes.stream()
+                            .filter(other -> other != node)
+                            .forEach(other -> cut.addAll(List.of(new Link(node, other), new Link(other, node))));
+                }
+                return new LinkFaults(cut, slow);
+            }
+        }
+
+        /** Returns the model after these nodes have gone down in all of their roles. */
+        public ImpactModel without(Collection<Integer> nodes) {
+            return new ImpactModel(
+                    voters, caughtUpVoters, controller, union(downVoters, nodes), union(downBrokers, nodes), links);
+        }
+
+        /** Returns the worst case, in which every request on a slow link times out. */
+        public ImpactModel withSlowLinksCut() {
+            LinkFaults worstCase = new LinkFaults(union(links.cut, links.slow), Set.of());
+            return new ImpactModel(voters, caughtUpVoters, controller, downVoters, downBrokers, worstCase);
+        }
+
+        public boolean hasQuorum() {
+            return controller == ZOOKEEPER || (controller != NONE && isMajority(connectedVoters()));
+        }
+
+        /** A voter with a cut link to the active controller doesn't follow it, but it can follow a new one. */
+        public List<Integer> remainingVoters() {
+            return voters.stream()
+                    .filter(id -> (caughtUpVoters.contains(id) || isCut(id, controller)) && !downVoters.contains(id))
+                    .toList();
+        }
+
+        /** Returns the size of the largest group of voters that can follow one controller. */
+        public long connectedVoters() {
+            if (keepsController()) {
+                return support(controller);
+            }
+            return remainingVoters().stream().mapToLong(this::support).max().orElse(0);
+        }
+
+        /**
+         * Returns how many replicas of a partition stay in sync, or 0 if the partition goes offline. If several
+         * voters can win the election, this is the worst of the outcomes.
+         *
+         * @param leader the partition's leader, or a negative number if the metadata doesn't name one
+         * @param replicas the replicas in the order of their assignment
+         */
+        public int inSyncReplicas(int leader, List<Integer> isr, List<Integer> replicas) {
+            // Kafka replaces a leader with the first in-sync replica of the assignment.
+            List<Integer> candidates = Stream.concat(Stream.of(leader), replicas.stream())
+                    .filter(id -> isr.contains(id) && !downBrokers.contains(id))
+                    .distinct()
+                    .toList();
+            if (!hasQuorum()) {
+                return candidates.contains(leader) ? countFollowing(candidates) : 0;
+            }
+
+            // An ISR with several members has a leader. The metadata omits that leader if it lacks the client's
+            // listener.
+            if (leader < 0 && isr.size() <= 1) {
+                return 0;
+            }
+
+            // A broker is fenced if it can't reach the active controller.
+            return possibleControllers().stream()
+                    .map(next ->
+                            candidates.stream().filter(id -> !isCut(id, next)).toList())
+                    .mapToInt(this::countFollowing)
+                    .min()
+                    .orElse(0);
+        }
+
+        /** Counts the first replica, which is the leader, and the replicas that can fetch from it. */
+        private int countFollowing(List<Integer> replicas) {
+            return (int)
+                    replicas.stream().filter(id -> !isCut(id, replicas.get(0))).count();
+        }
+
+        private List<Integer> possibleControllers() {
+            if (controller == ZOOKEEPER || keepsController()) {
+                return List.of(controller);
+            }
+            return remainingVoters().stream()
+                    .filter(id -> isMajority(support(id)))
+                    .toList();
+        }
+
+        private boolean keepsController() {
+            return controller >= 0 && !downVoters.contains(controller) && isMajority(support(controller));
+        }
+
+        /** Counts a controller and its followers. To win an election, it must also be able to request their votes. */
+        private long support(int candidate) {
+            return remainingVoters().stream()
+                    .filter(id -> !isCut(id, candidate) && (candidate == controller || !isCut(candidate, id)))
+                    .count();
+        }
+
+        private boolean isMajority(long voterCount) {
+            return voterCount * 2 > voters.size();
+        }
+
+        private boolean isCut(int from, int to) {
+            return links.cut.contains(new Link(from, to));
+        }
+
+        private static <T> Set<T> union(Collection<T> first, Collection<T> second) {
+            Set<T> union = new HashSet<>(first);
+            union.addAll(second);
+            return union;
+        }
+    }
+    // ---- End of ImpactModel. ----
 
     // ---- Common to the steps that take nodes. Edit in scripts/lib/core/cli. ----
 

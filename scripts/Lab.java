@@ -352,7 +352,7 @@ public class Lab implements Callable<Integer> {
         new LabLoadTest(cluster, journal, folder).run(LOAD, choice.records);
         watch.pollClosely();
         consumers.leaveOutEarlierRecords(cluster);
-        ReportedStoredStep word = new ReportedStoredStep(choice.storedOptions, journal);
+        ReportedStoredStep word = new ReportedStoredStep(choice, journal);
         word.start(cluster);
         ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
         processed.start();
@@ -476,9 +476,8 @@ public class Lab implements Callable<Integer> {
         ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
                 .require(scenario.settings.clusterRequest(choice.settings.kafka));
 
-        // A cluster that outlives the run must not affect the user's later experiments.
-        if (choice.allowsBatchedReplication() && !keep) {
-            embedded.batchReplicationIfStopped();
+        if (choice.settings.batchReplication) {
+            embedded.batchReplication();
         }
         return embedded;
     }
@@ -507,6 +506,7 @@ public class Lab implements Callable<Integer> {
                     admin,
                     led -> journal.say(
                             "topics.topic", led.topic(), led.partitions().size(), led.ms()));
+            SetupReporter.reportTopics(journal, admin, topics);
         }
         var all = watch.awaitInSync().total();
         journal.say("topics.all", all.online(), all.partitions(), all.inSync(), all.replicas());

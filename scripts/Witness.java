@@ -38,8 +38,12 @@ import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryTestCases;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.delivery.UncheckedTraffic;
+import scripts.lib.checks.reported.ReportedProcessedCheck;
 import scripts.lib.checks.reported.ReportedRecordsOptions;
+import scripts.lib.checks.verdict.GuaranteeOption;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.checks.verdict.OverallVerdict;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
@@ -74,9 +78,10 @@ import scripts.lib.faults.wire.WireFaultParser;
                     + " offset past a record that it didn't receive. The program can be written in any language and can"
                     + " use any Kafka client.",
             "",
-            "The exit code is 13 if a record was lost or skipped. The exit code is 14 if some data couldn't be read, or"
-                    + " if the program succeeded without sending or committing any records. Otherwise, witness returns"
-                    + " the program's exit code."
+            "The last line is the overall verdict. The exit code is 13 if a record was lost or skipped, or if a"
+                    + " duplicate violates --guarantee. The exit code is 14 if some data couldn't be read, or if the"
+                    + " program succeeded without sending or committing any records. Otherwise, witness returns the"
+                    + " program's exit code."
         })
 public class Witness implements Callable<Integer> {
     /** A witness ledger starts with one of these prefixes, in the current format or the previous one. */
@@ -119,6 +124,9 @@ public class Witness implements Callable<Integer> {
     List<String> faults = List.of();
 
     @Mixin
+    GuaranteeOption guarantee = new GuaranteeOption();
+
+    @Mixin
     ReportedRecordsOptions reported = new ReportedRecordsOptions();
 
     @Mixin
@@ -131,6 +139,8 @@ public class Witness implements Callable<Integer> {
     public Cli.Common common = new Cli.Common();
 
     private final Set<String> producedTopics = new TreeSet<>();
+    private final OverallVerdict overall = new OverallVerdict();
+    private boolean isProgramStopped;
 
     /** A temporary ledger is kept for another run of check-delivery, unless it is empty or its check has passed. */
     private boolean isLedgerDisposable;
@@ -155,7 +165,7 @@ public class Witness implements Callable<Integer> {
                             + " app.py'.");
         }
         junit.requireUsable();
-        reported.requireUsable(runsProgram);
+        reported.requireUsable(runsProgram, guarantee.value);
         InetSocketAddress address = listenAddress();
         List<WireFault> parsedFaults =
                 faults.stream().map(WireFaultParser::parse).toList();
@@ -170,6 +180,7 @@ public class Witness implements Callable<Integer> {
         reported.start(common);
         Path ledgerFile = ledger == null ? Files.createTempFile("witness-", ".jsonl") : ledger.toPath();
         WitnessLedger witnessLedger = openLedger(ledgerFile);
+        witnessLedger.guarantee = guarantee.value;
         Upstream upstream = new Upstream(Cli.Common.nodes(common.bootstrapServer), clientConfig);
 
         int programExitCode;
@@ -194,6 +205,12 @@ public class Witness implements Callable<Integer> {
         closeLedger(witnessLedger, ledgerFile);
         reported.finish(common);
         activeFaults.forEach(this::reportHits);
+        if (Files.isRegularFile(ledgerFile)) {
+            overall.addUnchecked(UncheckedTraffic.report(common, List.of(ledgerFile.toFile())));
+        }
+        if (programExitCode != Cli.OK && programExitCode != Cli.INTERRUPTED && !isProgramStopped) {
+            overall.setProgramFailure("the program exited with code " + programExitCode);
+        }
 
         int exitCode = witnessLedger.isEmpty()
                 ? reportEmptyLedger(emptyLedgerReason, programExitCode)
@@ -203,8 +220,12 @@ public class Witness implements Callable<Integer> {
             Files.delete(ledgerFile);
         }
 
-        boolean allFaultsHit = activeFaults.stream().allMatch(fault -> fault.hits() > 0);
-        return exitCode == Cli.OK && !allFaultsHit ? Cli.INCOMPLETE : exitCode;
+        if (!common.json) {
+            overall.print(common.out);
+        }
+
+        boolean areFaultsTested = activeFaults.stream().allMatch(ActiveWireFault::hasTakenEffect);
+        return exitCode == Cli.OK && !areFaultsTested ? Cli.INCOMPLETE : exitCode;
     }
 
     /** Returns the address from --listen. By default, the proxy accepts only local connections. */
@@ -308,6 +329,8 @@ public class Witness implements Callable<Integer> {
 
     /** Terminates the program after an interrupt. In a terminal, Ctrl-C has usually stopped it already. */
     private int stopProgram(Process program) throws InterruptedException {
+        isProgramStopped = true;
+
         // A shell doesn't forward the signal to its children.
         OperatingSystem.descendants(program.toHandle()).forEach(ProcessHandle::destroy);
 
@@ -350,6 +373,9 @@ public class Witness implements Callable<Integer> {
         String text = fault.fault().text();
         if (fault.hits() == 0) {
             common.say("The fault '%s' never triggered, so this run doesn't show its effect.", text);
+            overall.addDoubt("the fault '" + text + "' never triggered");
+        } else if (!fault.hasTakenEffect()) {
+            overall.addDoubt("no request that the fault '" + text + "' delayed reached a broker");
         } else {
             common.say("The fault '%s' triggered %s.", text, fault.hits() == 1 ? "once" : fault.hits() + " times");
         }
@@ -358,6 +384,7 @@ public class Witness implements Callable<Integer> {
     /** Reports the run as inconclusive. Returns the program's exit code instead if the program failed. */
     private int reportEmptyLedger(String reason, int programExitCode) throws IOException {
         common.say("%s", reason);
+        overall.addDoubt("the proxy saw no writes and no commits that it could check");
         junit.addError(LEDGER_NOT_EMPTY, reason);
         junit.write("witness");
 
@@ -393,6 +420,10 @@ public class Witness implements Callable<Integer> {
 
     /** Compares the records that the program itself reported with the log, if the user requested that check. */
     private int checkReported(Path ledgerFile) throws Exception {
+        if (guarantee.value.forbidsDuplicates() && producedTopics.isEmpty() && !reported.isRequested()) {
+            return printVerdicts(
+                    junit.run("witness", () -> List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(common))));
+        }
         if (!reported.isRequested()) {
             return Cli.OK;
         }
@@ -408,6 +439,7 @@ public class Witness implements Callable<Integer> {
 
     /** Prints the verdicts unless --json is set, and returns their exit code. */
     private int printVerdicts(List<? extends Verdict<?>> verdicts) {
+        verdicts.forEach(overall::add);
         if (!common.json) {
             verdicts.forEach(verdict -> verdict.print(common.out, TerminalWidth.of(common.out)));
         }

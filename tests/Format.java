@@ -110,6 +110,8 @@ class Format implements Callable<Integer> {
                 Block.nested("ClusterNodes", "ask for nodes"),
                 Block.nested("Voters", "ask for the quorum"),
                 Block.nested("MinIsrCap", "predict writes"),
+                Block.nested("MinIsrSetting", "read min ISR"),
+                Block.nested("ImpactModel", "predict an impact"),
                 Block.nested("Numbers", "take numbers"),
                 Block.nested("ByteSize", "take sizes"),
                 Block.nested("NodeName", "take nodes"),

@@ -24,10 +24,13 @@
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
+//SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
+//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java
+//SOURCES ../lib/checks/delivery/WrittenContents.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
 //SOURCES ../lib/checks/log/EndOffsets.java
 //SOURCES ../lib/checks/log/LogCheck.java
@@ -44,6 +47,7 @@
 //SOURCES ../lib/checks/reported/LenientText.java
 //SOURCES ../lib/checks/reported/LineSplitter.java
 //SOURCES ../lib/checks/reported/LogFiles.java
+//SOURCES ../lib/checks/reported/OutputBursts.java
 //SOURCES ../lib/checks/reported/ProgramOutput.java
 //SOURCES ../lib/checks/reported/RecordContent.java
 //SOURCES ../lib/checks/reported/RecordId.java
@@ -64,6 +68,7 @@
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
@@ -96,6 +101,7 @@
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Checksum.java
+//SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
 //FILES delivery-messages.properties=../lib/checks/delivery/delivery-messages.properties
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties

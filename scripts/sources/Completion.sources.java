@@ -122,10 +122,13 @@
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
+//SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
+//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java
+//SOURCES ../lib/checks/delivery/WrittenContents.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
 //SOURCES ../lib/checks/log/EndOffsets.java
 //SOURCES ../lib/checks/log/LogCheck.java
@@ -170,6 +173,7 @@
 //SOURCES ../lib/checks/reported/LineSplitter.java
 //SOURCES ../lib/checks/reported/LogFiles.java
 //SOURCES ../lib/checks/reported/LogPart.java
+//SOURCES ../lib/checks/reported/OutputBursts.java
 //SOURCES ../lib/checks/reported/OutputFollower.java
 //SOURCES ../lib/checks/reported/ProcessedOption.java
 //SOURCES ../lib/checks/reported/ProgramOutput.java
@@ -185,6 +189,7 @@
 //SOURCES ../lib/checks/reported/ReportedVerdict.java
 //SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
+//SOURCES ../lib/checks/reported/SkipEvidence.java
 //SOURCES ../lib/checks/reported/StoredOptions.java
 //SOURCES ../lib/checks/reported/TopicMatches.java
 //SOURCES ../lib/checks/topic/KeyTable.java
@@ -197,7 +202,9 @@
 //SOURCES ../lib/checks/transactions/TransactionCheck.java
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
+//SOURCES ../lib/checks/verdict/GuaranteeOption.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
@@ -242,6 +249,7 @@
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
+//SOURCES ../lib/clients/witness/RequestCoverage.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
 //SOURCES ../lib/clients/witness/RequestPartitions.java
 //SOURCES ../lib/clients/witness/ResponseHandler.java
@@ -302,6 +310,7 @@
 //SOURCES ../lib/cluster/health/HealthSummary.java
 //SOURCES ../lib/cluster/health/HealthText.java
 //SOURCES ../lib/cluster/health/InternalTopicQuery.java
+//SOURCES ../lib/cluster/health/LocalLinks.java
 //SOURCES ../lib/cluster/health/LogDirQuery.java
 //SOURCES ../lib/cluster/health/NodeDiagnosis.java
 //SOURCES ../lib/cluster/health/NodeProblem.java
@@ -362,6 +371,7 @@
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/HelpLayout.java
+//SOURCES ../lib/core/cli/ImpactModel.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
 //SOURCES ../lib/core/cli/Invocation.java
@@ -370,6 +380,7 @@
 //SOURCES ../lib/core/cli/Markdown.java
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/MinIsrCap.java
+//SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
@@ -411,6 +422,7 @@
 //SOURCES ../lib/core/os/PortOwner.java
 //SOURCES ../lib/core/os/RunLock.java
 //SOURCES ../lib/core/util/Checksum.java
+//SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/explore/Exploration.java
@@ -465,6 +477,7 @@
 //SOURCES ../lib/experiments/lab/ScenarioProbe.java
 //SOURCES ../lib/experiments/lab/ScenarioRun.java
 //SOURCES ../lib/experiments/lab/ScenarioTexts.java
+//SOURCES ../lib/experiments/lab/ScenarioWireFaults.java
 //SOURCES ../lib/experiments/lab/SetupReporter.java
 //SOURCES ../lib/experiments/lab/StallCause.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
@@ -510,6 +523,7 @@
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/ConsumingGroup.java
+//SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducingClient.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java
 //SOURCES ../lib/experiments/workload/ProgramExit.java
@@ -530,6 +544,7 @@
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
+//SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java
 //SOURCES ../lib/faults/wire/FetchedPartitions.java
 //SOURCES ../lib/faults/wire/InjectedError.java

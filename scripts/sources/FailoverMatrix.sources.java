@@ -9,6 +9,7 @@
 //SOURCES ../lib/checks/delivery/AnomalyCause.java
 //SOURCES ../lib/checks/delivery/ClientSettings.java
 //SOURCES ../lib/checks/delivery/CommitChecker.java
+//SOURCES ../lib/checks/delivery/CommittedOffsets.java
 //SOURCES ../lib/checks/delivery/ConsumerAnomaly.java
 //SOURCES ../lib/checks/delivery/ConsumerLedger.java
 //SOURCES ../lib/checks/delivery/ConsumerVerdict.java
@@ -28,10 +29,12 @@
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
+//SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java
+//SOURCES ../lib/checks/delivery/WrittenContents.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
 //SOURCES ../lib/checks/log/EndOffsets.java
 //SOURCES ../lib/checks/log/LogCheck.java
@@ -59,6 +62,7 @@
 //SOURCES ../lib/checks/reported/LenientText.java
 //SOURCES ../lib/checks/reported/LineSplitter.java
 //SOURCES ../lib/checks/reported/LogPart.java
+//SOURCES ../lib/checks/reported/OutputBursts.java
 //SOURCES ../lib/checks/reported/OutputFollower.java
 //SOURCES ../lib/checks/reported/ProgramOutput.java
 //SOURCES ../lib/checks/reported/RecordContent.java
@@ -94,6 +98,7 @@
 //SOURCES ../lib/clients/group/MemberModes.java
 //SOURCES ../lib/clients/group/MemberProcess.java
 //SOURCES ../lib/clients/group/MemberThread.java
+//SOURCES ../lib/clients/group/OffsetReset.java
 //SOURCES ../lib/clients/group/ProcessedRecords.java
 //SOURCES ../lib/clients/group/ProcessingGroup.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
@@ -118,6 +123,7 @@
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
+//SOURCES ../lib/clients/witness/RequestCoverage.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
 //SOURCES ../lib/clients/witness/RequestPartitions.java
 //SOURCES ../lib/clients/witness/ResponseHandler.java
@@ -228,6 +234,7 @@
 //SOURCES ../lib/core/os/PortOwner.java
 //SOURCES ../lib/core/os/RunLock.java
 //SOURCES ../lib/core/util/Checksum.java
+//SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/matrix/ConsumerAdvice.java
@@ -266,6 +273,7 @@
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
 //SOURCES ../lib/experiments/workload/CommitWatch.java
 //SOURCES ../lib/experiments/workload/ConsumingGroup.java
+//SOURCES ../lib/experiments/workload/GroupAssignment.java
 //SOURCES ../lib/experiments/workload/ProducingClient.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java
 //SOURCES ../lib/experiments/workload/ProgramExit.java
@@ -285,6 +293,7 @@
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
+//SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java
 //SOURCES ../lib/faults/wire/FetchedPartitions.java
 //SOURCES ../lib/faults/wire/InjectedError.java

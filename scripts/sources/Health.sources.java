@@ -1,5 +1,7 @@
 // Generated for scripts/Health.java by './jbang format'. Do not edit.
 //SOURCES ../FindController.java
+//SOURCES ../lib/cluster/embedded/HiddenFaults.java
+//SOURCES ../lib/cluster/embedded/NodesFolder.java
 //SOURCES ../lib/cluster/health/AdviceTable.java
 //SOURCES ../lib/cluster/health/BlockedTopic.java
 //SOURCES ../lib/cluster/health/BrokerProbe.java
@@ -14,6 +16,7 @@
 //SOURCES ../lib/cluster/health/HealthSummary.java
 //SOURCES ../lib/cluster/health/HealthText.java
 //SOURCES ../lib/cluster/health/InternalTopicQuery.java
+//SOURCES ../lib/cluster/health/LocalLinks.java
 //SOURCES ../lib/cluster/health/LogDirQuery.java
 //SOURCES ../lib/cluster/health/NodeDiagnosis.java
 //SOURCES ../lib/cluster/health/NodeProblem.java
@@ -34,17 +37,25 @@
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
 //SOURCES ../lib/core/cli/HelpLayout.java
+//SOURCES ../lib/core/cli/ImpactModel.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/KafkaSettings.java
 //SOURCES ../lib/core/cli/MinIsrCap.java
+//SOURCES ../lib/core/cli/MinIsrSetting.java
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
+//SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/Voters.java
+//SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/EventFields.java
+//SOURCES ../lib/core/os/LocalProcess.java
+//SOURCES ../lib/core/os/OwnFiles.java
+//SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/RunLock.java

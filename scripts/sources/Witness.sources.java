@@ -26,10 +26,13 @@
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/delivery/ProducerCheck.java
 //SOURCES ../lib/checks/delivery/ProducerLedger.java
+//SOURCES ../lib/checks/delivery/StreamsTopics.java
 //SOURCES ../lib/checks/delivery/TopicFilter.java
+//SOURCES ../lib/checks/delivery/UncheckedTraffic.java
 //SOURCES ../lib/checks/delivery/WitnessedClients.java
 //SOURCES ../lib/checks/delivery/WitnessedLine.java
 //SOURCES ../lib/checks/delivery/WitnessedRecords.java
+//SOURCES ../lib/checks/delivery/WrittenContents.java
 //SOURCES ../lib/checks/log/ClusterTopic.java
 //SOURCES ../lib/checks/log/EndOffsets.java
 //SOURCES ../lib/checks/log/LogCheck.java
@@ -46,6 +49,7 @@
 //SOURCES ../lib/checks/reported/LenientText.java
 //SOURCES ../lib/checks/reported/LineSplitter.java
 //SOURCES ../lib/checks/reported/LogPart.java
+//SOURCES ../lib/checks/reported/OutputBursts.java
 //SOURCES ../lib/checks/reported/OutputFollower.java
 //SOURCES ../lib/checks/reported/ProcessedOption.java
 //SOURCES ../lib/checks/reported/ProgramOutput.java
@@ -61,6 +65,7 @@
 //SOURCES ../lib/checks/reported/ReportedVerdict.java
 //SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
+//SOURCES ../lib/checks/reported/SkipEvidence.java
 //SOURCES ../lib/checks/reported/StoredOptions.java
 //SOURCES ../lib/checks/reported/TopicMatches.java
 //SOURCES ../lib/checks/transactions/BatchVisibility.java
@@ -70,7 +75,9 @@
 //SOURCES ../lib/checks/transactions/TransactionCheck.java
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
+//SOURCES ../lib/checks/verdict/GuaranteeOption.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
@@ -91,6 +98,7 @@
 //SOURCES ../lib/clients/witness/ProduceHandler.java
 //SOURCES ../lib/clients/witness/ProducerSequence.java
 //SOURCES ../lib/clients/witness/ProxyConnection.java
+//SOURCES ../lib/clients/witness/RequestCoverage.java
 //SOURCES ../lib/clients/witness/RequestDispatcher.java
 //SOURCES ../lib/clients/witness/RequestPartitions.java
 //SOURCES ../lib/clients/witness/ResponseHandler.java
@@ -138,8 +146,10 @@
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/util/Checksum.java
+//SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
+//SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java
 //SOURCES ../lib/faults/wire/FetchedPartitions.java
 //SOURCES ../lib/faults/wire/InjectedError.java

@@ -1,6 +1,7 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetAddress;
@@ -8,9 +9,11 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +134,37 @@ class HealthEvidenceTest {
         brokers.minInSyncByBroker.put("3", 3);
 
         assertOutput(Cli.REFUSED, "Writes with acks=all would fail for 3 partitions", health("--restart=1"));
+    }
+
+    @Test
+    void aBrokersOwnMinIsrOutranksTheClusterWideValue() {
+        brokers.configSource = DescribeConfigsResponse.ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG.id();
+        brokers.minInSyncByBroker.put("3", 3);
+
+        assertOutput(Cli.REFUSED, "Writes with acks=all would fail for 3 partitions", health("--restart=1"));
+        assertTrue(forecastOfKill().contains("3 fall under min ISR"), forecastOfKill());
+    }
+
+    @Test
+    void killNodeDoesNotCountALaggingVoter() {
+        brokers.lagging = Set.of(3);
+
+        assertTrue(forecastOfKill().contains("1 of 3 voters remains, so the quorum is lost"), forecastOfKill());
+    }
+
+    @Test
+    void killNodeRefusesIfATopicMayBeHidden() {
+        String forecast = forecastOfKill();
+        assertTrue(forecast.contains("links between the remaining nodes can't be checked"), forecast);
+        assertFalse(forecast.contains("--force"), forecast);
+
+        brokers.hidesTopics = true;
+        forecast = forecastOfKill();
+        assertTrue(forecast.contains("The impact on 1 topic is unknown") && forecast.contains("--force"), forecast);
+
+        brokers.storedTopic = Optional.empty();
+        forecast = forecastOfKill();
+        assertTrue(forecast.contains("The impact on partitions is unknown") && forecast.contains("--force"), forecast);
     }
 
     /** A tenth of this timeout isn't enough to connect and describe the quorum, so the limit must grow. */

@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Command;
@@ -180,15 +179,14 @@ class KillNodeTest {
         List<TopicDescription> topics = List.of(
                 topic("a", new int[] {1, 1, 2, 3}, new int[] {2, 2, 3, 1}, new int[] {3, 3, 1, 2}),
                 topic("b", new int[] {1, 1}, new int[] {0, 3}));
-        Set<Integer> after = new HashSet<>(dead);
-        for (int id : killed) after.add(id);
-        Map<ConfigResource, Config> configs = new HashMap<>();
-        Map.of("a", "2", "b", "1").forEach((topic, minIsr) -> {
-            ConfigEntry entry = new ConfigEntry("min.insync.replicas", minIsr);
-            configs.put(new ConfigResource(ConfigResource.Type.TOPIC, topic), new Config(List.of(entry)));
-        });
-        KillNode.Effect effect =
-                new KillNode.Topics(topics, configs, KillNode.MinIsrCap.CAPPED).effect(quorum, dead, after);
+        KillNode.ImpactModel before =
+                quorum.model(KillNode.ImpactModel.LinkFaults.NONE).without(dead);
+        KillNode.ImpactModel after =
+                before.without(Arrays.stream(killed).boxed().toList());
+        KillNode.Effect effect = new KillNode.Topics(
+                        topics, Map.of("a", 2, "b", 1), KillNode.MinIsrCap.CAPPED, List.of())
+                .effects(before, after)
+                .get(0);
         String counts = effect.sentence().replaceFirst(" Writes with acks=all stop in .*", "");
         assertEquals(!counts.contains(" 0 go offline"), effect.isHarmful(), effect.sentence());
         assertEquals(counts.contains(" 0 fall") && !effect.isHarmful(), counts.equals(effect.sentence()));
@@ -220,20 +218,21 @@ class KillNodeTest {
         // The quorum is lost already, and node 3 is down with what it led: killing node 1 takes two more.
         assertEquals(
                 counts + ", according to the last known metadata.",
-                partitions(combined(KillNode.Quorum.NONE), Set.of(3), 1));
+                partitions(combined(KillNode.ImpactModel.NONE), Set.of(3), 1));
     }
 
     private static void quorum(KillNode.Quorum quorum, Set<Integer> dead, String sentence, boolean isHarmful) {
-        KillNode.Effect effect = quorum.effect(dead);
+        KillNode.Effect effect = KillNode.quorumEffect(
+                quorum.model(KillNode.ImpactModel.LinkFaults.NONE).without(dead));
         assertEquals(sentence, effect.sentence());
         assertEquals(isHarmful, effect.isHarmful());
     }
 
     @Test
     void whatIsUnknownIsSaidToBe() {
-        KillNode.Quorum lost = quorum(KillNode.Quorum.NONE, List.of());
+        KillNode.Quorum lost = quorum(KillNode.ImpactModel.NONE, List.of());
         quorum(lost, Set.of(101), "The active controller and the voters are unknown.", true);
-        KillNode.Quorum configured = quorum(KillNode.Quorum.NONE, List.of(3000, 3001, 3002), 3000, 3001, 3002);
+        KillNode.Quorum configured = quorum(KillNode.ImpactModel.NONE, List.of(3000, 3001, 3002), 3000, 3001, 3002);
         quorum(
                 configured,
                 Set.of(3000, 3001),
@@ -248,6 +247,21 @@ class KillNodeTest {
         quorum(combined(3), Set.of(3), "With this fault, 2 of 3 voters remain, so the quorum holds.", false);
         KillNode.Quorum oneSilent = quorum(1, List.of(1, 3), 1, 2, 3);
         quorum(oneSilent, Set.of(3), "With this fault, 1 of 3 voters remains, so the quorum is lost.", true);
+    }
+
+    @Test
+    void theQuorumNeedsWorkingLinksBetweenTheRemainingVoters() {
+        Map<String, String> endingsByRule = Map.of(
+                "cut 1 2", "1 of 3 voters remains connected despite the cut links, so the quorum is lost.",
+                "slow 1 2 5000", "2 of 3 voters remain, but slow links may cost the quorum.");
+
+        endingsByRule.forEach((rule, ending) -> {
+            var links = KillNode.ImpactModel.LinkFaults.parse(List.of(rule));
+            KillNode.Effect effect =
+                    KillNode.quorumEffect(combined(3).model(links).without(Set.of(3)));
+
+            assertTrue(effect.isHarmful() && effect.sentence().endsWith(ending), effect.sentence());
+        });
     }
 
     @Test

@@ -67,6 +67,18 @@ class KnownFailuresTest {
         assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("affected no request"), verdict);
     }
 
+    @Tag("nightly")
+    @Test
+    void aTransactionScenarioIsIncompleteIfItsRequestIsStillDelayed() throws Exception {
+        Path scenario = Files.writeString(
+                directory.resolve("held.txt"),
+                "set records 1000\ndelay EndTxn by 55s once\ntransaction write 0\ntransaction abort\n");
+
+        String verdict = runLab(scenario.toString(), "", "held", Cli.INCOMPLETE);
+
+        assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("await late-request"), verdict);
+    }
+
     @Tag("soak")
     @ParameterizedTest
     @CsvSource(

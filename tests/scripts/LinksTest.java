@@ -135,6 +135,10 @@ class LinksTest {
         TestCluster.Run nodes = TestCluster.run(Nodes::run, "--data-dir", dataDir.toString());
         assertTrue(nodes.out().endsWith(cutRow), nodes.out());
 
+        // Until the follower leaves the ISR, only the link rules show that the third node is needed.
+        String third = "--restart=" + (link.from() % 3 + 1);
+        TestCluster.run(Health::run, third, "--data-dir", dataDir.toString()).exits(Cli.REFUSED);
+
         // A follower that has all records stays in the ISR even if it stops fetching.
         produceRecord();
         TestCluster.await("the ISR to shrink", () -> !isr().contains(link.from()));

@@ -68,6 +68,24 @@ class ReportedRecordsClusterTest {
             if 'COMMITS' == 'last' and records: consumer.commit(asynchronous=False)
         """;
 
+    /** Copies 20 records without committing them. Then it starts again, and copies and commits all 80. */
+    private static final String REPEATING_RELAY = """
+        import os
+        from confluent_kafka import Consumer, Producer
+        cluster = {'bootstrap.servers': os.environ['KAFKA_BOOTSTRAP']}
+        for count in 20, 80:
+            producer = Producer(cluster)
+            consumer = Consumer({**cluster, 'group.id': 'relay', 'auto.offset.reset': 'earliest',
+                'enable.auto.commit': False})
+            consumer.subscribe(['said'])
+            for record in consumer.consume(count, timeout=60):
+                producer.produce('said-relayed', key=record.key(), value=record.value())
+                print('done', record.key().decode())
+            producer.flush()
+            if count == 80: consumer.commit(asynchronous=False)
+            consumer.close()
+        """;
+
     @TempDir
     static Path directory;
 
@@ -111,6 +129,25 @@ class ReportedRecordsClusterTest {
                 runThroughWitness(KILLED, "--processed", "done (\\S+)", CRASHING_CONSUMER.replace("COMMITS", "last"));
 
         assertEquals("pass", verdict.get("verdict"), verdict.toString());
+    }
+
+    @Test
+    void endsWithTheOverallVerdictOfARelayThatClaimsExactlyOnce() throws Exception {
+        TestCluster.createTopic("said-relayed", "--partitions", "1");
+        String[] args = {
+            "--guarantee=exactly-once", "--processed", "done (\\S+)", "--", "/usr/bin/python3", "-c", REPEATING_RELAY
+        };
+
+        List<String> lines = TestCluster.run(Witness::run, args)
+                .exits(Cli.ANOMALY)
+                .out()
+                .lines()
+                .toList();
+
+        assertEquals(
+                "FAIL: said-relayed contains duplicates (100 acknowledged records); 20 duplicate records were found; 1"
+                        + " other check failed. The program's input wasn't compared with its output.",
+                lines.get(lines.size() - 1));
     }
 
     @Test

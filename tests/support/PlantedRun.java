@@ -104,6 +104,10 @@ public final class PlantedRun extends PlantedEvents<PlantedRun> {
         return with("kafka", "4.4.0", "minInSync", 2, "rate", 10).with(settings);
     }
 
+    public PlantedRun topicSettings(Map<String, String> settings) {
+        return event(0, "lab", "topic-settings", "settings", settings);
+    }
+
     /** Adds the throughput and latencies for one second of a load test. */
     private PlantedRun perfWindow(double at, int records, double p50Ms, double p99Ms, double maxMs) {
         event(at, "perf", "perf-window", "records", records, "recordsPerSec", 1.0 * records, "mbPerSec", 1.0);

@@ -176,6 +176,12 @@ final class CheckResults {
 
     /** Describes a mismatch between the log and the records that the user's program reported. */
     private String describeReportedRecordsFailure(Event verdict) {
+        if (verdict.whole("committedNotProcessed", 0) == 0 && verdict.whole("saidProcessedTwice", 0) > 0) {
+            return describeRepeatedProcessing(verdict.whole("saidProcessedTwice"));
+        }
+        if (verdict.whole("saidNotStored", 0) == 0 && verdict.whole("storedMoreOften", 0) > 0) {
+            return describeRepeatedWrites(verdict.whole("storedMoreOften"));
+        }
         if (verdict.has("group")) {
             return translator.translate(
                     "The consumer group committed offsets for {0} {0|record|records} that the program didn't report as"
@@ -185,6 +191,16 @@ final class CheckResults {
         return translator.translate(
                 "The log is missing {0} {0|record|records} that the program reported as stored.",
                 verdict.whole("saidNotStored", 0));
+    }
+
+    private String describeRepeatedProcessing(long records) {
+        return translator.translate(
+                "The program reported {0} {0|record|records} as processed more than once.", records);
+    }
+
+    private String describeRepeatedWrites(long records) {
+        return translator.translate(
+                "The log contains {0} {0|record|records} that the program wrote more than once.", records);
     }
 
     /** Returns sentences about the checks that were skipped or inconclusive. */
@@ -320,6 +336,13 @@ final class CheckResults {
         }
         if (!run.verdicts.with("pass", WORD).isEmpty()) {
             sentences.add(translator.translate("The records that the program reported match the log."));
+        }
+        long processedTwice = count(run.verdicts.with("pass", WORD), "saidProcessedTwice");
+        if (processedTwice > 0) {
+            sentences.add(describeRepeatedProcessing(processedTwice));
+        }
+        if (count(deliveryVerdicts, "equal") > 0) {
+            sentences.add(describeRepeatedWrites(count(deliveryVerdicts, "equal")));
         }
         if (hasReplicaOutcome("pass")) {
             sentences.add(translator.translate("All {0} replicas that were compared match.", totalReplicas()));

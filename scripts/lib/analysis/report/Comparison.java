@@ -3,7 +3,10 @@ package scripts.lib.analysis.report;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Describes how several runs differ in their settings and in their results. */
@@ -26,23 +29,73 @@ final class Comparison {
                     "The settings of these runs are unknown, because their events don't record them.");
         }
 
-        List<String> differences = names.stream()
-                .filter(this::differsBetweenRuns)
+        List<String> differences = new ArrayList<>(names.stream()
+                .filter(name -> differ(settingValues(name)))
                 .map(name -> name + " (" + String.join("; ", settingValues(name)) + ")")
-                .toList();
+                .toList());
+        differences.addAll(differingKafkaSettings(RunSummary::topicSettings));
+        int brokerDifferences =
+                differingKafkaSettings(Comparison::brokerSettings).size();
+        if (brokerDifferences > 0) {
+            differences.add(translator.translate("{0} broker {0|setting|settings}", brokerDifferences));
+        }
         if (!differences.isEmpty()) {
             return translator.translate("These runs differ in {0}.", translator.list(differences));
         }
 
         boolean areAllKnown =
-                names.stream().noneMatch(name -> settingValues(name).contains(unknownValue));
+                names.stream().noneMatch(name -> settingValues(name).contains(unknownValue))
+                        && runs.stream()
+                                .allMatch(run -> run.topicSettings().isPresent()
+                                        && brokerSettings(run).isPresent());
         return areAllKnown
                 ? translator.translate("These runs used the same settings and workload.")
                 : translator.translate("These runs used the same settings and workload, as far as their events show.");
     }
 
-    private boolean differsBetweenRuns(String settingName) {
-        long knownValues = settingValues(settingName).stream()
+    /** Returns a sentence with the values of the broker settings that differ. They are too many for the headline. */
+    Optional<String> describeBrokerSettings() {
+        List<String> differences = differingKafkaSettings(Comparison::brokerSettings);
+        return differences.isEmpty()
+                ? Optional.empty()
+                : Optional.of(translator.translate("These broker settings differ: {0}.", translator.list(differences)));
+    }
+
+    /** Every cluster that the lab starts changes some settings, so an empty list means that none were recorded. */
+    private static Optional<List<String>> brokerSettings(RunSummary run) {
+        return Optional.of(run.brokerSettings()).filter(settings -> !settings.isEmpty());
+    }
+
+    /** Returns entries such as "flush.messages (1; default)". A run records only the settings that it changes. */
+    private List<String> differingKafkaSettings(Function<RunSummary, Optional<List<String>>> recorded) {
+        List<Optional<List<String>>> settingsByRun = runs.stream().map(recorded).toList();
+        Set<String> names = settingsByRun.stream()
+                .flatMap(settings -> settings.orElse(List.of()).stream())
+                .map(setting -> setting.split("=", 2)[0])
+                .collect(Collectors.toCollection(TreeSet::new));
+
+        List<String> differences = new ArrayList<>();
+        for (String name : names) {
+            List<String> values = settingsByRun.stream()
+                    .map(settings -> settings.map(known -> valueIn(known, name)).orElse(unknownValue))
+                    .toList();
+            if (differ(values)) {
+                differences.add(name + " (" + String.join("; ", values) + ")");
+            }
+        }
+        return differences;
+    }
+
+    private String valueIn(List<String> settings, String name) {
+        return settings.stream()
+                .filter(setting -> setting.startsWith(name + "="))
+                .map(setting -> setting.substring(name.length() + 1))
+                .findFirst()
+                .orElse(translator.translate("default"));
+    }
+
+    private boolean differ(List<String> values) {
+        long knownValues = values.stream()
                 .filter(value -> !value.equals(unknownValue))
                 .distinct()
                 .count();

@@ -40,6 +40,9 @@ final class ReportHeader {
         for (String sentence : comparison.describeResults()) {
             summary.add(Html.of("p", sentence));
         }
+        comparison
+                .describeBrokerSettings()
+                .ifPresent(sentence -> summary.add(Html.of("p", sentence).with("class", "of")));
         return summary;
     }
 

@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -71,6 +73,10 @@ final class RunModel {
     Map<String, Object> setup = Map.of();
     /** The broker settings that differ from Kafka's defaults, each as NAME=VALUE. */
     List<String> brokerSettings = List.of();
+    /** The settings that the lab's topics override, each as NAME=VALUE. This is empty if the run didn't record them. */
+    Optional<List<String>> topicSettings = Optional.empty();
+    /** Sentences about the traffic of the user's programs that no check covered. */
+    final Set<String> unchecked = new LinkedHashSet<>();
     /** For how long the lab's machine had no free core. */
     double busyMs;
     /** Of its steps' names, and of its page. */
@@ -98,6 +104,8 @@ final class RunModel {
             entry("restored", event -> restored(RestoredEvent.from(event))),
             entry("power-cut", this::powerCut),
             entry("experiment", this::experiment),
+            entry("topic-settings", event -> topicSettings = Optional.of(settingsIn(event, "settings"))),
+            entry("unchecked", this::addUnchecked),
             entry("phase", this::step),
             entry("busy", event -> busyMs += event.number("ms")),
             entry("voter-back", event -> event.id("node")),
@@ -314,7 +322,17 @@ final class RunModel {
         event.whole("nodes");
         event.whole("controllers");
         setup = event.scalars();
-        brokerSettings = event.object("brokerSettings").stream()
+        brokerSettings = settingsIn(event, "brokerSettings");
+    }
+
+    private void addUnchecked(Event event) {
+        if (unchecked.size() < MANY) {
+            unchecked.add(event.text("text"));
+        }
+    }
+
+    private static List<String> settingsIn(Event event, String field) {
+        return event.object(field).stream()
                 .flatMap(settings -> settings.scalars().entrySet().stream())
                 .limit(MANY)
                 .map(setting -> Event.shortened(setting.getKey() + "=" + setting.getValue()))

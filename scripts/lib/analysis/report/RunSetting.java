@@ -40,6 +40,8 @@ record RunSetting(String name, String value, String description) {
                                 translator.translate("{0} timeouts", timeouts)),
                         new RunSetting("acks", acks, "acks=" + acks),
                         new RunSetting("min ISR", minIsr, "min ISR " + minIsr),
+                        new RunSetting(
+                                translator.translate("batched replication"), describeBatching(run, translator), ""),
                         new RunSetting(translator.translate("load test size"), describeLoad(run, translator), ""),
                         new RunSetting(translator.translate("producer rate"), describeRate(setup, translator), ""))
                 .filter(setting -> !setting.value.isEmpty())
@@ -64,6 +66,16 @@ record RunSetting(String name, String value, String description) {
 
         long brokers = nodes - controllers;
         return translator.translate("{0} {0|broker|brokers} and {1} {1|controller|controllers}", brokers, controllers);
+    }
+
+    private static String describeBatching(RunModel run, ReportTranslator translator) {
+        if (run.brokerSettings.isEmpty()) {
+            return "";
+        }
+
+        boolean isBatched =
+                run.brokerSettings.stream().anyMatch(setting -> setting.startsWith("replica.fetch.min.bytes="));
+        return isBatched ? translator.translate("on") : translator.translate("off");
     }
 
     private static String describeRate(Event setup, ReportTranslator translator) {

@@ -23,6 +23,7 @@ record RunSummary(
         boolean aborted,
         List<RunSetting> settings,
         List<String> brokerSettings,
+        Optional<List<String>> topicSettings,
         Headline headline,
         List<KeyFigure> figures,
         List<Incident> incidents,
@@ -52,6 +53,7 @@ record RunSummary(
                 verdictFile.map(VerdictFile::isAborted).orElse(hasUnfinishedStep && !isRunning),
                 RunSetting.of(run, verdictFile, translator),
                 run.brokerSettings,
+                run.topicSettings,
                 headline.withDetails(impact, extraLines),
                 figures,
                 incidents,
@@ -80,6 +82,7 @@ record RunSummary(
 
         new FaultSummary(run, translator).statusLine().ifPresent(lines::add);
         lines.addAll(new LoadTestResults(run, translator).statusLines());
+        run.unchecked.forEach(sentence -> lines.add(new StatusLine(Severity.NONE, sentence)));
 
         if (run.busyMs > 0) {
             String duration = translator.duration(run.busyMs / 1000);

@@ -88,6 +88,12 @@ final class CommitChecker extends LogCheck {
         return verdicts;
     }
 
+    /** Returns true if a group received a record more than once, so that it may also have repeated its output. */
+    static boolean hasRedeliveries(ConsumerLedger ledger) {
+        return ledger.commits().stream()
+                .anyMatch(commits -> new CommitChecker(commits, ledger).findings.of(ConsumerAnomaly.TWICE) > 0);
+    }
+
     boolean hasNothingToCheck() {
         return committed.isEmpty() && !hasUncertainCommit;
     }

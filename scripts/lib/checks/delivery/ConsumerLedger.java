@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +44,14 @@ final class ConsumerLedger {
                     .filter(delivery -> mayBeSameTopic(delivery.topicId(), topicId))
                     .map(Delivery::range)
                     .toList();
+        }
+
+        Set<String> topicsWithDeliveries() {
+            Set<String> topics = new TreeSet<>(deliveries.keySet());
+            topics.removeIf(topic -> deliveries.get(topic).values().stream()
+                    .flatMap(List::stream)
+                    .allMatch(delivery -> delivery.range().count() == 0));
+            return topics;
         }
 
         private void addDelivery(String topic, int partition, Delivery delivery) {
@@ -96,6 +105,9 @@ final class ConsumerLedger {
         /** The partitions that were added while the group was reading the topic. */
         final Set<Integer> addedPartitions = new TreeSet<>();
 
+        /** The committed offsets that consumers fetched. Ledgers of earlier releases lack them. */
+        final Map<Integer, NavigableSet<Long>> resumeOffsets = new TreeMap<>();
+
         private GroupCommits(String group, String topic) {
             this.group = group;
             this.topic = topic;
@@ -120,6 +132,11 @@ final class ConsumerLedger {
                 return true;
             }
 
+            if (line.get("resumed") instanceof List<?> offsets) {
+                resumeOffsets.computeIfAbsent(partition, p -> new TreeSet<>()).addAll(numbers(offsets));
+                return true;
+            }
+
             boolean isConfirmed = line.containsKey("committed");
             Optional<Range> range = parseRange(line.get(isConfirmed ? "committed" : "unanswered"));
             if (range.isEmpty()) {
@@ -141,6 +158,14 @@ final class ConsumerLedger {
     /** The reasons why the ledger may lack some deliveries. */
     final Set<String> problems = new LinkedHashSet<>();
 
+    /** The kind and the subject of the traffic that the proxy itself recorded as unchecked. */
+    final Set<Map.Entry<String, String>> unchecked = new LinkedHashSet<>();
+
+    /** When the proxy saw the first commit requests, in epoch milliseconds. */
+    final NavigableSet<Long> commitTimesMs = new TreeSet<>();
+
+    boolean hasProducers;
+
     private final List<GroupCommits> allCommits = new ArrayList<>();
 
     static ConsumerLedger read(List<File> files) throws IOException {
@@ -154,6 +179,13 @@ final class ConsumerLedger {
     /** Returns the ledger's own list, so a caller can remove entries to exclude them from the check. */
     List<GroupCommits> commits() {
         return allCommits;
+    }
+
+    /** Returns true if the topic is an internal topic of a Kafka Streams application in this ledger. */
+    boolean isInternal(String topic) {
+        return consumers.stream()
+                .flatMap(consumer -> consumer.groups().stream())
+                .anyMatch(group -> StreamsTopics.isInternal(group, topic));
     }
 
     /**
@@ -183,6 +215,7 @@ final class ConsumerLedger {
                 }
                 Map<String, Object> fields = LedgerReader.parse(line.text());
                 if (!LedgerReader.isOfConsumers(fields)) {
+                    hasProducers |= fields.containsKey("producer");
                     continue;
                 }
 
@@ -197,6 +230,9 @@ final class ConsumerLedger {
 
                 if (fields.containsKey("end")) {
                     awaitsEndLine = false;
+                    if (fields.get("commitTimes") instanceof List<?> times) {
+                        commitTimesMs.addAll(numbers(times));
+                    }
                 } else if (!addLine(fields, earlierConsumers)) {
                     problems.add("the ledger " + file + " contains malformed lines");
                 }
@@ -220,6 +256,11 @@ final class ConsumerLedger {
     private boolean addLine(Map<String, Object> line, int earlierConsumers) {
         if (line.containsKey("ledger")) {
             consumers.add(new Consumer(String.valueOf(line.get("client")), new TreeSet<>(), new HashMap<>()));
+            return true;
+        }
+
+        if (line.get("unchecked") instanceof String kind && line.get("subject") instanceof String subject) {
+            unchecked.add(Map.entry(kind, subject));
             return true;
         }
 
@@ -255,6 +296,13 @@ final class ConsumerLedger {
         GroupCommits commits = new GroupCommits(group, topic);
         allCommits.add(commits);
         return commits;
+    }
+
+    private static List<Long> numbers(List<?> values) {
+        return values.stream()
+                .filter(Number.class::isInstance)
+                .map(value -> ((Number) value).longValue())
+                .toList();
     }
 
     /** An unknown (null) topic ID matches any other ID. */

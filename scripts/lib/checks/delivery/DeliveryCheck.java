@@ -86,6 +86,13 @@ public final class DeliveryCheck {
         return verdicts;
     }
 
+    /** Returns the topics without those that a Kafka Streams application in the ledger uses internally. */
+    public static Set<String> withoutInternalTopics(Set<String> topics, File ledger) throws IOException {
+        Set<String> remaining = new TreeSet<>(topics);
+        remaining.removeIf(ConsumerLedger.read(List.of(ledger))::isInternal);
+        return remaining;
+    }
+
     /** Emits a verdict for each group and topic that clients of witnesses read from, and committed. */
     public static List<ConsumerVerdict> checkGroups(Cli.Common common, List<File> ledgers) throws Exception {
         return CommitChecker.check(common, ConsumerLedger.read(ledgers));
@@ -110,6 +117,15 @@ public final class DeliveryCheck {
                 List<String> topic = List.of(producer.topic, "" + producer.topicId);
                 if (!checkers.containsKey(topic)) checkers.put(topic, checker(common, eventsFrom));
                 checkers.get(topic).add(producer);
+            }
+        }
+
+        if (checkers.values().stream().anyMatch(checker -> checker.forbidsDuplicates)) {
+            ConsumerLedger consumers = ConsumerLedger.read(ledgers);
+            boolean hasRedeliveries = CommitChecker.hasRedeliveries(consumers);
+            for (DeliveryChecker checker : checkers.values()) {
+                checker.forbidsDuplicates &= !consumers.isInternal(checker.topic);
+                checker.hasRedeliveredInput = hasRedeliveries;
             }
         }
         return checkers;

@@ -28,6 +28,12 @@ public final class DeliveryChecker extends LogCheck {
     /** Phantoms of producers that have no ledger here. */
     private long withoutLedger;
 
+    /** Whether the witnessed program claims to write each record to this topic exactly once. */
+    boolean forbidsDuplicates;
+
+    /** Whether the witnessed program received some of its input twice. */
+    boolean hasRedeliveredInput;
+
     // ---- The ledgers ----
 
     /** Begins to read the ledgers of these files. */
@@ -63,6 +69,7 @@ public final class DeliveryChecker extends LogCheck {
         if (ledger.truncated != null) incomplete.add(ledger.truncated);
         producers.add(new ProducerCheck(ledger, findings));
         hasWitnessed |= ledger.witnessed != null;
+        forbidsDuplicates |= ledger.witnessed != null && ledger.witnessed.forbidsDuplicates;
     }
 
     // ---- What is to be read ----
@@ -251,7 +258,6 @@ public final class DeliveryChecker extends LogCheck {
         long unknown = 0;
         long overwritten = 0;
         long deleted = 0;
-        long equal = 0;
         for (ProducerCheck producer : producers) {
             for (int p = 0; p < producer.ledger.partitions(); p++) producer.passed(p, position(p));
             producer.isCompacted = false; // compaction never moves the log's end
@@ -260,7 +266,6 @@ public final class DeliveryChecker extends LogCheck {
             unknown += producer.unknown;
             overwritten += producer.overwritten;
             deleted += producer.deleted.cardinality();
-            equal += producer.equal();
             for (int p = 0; p < producer.ledger.partitions(); p++) {
                 findings.partition(p).acknowledged += producer.ledger.acknowledgements(p).identities;
             }
@@ -273,18 +278,30 @@ public final class DeliveryChecker extends LogCheck {
         if (findings.of(Anomaly.ABORTED) > 0) {
             incomplete.add("the ledgers don't show whether a commit was acknowledged for the aborted records");
         }
+        WrittenContents contents = new WrittenContents(producers);
+        long equal = forbidsDuplicates ? failOnDuplicates(contents) : contents.repeats();
         long notReached = findings.of(Anomaly.UNSEEN) + findings.of(Anomaly.EXPIRED);
         return new DeliveryVerdict(
                 outcome(findings.report(), findings.failed(), notReached == 0),
                 new DeliveryVerdict.Scope(
-                        topic, producers.stream().map(p -> p.ledger.producer()).toList(), clients()),
+                        topic,
+                        producers.stream().map(p -> p.ledger.producer()).toList(),
+                        WitnessedClients.of(topic, producers, contents)),
                 counts,
                 new DeliveryVerdict.LogCounts(read, other, unknown, overwritten, deleted, equal),
                 findings.losses(),
                 findings.byFault());
     }
 
-    private WitnessedClients clients() {
-        return WitnessedClients.of(topic, producers);
+    /** Counts the repeats that a failure explains as duplicates, and returns the number of the other repeats. */
+    private long failOnDuplicates(WrittenContents contents) {
+        long duplicates = hasRedeliveredInput ? contents.repeats() : contents.repeatsAfterFailure();
+        findings.failOnDuplicates(duplicates);
+
+        long unexplained = contents.repeats() - duplicates;
+        if (unexplained > 0) {
+            incomplete.add("the check can't tell whether the program wrote equal records on purpose");
+        }
+        return unexplained;
     }
 }

@@ -115,6 +115,14 @@ final class DeliveryFindings {
         });
     }
 
+    /** Makes all duplicates fail the check, and adds some that were recognized only by their contents. */
+    void failOnDuplicates(long furtherDuplicates) {
+        anomalies.count(Anomaly.DUPLICATE, furtherDuplicates);
+        if (of(Anomaly.DUPLICATE) > 0) {
+            failed.add(Anomaly.DUPLICATE);
+        }
+    }
+
     Set<Anomaly> failed() {
         return failed;
     }

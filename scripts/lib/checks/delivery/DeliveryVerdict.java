@@ -74,6 +74,8 @@ public record DeliveryVerdict(
         boolean areKnown = !scope.clients.settings().isEmpty();
         if (areKnown) {
             fields.with("deleted", log.deleted).with("equal", log.equal);
+            fields.with("rejected", scope.clients.rejected());
+            fields.with("committedAfterRejection", scope.clients.commitsAfterRejection());
             fields.with("clients", scope.clients.fields()).with("notes", notes());
         }
         if (areKnown || !reasons().isEmpty()) fields.with("reasons", Diagnosis.fields(reasons(), Diagnosis.ENGLISH));
@@ -217,7 +219,10 @@ public record DeliveryVerdict(
                 isFlawless && acknowledged() > 1
                         ? "all " + records + " are in " + topic() + ", once and in order"
                         : "the check found no loss in " + topic() + " (" + records + ")";
-            case FAIL -> topic() + " doesn't match the ledger (" + records + ")";
+            case FAIL ->
+                outcome.failed().equals(Set.of(Anomaly.DUPLICATE))
+                        ? topic() + " contains duplicates (" + records + ")"
+                        : topic() + " doesn't match the ledger (" + records + ")";
             case INCOMPLETE -> "the check of " + topic() + " is inconclusive (" + records + ")";
         };
     }
@@ -230,9 +235,7 @@ public record DeliveryVerdict(
                 .toList()));
 
         if (log.equal > 0) {
-            remarks.add("The topic has " + Quantity.of(log.equal, "record")
-                    + " with the same content as another record."
-                    + " The check can't tell whether such a record is a duplicate.");
+            remarks.add(describeEqual() + ". The check can't tell whether the program meant to repeat them.");
         }
         if (log.unknown > 0) {
             remarks.add("The ledger has no entry for " + Quantity.of(log.unknown, "record") + " in the topic.");
@@ -270,12 +273,31 @@ public record DeliveryVerdict(
     }
 
     private String equalOnes() {
-        if (log.equal == 0) {
-            return "";
+        return log.equal == 0 ? "" : "; " + describeEqual();
+    }
+
+    private String describeEqual() {
+        return Quantity.plain(log.equal, "record was", "records were")
+                + " written more than once, with the same key and value";
+    }
+
+    @Override
+    public List<String> notices() {
+        List<String> notices = new ArrayList<>(Verdict.super.notices());
+        if (log.equal > 0) {
+            notices.add(describeEqual());
         }
 
-        return "; " + Quantity.plain(log.equal, "record has", "records have")
-                + " the same content as another record, which may indicate duplication";
+        long rejected = scope.clients.rejected();
+        long commits = scope.clients.commitsAfterRejection();
+        if (rejected > 0) {
+            notices.add(Quantity.plain(rejected, "write") + " to " + topic() + (rejected == 1 ? " was" : " were")
+                    + " rejected and never retried"
+                    + (commits == 0
+                            ? ""
+                            : ", and the program then committed " + Quantity.plain(commits, "more offset")));
+        }
+        return notices;
     }
 
     /** Returns how many records a producer sent in vain: they were promised to nobody, but somebody may miss them. */

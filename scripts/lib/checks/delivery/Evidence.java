@@ -24,9 +24,10 @@ record Evidence(
      * @param rejected records that a broker rejected and the client didn't retry
      * @param absent records that got no response and aren't in the log
      * @param pendingAtExit records that were still waiting for a response when the client disconnected
+     * @param laterCommits the offsets that the program committed after the first of the rejected records
      */
-    record Unacknowledged(long rejected, long absent, long pendingAtExit) {
-        static final Unacknowledged NONE = new Unacknowledged(0, 0, 0);
+    record Unacknowledged(long rejected, long absent, long pendingAtExit, long laterCommits) {
+        static final Unacknowledged NONE = new Unacknowledged(0, 0, 0, 0);
     }
 
     Evidence after(PowerLoss knownPowerLoss) {

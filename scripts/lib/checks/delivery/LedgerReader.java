@@ -55,7 +55,10 @@ public final class LedgerReader {
         private void end(Map<String, Object> line) {
             sent = number(line, "sent");
             if (line.get("topicId") instanceof String id) ledger.topicId = id;
-            if (ledger.witnessed != null) ledger.witnessed.pendingAtExit = Math.max(0, number(line, "unansweredAtEnd"));
+            if (ledger.witnessed != null) {
+                ledger.witnessed.pendingAtExit = Math.max(0, number(line, "unansweredAtEnd"));
+                ledger.witnessed.commitsAtExit = Math.max(0, number(line, "commits"));
+            }
         }
     }
 
@@ -215,6 +218,7 @@ public final class LedgerReader {
         ProducerLedger ledger = new ProducerLedger(topic, run, producer, Boolean.TRUE.equals(head.get("idempotent")));
         if (isWitnessed(head)) {
             ledger.witnessed = new WitnessedRecords(Integer.valueOf(3).equals(head.get("ledger")));
+            ledger.witnessed.forbidsDuplicates = "exactly-once".equals(head.get("guarantee"));
             ledger.client = ClientSettings.of(head).orElse(null);
             ledger.isTopicMadeByAsking = Boolean.TRUE.equals(head.get("topicMadeByAsking"));
         }

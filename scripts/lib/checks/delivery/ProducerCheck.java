@@ -234,25 +234,21 @@ final class ProducerCheck {
         found(what, seq, partition, ack.offset());
     }
 
-    /** Returns how many records were answered with an error at last, and are not in the log. */
-    long refusedAndAbsent() {
-        if (ledger.witnessed == null) return 0;
-        BitSet refused = (BitSet) ledger.witnessed.endedWithAmbiguousError.clone();
-        refused.andNot(ledger.acknowledged);
-        refused.andNot(read);
-        return refused.cardinality();
+    /** Returns the records of a witnessed client that aren't in the log, and whose last response was an error. */
+    BitSet rejected() {
+        BitSet rejected = (BitSet) ledger.attempted.clone();
+        rejected.andNot(acknowledgedOrFound());
+        for (int seq = rejected.nextSetBit(0); seq >= 0; seq = rejected.nextSetBit(seq + 1)) {
+            boolean hasFailed = !ledger.isIndeterminate(seq) && !ledger.witnessed.aborted.get(seq);
+            rejected.set(seq, hasFailed || ledger.witnessed.endedWithAmbiguousError.get(seq));
+        }
+        return rejected;
     }
 
-    /** Returns how many acknowledged records of a witnessed client are equal to others of them. */
-    long equal() {
-        if (ledger.witnessed == null) return 0;
-        long[] checksums = ledger.acknowledged.stream()
-                .mapToLong(ledger.witnessed::checksumOf)
-                .sorted()
-                .toArray();
-        long equal = 0;
-        for (int i = 1; i < checksums.length; i++) equal += checksums[i] == checksums[i - 1] ? 1 : 0;
-        return equal;
+    BitSet acknowledgedOrFound() {
+        BitSet records = (BitSet) ledger.acknowledged.clone();
+        records.or(read);
+        return records;
     }
 
     ProducerLedger.Counts counts() {

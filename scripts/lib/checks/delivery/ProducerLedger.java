@@ -178,14 +178,6 @@ public final class ProducerLedger {
         return attempt == 1 ? failedFirst.get(seq) : failedAgain.contains(attemptOf(seq, attempt));
     }
 
-    /** Returns how many of these sequences are known to be written nowhere. */
-    long onlyFailed(BitSet sequences) {
-        BitSet failed = (BitSet) sequences.clone();
-        failed.andNot(acknowledged);
-        failed.andNot(indeterminate);
-        return failed.cardinality();
-    }
-
     /**
      * Counts the identities.
      *

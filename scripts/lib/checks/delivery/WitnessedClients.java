@@ -1,5 +1,7 @@
 package scripts.lib.checks.delivery;
 
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,25 +19,32 @@ import scripts.lib.core.events.EventFields;
  * @param autoCreatedTopic the topic's name, if a client's Metadata request created the topic
  */
 record WitnessedClients(List<Evidence> producers, Optional<String> autoCreatedTopic) {
-    static WitnessedClients of(String topic, List<ProducerCheck> producers) {
+    static WitnessedClients of(String topic, List<ProducerCheck> producers, WrittenContents contents) {
         boolean wasAutoCreated = producers.stream().anyMatch(producer -> producer.ledger.isTopicMadeByAsking);
         return new WitnessedClients(
-                producers.stream().map(WitnessedClients::collectEvidence).toList(),
+                producers.stream()
+                        .map(producer -> collectEvidence(producer, contents))
+                        .toList(),
                 Optional.of(topic).filter(name -> wasAutoCreated));
     }
 
-    private static Evidence collectEvidence(ProducerCheck producer) {
-        ProducerLedger.Counts counts = producer.counts();
+    private static Evidence collectEvidence(ProducerCheck producer, WrittenContents contents) {
         WitnessedRecords witnessed = producer.ledger.witnessed;
-        long pendingAtExit = witnessed == null ? 0 : witnessed.pendingAtExit;
-        long aborted = witnessed == null ? 0 : producer.ledger.onlyFailed(witnessed.aborted);
-        long rejected = counts.failed() - aborted + producer.refusedAndAbsent();
+        Evidence.Unacknowledged unacknowledged = Evidence.Unacknowledged.NONE;
+        if (witnessed != null) {
+            BitSet abandoned = contents.abandonedBy(producer);
+            unacknowledged = new Evidence.Unacknowledged(
+                    abandoned.cardinality(),
+                    producer.counts().absent(),
+                    witnessed.pendingAtExit,
+                    witnessed.commitsAfter(abandoned));
+        }
 
         return new Evidence(
                 producer.ledger.acks,
                 producer.ledger.client,
                 Map.copyOf(producer.found),
-                new Evidence.Unacknowledged(rejected, counts.absent(), pendingAtExit),
+                unacknowledged,
                 producer.withReusedNumber,
                 PowerLoss.HARMLESS);
     }
@@ -77,10 +86,31 @@ record WitnessedClients(List<Evidence> producers, Optional<String> autoCreatedTo
             }
         }
 
-        return recordsByWarning.entrySet().stream()
-                .filter(warning -> warning.getValue() > 0)
-                .map(warning -> messages.text("warning." + warning.getKey(), warning.getValue()))
-                .toList();
+        List<String> warnings = new ArrayList<>();
+        recordsByWarning.forEach((key, records) -> {
+            if (records > 0) {
+                warnings.add(messages.text("warning." + key, records));
+            }
+            if (key.equals("refused") && commitsAfterRejection() > 0) {
+                warnings.add(messages.text("warning.committed-later", commitsAfterRejection()));
+            }
+        });
+        return warnings;
+    }
+
+    /** Counts the records that a broker rejected, and that the program never wrote again. */
+    long rejected() {
+        return producers.stream()
+                .mapToLong(producer -> producer.unacknowledged().rejected())
+                .sum();
+    }
+
+    /** Counts the offsets that the program committed after the first of the rejected records. */
+    long commitsAfterRejection() {
+        return producers.stream()
+                .mapToLong(producer -> producer.unacknowledged().laterCommits())
+                .max()
+                .orElse(0);
     }
 
     boolean anyUsesAcks1() {

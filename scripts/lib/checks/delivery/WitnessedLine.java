@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param firstOffset the offset of the first record, or -1 if the records weren't acknowledged
  * @param timeMicros when the client received the outcome, in epoch microseconds
  * @param hasReusedSequence whether the client had already used the batch's producer sequence for other records
+ * @param commits the number of offsets that the program had committed, which only unacknowledged lines record
  * @param checksums the checksum of each record's key and value
  */
 record WitnessedLine(
@@ -21,6 +22,7 @@ record WitnessedLine(
         long timeMicros,
         Outcome outcome,
         boolean hasReusedSequence,
+        long commits,
         long[] checksums) {
     private static final long NO_OFFSET = -1;
     private static final long MICROS_PER_MS = 1000;
@@ -61,6 +63,7 @@ record WitnessedLine(
                     (long) line.get("at"),
                     Outcome.parse(line),
                     Boolean.TRUE.equals(line.get("reusedNumber")),
+                    line.get("commits") instanceof Number commits ? commits.longValue() : 0,
                     decodeChecksums((String) line.get("records"))));
         } catch (IllegalArgumentException invalidBase64) {
             return Optional.empty();
@@ -96,6 +99,9 @@ record WitnessedLine(
                 witnessed.withReusedSequence.set(seq);
             }
             witnessed.endedWithAmbiguousError.set(seq, outcome == Outcome.AMBIGUOUS_ERROR);
+            if (commits > 0) {
+                witnessed.commitsAtFailure.put(seq, commits);
+            }
             if (outcome == Outcome.ABORTED) {
                 witnessed.aborted.set(seq);
             }

@@ -45,6 +45,14 @@ final class WitnessedRecords {
     /** The number of records that were still waiting for a response when the client disconnected. */
     long pendingAtExit;
 
+    /** Whether the program claims to write each record exactly once. */
+    boolean forbidsDuplicates;
+
+    /** The number of offsets that the program had committed when each record's last unacknowledged attempt ended. */
+    final Map<Integer, Long> commitsAtFailure = new HashMap<>();
+
+    long commitsAtExit;
+
     /** The offset before which a client deleted the records with a DeleteRecords request, by partition. */
     private final Map<Integer, Long> deletedBefore = new HashMap<>();
 
@@ -71,6 +79,15 @@ final class WitnessedRecords {
             checksumsBySeq = Arrays.copyOf(checksumsBySeq, 2 * seq);
         }
         checksumsBySeq[seq] = checksum;
+    }
+
+    /** Returns how many offsets the program committed after it had given up on the first of these records. */
+    long commitsAfter(BitSet records) {
+        long before = records.stream()
+                .mapToLong(seq -> commitsAtFailure.getOrDefault(seq, 0L))
+                .min()
+                .orElse(commitsAtExit);
+        return Math.max(0, commitsAtExit - before);
     }
 
     /** Records that a broker rejected the record. Call {@link #add} first. */

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.stream.Stream;
+import scripts.lib.checks.delivery.CommittedOffsets;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.Platform;
 
@@ -126,13 +129,19 @@ public final class OutputFollower {
     }
 
     /** Returns why a killed program's last lines may be missing, or null if every line was written immediately. */
-    public String whyLinesMayBeLost() {
+    public String whyLinesMayBeLost(List<CommittedOffsets> commits) {
         if (hasSeveralWriters) {
             return "several processes write to the program's output, so lines from a killed process may be missing";
         }
-        return readers.stream().allMatch(reader -> reader.output.isUnbuffered())
+
+        NavigableSet<Long> commitTimesMs = new TreeSet<>();
+        commits.forEach(offsets -> commitTimesMs.addAll(offsets.commitTimesMs()));
+        boolean isFlushed = readers.stream()
+                .allMatch(reader -> reader.output.isUnbuffered() || reader.output.flushesInStepWith(commitTimesMs));
+        return isFlushed
                 ? null
-                : "the program may buffer its output, so its last lines may be missing if it was killed";
+                : "the program may buffer its output, so the check can't tell unprocessed records from lines that a"
+                        + " killed process never wrote (print and flush one line at a time)";
     }
 
     /** Returns true if more than one process may print. A parent, such as a shell, is assumed only to wait. */

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.TextFile;
 
@@ -45,6 +46,8 @@ public final class ProgramOutput {
     private final String name;
     private final List<ReportedRecords> collectors;
     private final Source source;
+
+    private final OutputBursts bursts = new OutputBursts();
 
     /** The number of lines in the current chunk that reported records. */
     private int reportingLines;
@@ -114,6 +117,9 @@ public final class ProgramOutput {
         reportingLines = 0;
         lines.accept(bytes, length);
         trackBuffering(length);
+        if (length > 0 && (reportingLines > 0 || hasReportedRecords)) {
+            bursts.addRead(System.currentTimeMillis(), length, bytes[length - 1] == '\n');
+        }
     }
 
     void markPartlyRead(String reason) {
@@ -132,6 +138,11 @@ public final class ProgramOutput {
     synchronized boolean isUnbuffered() {
         long maxReadsIfBuffered = MAX_INCONCLUSIVE_READS + reportingBytes / MIN_BUFFERED_BLOCK_BYTES;
         return !hasReportedRecords || unbufferedReads > maxReadsIfBuffered;
+    }
+
+    /** Returns true if the program demonstrably flushes the lines of each batch itself. */
+    synchronized boolean flushesInStepWith(NavigableSet<Long> commitTimesMs) {
+        return bursts.areInStepWith(commitTimesMs, MIN_BUFFERED_BLOCK_BYTES);
     }
 
     private synchronized void processLine(String line, boolean isTerminated) {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -33,13 +35,18 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     /** The reasons why the check can't pass. They don't prevent it from failing because of another record. */
     private final Set<String> doubts = new LinkedHashSet<>();
 
+    private final SkipEvidence skips;
     private long unreportedRecords;
     private boolean mayBeCompacted;
+
+    /** Whether an ID that was reported too often belongs to several different records. */
+    private boolean hasSharedIds;
 
     private ReportedProcessedCheck(CommittedOffsets commits, TopicMatches matches) {
         super(commits.topic(), matches);
         this.commits = commits;
         this.topicId = commits.topicId();
+        skips = new SkipEvidence(commits.resumeOffsets());
         doubts.addAll(commits.incomplete());
     }
 
@@ -62,19 +69,30 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
             throws Exception {
         Reader reader = check -> TolerantTopicReader.read(common, check);
         List<ReportedVerdict> verdicts = check(allCommits, reported, recordId, whyLinesMayBeLost, reader);
-        for (ReportedVerdict verdict : verdicts) {
-            common.emit("said-verdict", verdict.fields().toArray());
-        }
+        verdicts.forEach(verdict -> emit(common, verdict));
         return verdicts;
     }
 
     /** Emits the verdict for a program that didn't commit any offset. */
-    static ReportedVerdict reportNoCommits(Cli.Common common, ReportedRecords reported) throws Exception {
-        List<String> reasons = List.of("no group committed an offset, so --processed had nothing to compare");
-        Verdict.Outcome<ReportedAnomaly> outcome =
-                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, newFindings(), Set.of(), reasons, false);
+    static ReportedVerdict reportNoCommits(Cli.Common common, ReportedRecords reported) {
+        String reason = "no group committed an offset, so --processed had nothing to compare";
+        return emit(common, inconclusive(reported.count(), reason));
+    }
 
-        ReportedVerdict verdict = new ReportedVerdict(outcome, "", "", reported.count());
+    /** Emits the verdict for a program that claims exactly-once, but neither writes to Kafka nor reports its work. */
+    public static ReportedVerdict reportNoEvidenceOfDuplicates(Cli.Common common) {
+        String reason = "the proxy can't see whether a record was processed twice, so --guarantee exactly-once needs"
+                + " --processed";
+        return emit(common, inconclusive(0, reason));
+    }
+
+    private static ReportedVerdict inconclusive(long reportedCount, String reason) {
+        Verdict.Outcome<ReportedAnomaly> outcome =
+                new Verdict.Outcome<>(Verdict.Result.INCOMPLETE, newFindings(), Set.of(), List.of(reason), false);
+        return new ReportedVerdict(outcome, "", "", reportedCount);
+    }
+
+    private static ReportedVerdict emit(Cli.Common common, ReportedVerdict verdict) {
         common.emit("said-verdict", verdict.fields().toArray());
         return verdict;
     }
@@ -99,11 +117,24 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         // A line doesn't name its topic, so the lines must cover the records of all topics that the group consumed.
         List<ReportedVerdict> verdicts = new ArrayList<>();
         for (ReportedProcessedCheck check : checks) {
+            String group = check.commits.group();
+            if (!reported.group.orElse(group).equals(group)) {
+                continue;
+            }
+
+            Set<String> rivals = checks.stream()
+                    .filter(other -> !other.commits.group().equals(group) && check.sharesIdsWith(other))
+                    .map(other -> other.commits.group())
+                    .collect(Collectors.toCollection(TreeSet::new));
             List<TopicMatches> groupTopics = checks.stream()
-                    .filter(other -> other.commits.group().equals(check.commits.group()))
+                    .filter(other -> other.commits.group().equals(group))
                     .map(other -> other.matches)
                     .toList();
-            verdicts.add(check.verdict(groupTopics, whyLinesMayBeLost));
+            verdicts.add(check.verdict(groupTopics, rivals, whyLinesMayBeLost));
+        }
+
+        if (verdicts.isEmpty() && reported.group.isPresent()) {
+            verdicts.add(inconclusive(reported.count(), "group " + reported.group.get() + " committed no offsets"));
         }
         return verdicts;
     }
@@ -119,9 +150,9 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         describeIdMismatch(reader).ifPresent(incomplete::add);
     }
 
-    private ReportedVerdict verdict(List<TopicMatches> groupTopics, String whyLinesMayBeLost) {
+    private ReportedVerdict verdict(List<TopicMatches> groupTopics, Set<String> rivals, String whyLinesMayBeLost) {
         addUnreportedRecords();
-        compareCounts(groupTopics);
+        checkAttribution(groupTopics, rivals);
         checkForUnreadRecords();
         if (matches.hasMixedEncodings()) {
             doubts.add(describeMixedEncodings());
@@ -130,14 +161,19 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         // If every committed record has a line, further lines can't change the result.
         if (unreportedRecords > 0) {
             incomplete.addAll(matches.reported.destroyedLineReasons());
-            Optional.ofNullable(whyLinesMayBeLost).ifPresent(incomplete::add);
+            Optional.ofNullable(whyLinesMayBeLost)
+                    .filter(why -> !skips.provesSkip())
+                    .ifPresent(incomplete::add);
         }
         if (matches.hasMatches() && canRecordsWithoutIdBeReported()) {
             incomplete.add(describeRecordsWithoutId());
         }
 
+        // Missing lines can hide a duplicate, but they can't cause one.
         boolean isConclusive = incomplete.isEmpty();
-        Set<ReportedAnomaly> failed = findings.found(kind -> isConclusive && kind == ReportedAnomaly.NOT_PROCESSED);
+        boolean failsOnRepeats = matches.reported.guarantee.forbidsDuplicates() && rivals.isEmpty() && !hasSharedIds;
+        Set<ReportedAnomaly> failed = findings.found(kind -> (isConclusive && kind == ReportedAnomaly.NOT_PROCESSED)
+                || (failsOnRepeats && kind == ReportedAnomaly.PROCESSED_TWICE));
         incomplete.addAll(doubts);
         return new ReportedVerdict(outcome(findings, failed, true), topic, commits.group(), matches.reported.count());
     }
@@ -171,6 +207,27 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         findings.count(ReportedAnomaly.NOT_PROCESSED, unreportedRecords - examples.size());
     }
 
+    /** Compares the counts, unless the lines may come from the other groups that committed the same IDs. */
+    private void checkAttribution(List<TopicMatches> groupTopics, Set<String> rivals) {
+        String alsoRead = "group " + String.join(" and group ", rivals) + " read the same IDs";
+        if (!rivals.isEmpty() && matches.reported.group.isEmpty()) {
+            incomplete.add(alsoRead + ", so the lines can't be attributed to group " + commits.group()
+                    + " (select one group with --processed-group, and make --processed match only its lines)");
+            return;
+        }
+
+        compareCounts(groupTopics);
+        if (!rivals.isEmpty() && findings.of(ReportedAnomaly.PROCESSED_TWICE) > 0) {
+            doubts.add(alsoRead + ", so the repeated lines may come from there (make --processed match only the lines"
+                    + " of group " + commits.group() + ")");
+        }
+    }
+
+    private boolean sharesIdsWith(ReportedProcessedCheck other) {
+        return matches.reported.all().stream()
+                .anyMatch(record -> matches.count(record) > 0 && other.matches.count(record) > 0);
+    }
+
     private void compareCounts(List<TopicMatches> groupTopics) {
         RepeatedIds repeatedIds = new RepeatedIds();
         for (ReportedRecord record : matches.reported.all()) {
@@ -186,6 +243,7 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
             } else if (committed < record.timesReported) {
                 addFinding(ReportedAnomaly.PROCESSED_TWICE, record.timesReported - committed, record);
                 if (matches.hasDifferentValues(record)) {
+                    hasSharedIds = true;
                     repeatedIds.addSurplus(record, committed);
                 }
             }
@@ -277,8 +335,14 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     }
 
     @Override
+    void onReportedRecord(ConsumerRecord<byte[], Long> record, ReportedRecord report) {
+        skips.addReported(record.partition(), record.offset(), report.firstLineNumber);
+    }
+
+    @Override
     void onUnreportedRecord(ConsumerRecord<byte[], Long> record, RecordContent content) {
         unreportedRecords++;
+        skips.addUnreported(record.partition(), record.offset());
         if (examples.size() < MAX_EXAMPLES) {
             examples.add(new UnreportedRecord(record.partition(), record.offset(), content));
         }

@@ -7,11 +7,13 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Guarantee;
 
 /** Collects the record IDs that a pattern finds in a program's output, and counts how often each is reported. */
 public final class ReportedRecords {
@@ -40,6 +42,12 @@ public final class ReportedRecords {
             this.firstReportedAtMs = firstReportedAtMs;
         }
     }
+
+    /** The guarantee that the program claims for these records. */
+    public Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
+
+    /** The group whose consumers print the matching lines, if the user has named one. */
+    Optional<String> group = Optional.empty();
 
     private final String option;
     private final Pattern pattern;

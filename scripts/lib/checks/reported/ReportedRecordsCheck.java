@@ -60,9 +60,8 @@ abstract class ReportedRecordsCheck extends LogCheck {
 
         RecordContent content = new RecordContent(record.key(), value, record.headers());
         onRecord(record.partition(), content);
-        if (!matches.add(content)) {
-            onUnreportedRecord(record, content);
-        }
+        matches.add(content)
+                .ifPresentOrElse(report -> onReportedRecord(record, report), () -> onUnreportedRecord(record, content));
     }
 
     /** Returns false for records that the check ignores. */
@@ -72,6 +71,8 @@ abstract class ReportedRecordsCheck extends LogCheck {
 
     /** Receives every record, whether or not the program reported it. */
     void onRecord(int partition, RecordContent content) {}
+
+    void onReportedRecord(ConsumerRecord<byte[], Long> record, ReportedRecord report) {}
 
     /** Receives every record that the program didn't report. */
     void onUnreportedRecord(ConsumerRecord<byte[], Long> record, RecordContent content) {}

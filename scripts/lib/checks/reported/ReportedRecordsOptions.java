@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.checks.delivery.CommittedOffsets;
+import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.util.Guarantee;
 
 /** The options that collect the records that a running program reports, and then compare them with the Kafka log. */
 public final class ReportedRecordsOptions {
@@ -42,11 +44,12 @@ public final class ReportedRecordsOptions {
      *
      * @param canCaptureOutput whether this command starts the program, and so can read its stdout and stderr
      */
-    public void requireUsable(boolean canCaptureOutput) {
+    public void requireUsable(boolean canCaptureOutput, Guarantee guarantee) {
         if (storedOptions.stored != null) {
             stored = new ReportedRecords("--stored", storedOptions.stored);
+            stored.guarantee = guarantee;
         }
-        processed = processedOption.newCollector().orElse(null);
+        processed = processedOption.newCollector(guarantee).orElse(null);
 
         storedOptions.requireUsable(isRequested());
         if (log != null && !isRequested()) {
@@ -115,7 +118,8 @@ public final class ReportedRecordsOptions {
         RecordId recordId = storedOptions.recordId();
         List<ReportedVerdict> verdicts = new ArrayList<>();
         if (stored != null) {
-            Set<String> topics = topicsToSearch(common, writtenTopics, filter);
+            Set<String> topics =
+                    topicsToSearch(common, DeliveryCheck.withoutInternalTopics(writtenTopics, ledger), filter);
             verdicts.add(ReportedStoredCheck.run(common, stored, recordId, topics, endOffsetsAtStart));
         }
 
@@ -125,8 +129,8 @@ public final class ReportedRecordsOptions {
                 // The check of the produced records could otherwise pass the run, although this check never ran.
                 verdicts.add(ReportedProcessedCheck.reportNoCommits(common, processed));
             }
-            verdicts.addAll(
-                    ReportedProcessedCheck.run(common, processed, recordId, commits, follower.whyLinesMayBeLost()));
+            verdicts.addAll(ReportedProcessedCheck.run(
+                    common, processed, recordId, commits, follower.whyLinesMayBeLost(commits)));
         }
         return verdicts;
     }

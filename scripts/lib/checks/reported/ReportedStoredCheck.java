@@ -54,6 +54,9 @@ public final class ReportedStoredCheck {
     /** The reasons why the check can't pass. They don't prevent it from failing because of another record. */
     private final Set<String> doubts = new LinkedHashSet<>();
 
+    /** Whether an ID that the program reported once is in the log more than once. */
+    private boolean hasDuplicate;
+
     private boolean isInterrupted;
 
     ReportedStoredCheck(
@@ -203,7 +206,12 @@ public final class ReportedStoredCheck {
                 addFinding(ReportedAnomaly.MORE_OFTEN, inLog - record.timesReported, record);
                 if (record.timesReported > 1) {
                     repeatedIds.addSurplus(record, inLog);
+                } else {
+                    hasDuplicate = true;
                 }
+            } else if (inLog > 1 && reported.guarantee.forbidsDuplicates()) {
+                doubts.add(
+                        "some IDs are reported and stored more than once, so they are either duplicates or not unique");
             }
         }
 
@@ -256,8 +264,9 @@ public final class ReportedStoredCheck {
 
     private ReportedVerdict verdict(Set<String> topics) {
         boolean isConclusive = incompleteReasons.isEmpty();
-        Set<ReportedAnomaly> failed =
-                isConclusive ? findings.found(kind -> kind == ReportedAnomaly.NOT_STORED) : Set.of();
+        boolean failsOnCopies = reported.guarantee.forbidsDuplicates() && hasDuplicate && doubts.isEmpty();
+        Set<ReportedAnomaly> failed = findings.found(kind -> isConclusive
+                && (kind == ReportedAnomaly.NOT_STORED || (failsOnCopies && kind == ReportedAnomaly.MORE_OFTEN)));
         Verdict.Result result = Verdict.Result.of(!failed.isEmpty(), isConclusive && doubts.isEmpty());
         incompleteReasons.addAll(doubts);
 

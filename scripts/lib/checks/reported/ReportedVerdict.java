@@ -47,9 +47,19 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         String topics = topic.isEmpty() ? "any topic" : topic;
         return switch (outcome.result()) {
             case PASS -> "every record that the program reported is in " + topics + scope;
-            case FAIL -> "the program's output doesn't match " + topics + scope;
+            case FAIL ->
+                (hasOnlyDuplicates() ? "the program repeated records of " : "the program's output doesn't match ")
+                        + topics
+                        + scope;
             case INCOMPLETE -> "the check of the program's output is inconclusive" + scope;
         };
+    }
+
+    /** Returns true if the check failed only because the program claims exactly-once. */
+    public boolean hasOnlyDuplicates() {
+        return outcome.result() == Result.FAIL
+                && !outcome.failed().contains(ReportedAnomaly.NOT_STORED)
+                && !outcome.failed().contains(ReportedAnomaly.NOT_PROCESSED);
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import scripts.lib.checks.reported.ReportedRecords.ReportedRecord;
 
 /**
@@ -58,26 +59,26 @@ final class TopicMatches {
         this.recordId = recordId;
     }
 
-    /** Counts a record. Returns false if it doesn't have a reported ID in any encoding. */
-    boolean add(RecordContent record) {
+    /** Counts a record, and returns its report. The result is empty if it has no reported ID in any encoding. */
+    Optional<ReportedRecord> add(RecordContent record) {
         records++;
         Map<IdEncoding, String> ids = recordId.readings(record);
 
-        boolean isMatched = false;
+        ReportedRecord report = null;
         for (Map.Entry<IdEncoding, String> id : ids.entrySet()) {
             ReportedRecord match = reported.find(id.getValue());
             if (match != null) {
                 addMatch(id.getKey(), match, Arrays.hashCode(record.value));
-                isMatched = true;
+                report = report == null || id.getKey() == encoding ? match : report;
             }
         }
 
-        if (isMatched) {
+        if (report != null) {
             recordsMatchedInAnyEncoding++;
         } else {
             addUnmatched(record, ids);
         }
-        return isMatched;
+        return Optional.ofNullable(report);
     }
 
     private void addMatch(IdEncoding candidate, ReportedRecord match, int valueHash) {

@@ -78,6 +78,11 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         return List.of();
     }
 
+    /** Returns clauses about the findings that a command's last line must mention, even if the check passed. */
+    default List<String> notices() {
+        return outcome().findings.inWords(kind -> true);
+    }
+
     /** Returns the words that follow "for example" on a terminal, given the JSON fields of an example. */
     default String describeExample(Map<String, Object> example) {
         return "at offset " + example.get("offset") + " of partition " + example.get("partition");
@@ -87,11 +92,11 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         print(out, TerminalWidth.NO_LIMIT);
     }
 
-    /** Prints the tables, followed by the sentences, which are wrapped to the width. */
+    /** Prints the tables and the limits of the check. The result comes last, where scripts look for it. */
     default void print(PrintWriter out, int width) {
         tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
-        out.println(TerminalWidth.wrap(outcome().result + ": " + Cli.printable(sentence()) + ".", width));
         limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
+        out.println(TerminalWidth.wrap(outcome().result + ": " + Cli.printable(sentence()) + ".", width));
     }
 
     default String verdict() {

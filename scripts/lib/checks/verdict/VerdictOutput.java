@@ -15,7 +15,13 @@ public final class VerdictOutput {
                     + " output isn't a terminal.")
     boolean detailed;
 
+    private final OverallVerdict overall = new OverallVerdict();
     private boolean hasPrintedShortForm;
+
+    /** Adds sentences about traffic that no check covers. Call this before the last verdict is printed. */
+    public void addUnchecked(List<String> sentences) {
+        overall.addUnchecked(sentences);
+    }
 
     /** Prints all verdicts of a command. The short form starts with the worst one, which decides the exit code. */
     public void printAll(Cli.Common common, List<? extends Verdict<?>> verdicts) {
@@ -30,6 +36,7 @@ public final class VerdictOutput {
 
     /** Prints one of several verdicts as soon as it is known. Call {@link #finish} after the last one. */
     public void print(Cli.Common common, Verdict<?> verdict) {
+        overall.add(verdict);
         if (isShort(common)) {
             printShort(common.out, ShortVerdict.of(verdict));
         } else if (!common.json) {
@@ -49,10 +56,13 @@ public final class VerdictOutput {
         finish(common);
     }
 
-    /** Points to --long if any verdict was shortened. */
+    /** Points to --long if any verdict was shortened. The long form ends with the overall verdict. */
     public void finish(Cli.Common common) {
         if (hasPrintedShortForm) {
+            overall.unchecked().forEach(common::print);
             common.out.println("--long shows every count.");
+        } else if (!common.json) {
+            overall.print(common.out);
         }
     }
 

@@ -4,12 +4,16 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupState;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -45,11 +49,40 @@ public final class OffsetReset {
      * free name among NAME-2, NAME-3, and so on.
      */
     public String resetToEnd(String preferredName) throws Exception {
+        return firstUsableName(preferredName, group -> tryCommit(group, endOffsets()));
+    }
+
+    /** Chooses a name in the same way, but doesn't create a group. Pass the name to {@link #tryCommit} later. */
+    public String findUnusedName(String preferredName) throws Exception {
+        return firstUsableName(preferredName, this::isUnused);
+    }
+
+    public Map<TopicPartition, Long> endOffsets() throws Exception {
+        return new GroupOffsets(admin, "", topic, false).ends(OffsetSpec.latest());
+    }
+
+    private interface NameTest {
+        boolean isUsable(String group) throws Exception;
+    }
+
+    private boolean isUnused(String group) throws ExecutionException, InterruptedException {
+        for (GroupListing listing : admin.listGroups().valid().get()) {
+            if (listing.groupId().equals(group)) {
+                boolean isShareGroup = listing.type().equals(Optional.of(GroupType.SHARE));
+                return isShareGroup
+                        ? tryDeleteShareGroup(group)
+                        : listing.groupState().equals(Optional.of(GroupState.EMPTY));
+            }
+        }
+        return true;
+    }
+
+    private String firstUsableName(String preferredName, NameTest test) throws Exception {
         long deadlineNanos = System.nanoTime() + leaveTimeout.toNanos();
         String group = preferredName;
         int nextSuffix = 2;
 
-        while (!tryCommitEndOffsets(group)) {
+        while (!test.isUsable(group)) {
             if (System.nanoTime() - deadlineNanos < 0) {
                 Thread.sleep(POLL_INTERVAL_MS);
             } else {
@@ -60,12 +93,11 @@ public final class OffsetReset {
         return group;
     }
 
-    /** Commits the topic's end offsets for a group. Returns false if the group's name is in use. */
-    private boolean tryCommitEndOffsets(String group) throws Exception {
+    /** Commits offsets for a group. Returns false if the group's name is in use. */
+    public boolean tryCommit(String group, Map<TopicPartition, Long> offsets)
+            throws ExecutionException, InterruptedException {
         Map<TopicPartition, OffsetAndMetadata> endOffsets = new HashMap<>();
-        new GroupOffsets(admin, group, topic, false)
-                .ends(OffsetSpec.latest())
-                .forEach((partition, offset) -> endOffsets.put(partition, new OffsetAndMetadata(offset)));
+        offsets.forEach((partition, offset) -> endOffsets.put(partition, new OffsetAndMetadata(offset)));
 
         try {
             admin.alterConsumerGroupOffsets(group, endOffsets).all().get();
@@ -77,14 +109,14 @@ public final class OffsetReset {
             }
             if (e.getCause() instanceof GroupIdNotFoundException) {
                 // Kafka returns this error if the name belongs to a different type of group.
-                return tryDeleteShareGroup(group) && tryCommitEndOffsets(group);
+                return tryDeleteShareGroup(group) && tryCommit(group, offsets);
             }
             throw e;
         }
     }
 
     /** Deletes the group if it is an empty share group that hasn't read other topics. Returns true on success. */
-    private boolean tryDeleteShareGroup(String group) throws Exception {
+    private boolean tryDeleteShareGroup(String group) throws ExecutionException, InterruptedException {
         try {
             var response = admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()));
             Set<TopicPartition> partitions =

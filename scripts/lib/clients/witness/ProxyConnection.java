@@ -6,8 +6,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -41,6 +44,9 @@ final class ProxyConnection {
     /** A connection that a fault has stalled is closed after this time, because some clients never time out. */
     private static final int STALL_TIMEOUT_SECONDS = 60;
 
+    /** A broker that hasn't responded to a delayed request after this time is assumed to have handled it. */
+    private static final int HANDLING_TIMEOUT_SECONDS = 5;
+
     private static final int MAX_PENDING_REQUESTS = 100_000;
 
     // These are byte positions in a frame, which starts with the size prefix.
@@ -69,6 +75,7 @@ final class ProxyConnection {
     private final ErrorResponses errorResponses = new ErrorResponses();
     private final WireQueue toBroker;
     private final Queue<PendingRequest> pendingRequests = new ConcurrentLinkedQueue<>();
+    private final Map<Integer, CompletableFuture<Void>> responsesToDelayed = new ConcurrentHashMap<>();
 
     /** Blocks a client that keeps sending requests without reading the responses. */
     private final Semaphore pendingPermits = new Semaphore(MAX_PENDING_REQUESTS);
@@ -127,6 +134,7 @@ final class ProxyConnection {
 
     private void closeSockets() {
         toBroker.close();
+        responsesToDelayed.values().forEach(response -> response.complete(null));
         for (Socket socket : List.of(clientSocket, brokerSocket)) {
             try {
                 socket.close();
@@ -202,9 +210,29 @@ final class ProxyConnection {
             action = silenceAction();
         }
 
-        if (action != null) {
+        if (action == null) {
+            return;
+        }
+
+        if (action.kind() == Kind.DELAY) {
+            sendDelayed(frame, action);
+        } else {
             toBroker.send(action.frameForBroker(frame), action.release());
         }
+    }
+
+    /** The request counts as delivered once the broker has handled it, even if the client has disconnected by then. */
+    private void sendDelayed(ByteBuffer frame, RequestAction action) throws IOException {
+        int correlationId = frame.getInt(REQUEST_CORRELATION_ID_POSITION);
+        CompletableFuture<Void> response = new CompletableFuture<>();
+        responsesToDelayed.put(correlationId, response);
+
+        // A broker may never respond, for example with acks=0.
+        CompletableFuture<Boolean> isDelivered = toBroker.send(frame, action.release())
+                .thenCompose(written -> response.completeOnTimeout(null, HANDLING_TIMEOUT_SECONDS, TimeUnit.SECONDS))
+                .handle((handled, failure) -> failure == null);
+        isDelivered.thenRun(() -> responsesToDelayed.remove(correlationId));
+        action.fault().delayedRequests().track(isDelivered);
     }
 
     /** Distinguishes a request from a raw SASL token, which contains text in place of a valid API key and version. */
@@ -226,7 +254,7 @@ final class ProxyConnection {
         } catch (RuntimeException unparsable) {
             short apiId = frame.getShort(REQUEST_API_KEY_POSITION);
             short version = frame.getShort(REQUEST_VERSION_POSITION);
-            dispatcher.activity().onUnparsableRequest(apiId, version);
+            dispatcher.onUnparsable(client, apiId, version);
             request = PendingRequest.unparsable(frame.getInt(REQUEST_CORRELATION_ID_POSITION));
         }
 
@@ -300,6 +328,10 @@ final class ProxyConnection {
     }
 
     private void onResponse(ByteBuffer frame) throws IOException {
+        if (!responsesToDelayed.isEmpty() && frame.remaining() >= MIN_RESPONSE_FRAME_BYTES) {
+            Optional.ofNullable(responsesToDelayed.get(frame.getInt(RESPONSE_CORRELATION_ID_POSITION)))
+                    .ifPresent(response -> response.complete(null));
+        }
         waitWhileSilenced();
 
         boolean isSaslToken = expectsSaslTokens && !isResponseTo(pendingRequests.peek(), frame);

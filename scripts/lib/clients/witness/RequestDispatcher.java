@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import java.util.Set;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
@@ -11,6 +12,9 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
+import org.apache.kafka.common.message.ShareFetchRequestData;
+import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -19,6 +23,13 @@ import org.apache.kafka.common.protocol.Readable;
 /** Records the requests that affect the ledger, and chooses the handler for each response. */
 record RequestDispatcher(
         ClientActivity activity, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits) {
+    /** A member of a consumer group or a Streams group sends one of these before it reads any record. */
+    private static final Set<ApiKeys> CONSUMER_GROUP_APIS = Set.of(
+            ApiKeys.JOIN_GROUP,
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.STREAMS_GROUP_HEARTBEAT,
+            ApiKeys.OFFSET_FETCH);
+
     RequestDispatcher(WitnessLedger ledger) {
         this(
                 new ClientActivity(),
@@ -36,6 +47,9 @@ record RequestDispatcher(
      */
     ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body) {
         activity.onRequest(client, api);
+        if (CONSUMER_GROUP_APIS.contains(api)) {
+            ledger.beforeGroupRequest.run();
+        }
 
         return switch (api) {
             case METADATA -> onMetadata(new MetadataRequestData(body, version));
@@ -48,8 +62,32 @@ record RequestDispatcher(
             case END_TXN -> onEndTxn(new EndTxnRequestData(body, version));
             case DELETE_RECORDS ->
                 new DeleteRecordsHandler(new DeleteRecordsRequestData(body, version), topics, ledger);
-            default -> null;
+            case SHARE_GROUP_HEARTBEAT ->
+                onShareGroup(client, new ShareGroupHeartbeatRequestData(body, version).groupId());
+            case SHARE_FETCH -> onShareGroup(client, new ShareFetchRequestData(body, version).groupId());
+            case SHARE_ACKNOWLEDGE -> onShareGroup(client, new ShareAcknowledgeRequestData(body, version).groupId());
+            default -> {
+                if (RequestCoverage.of(api) == RequestCoverage.UNCHECKED) {
+                    ledger.consumers.onUnchecked(client, "request", api.name);
+                }
+                yield null;
+            }
         };
+    }
+
+    /** Records a request that the proxy forwards without understanding it, unless it can't affect any record. */
+    void onUnparsable(Client client, short apiId, short version) {
+        activity.onUnparsableRequest(apiId, version);
+        if (!ApiKeys.hasId(apiId)) {
+            ledger.consumers.onUnchecked(client, "request", "API key " + apiId);
+        } else if (RequestCoverage.of(ApiKeys.forId(apiId)) != RequestCoverage.IRRELEVANT) {
+            ledger.consumers.onUnchecked(client, "request", ApiKeys.forId(apiId).name + " version " + version);
+        }
+    }
+
+    private ResponseHandler onShareGroup(Client client, String group) {
+        ledger.consumers.onShareGroup(client, String.valueOf(group));
+        return null;
     }
 
     private ResponseHandler onMetadata(MetadataRequestData request) {

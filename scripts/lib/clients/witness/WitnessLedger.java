@@ -24,6 +24,7 @@ import scripts.lib.core.events.AckEvent;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.ProducerEvent;
 import scripts.lib.core.events.SendErrorEvent;
+import scripts.lib.core.util.Guarantee;
 
 /**
  * Writes the ledger that check-delivery later compares with the log. Producer lines use the same format as the ledger
@@ -43,6 +44,12 @@ public final class WitnessLedger implements Closeable {
     final Topics topics;
     final Transactions transactions = new Transactions();
     final WitnessedConsumers consumers;
+
+    /** The ledger records this, so that a repeated check has the same result. Set it before clients connect. */
+    public Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
+
+    /** Runs before the proxy forwards a request that joins a consumer group or fetches its offsets. It may block. */
+    public volatile Runnable beforeGroupRequest = () -> {};
 
     private final long startMs = System.currentTimeMillis();
     private final String runId = Long.toString(startMs, Character.MAX_RADIX);
@@ -85,6 +92,11 @@ public final class WitnessLedger implements Closeable {
     /** Returns true if the ledger contains neither records nor commits to check. */
     public synchronized boolean isEmpty() {
         return producers.isEmpty() && !consumers.mayHaveCommitted();
+    }
+
+    /** Returns the share groups that clients have used so far. */
+    public Set<String> shareGroups() {
+        return consumers.shareGroups();
     }
 
     /**
@@ -143,6 +155,9 @@ public final class WitnessLedger implements Closeable {
         }
         if (topics.wasAutoCreated(producer.topic)) {
             header.with("topicMadeByAsking", true);
+        }
+        if (guarantee.forbidsDuplicates()) {
+            header.with("guarantee", guarantee.toString());
         }
         return header.with("ts", Instant.now().toString());
     }
@@ -260,6 +275,7 @@ public final class WitnessLedger implements Closeable {
             line.with("offset", outcome.baseOffset() + start);
         } else {
             line.with("outcome", outcome.kind().jsonName());
+            addCommits(line);
         }
         if (outcome.error() != Errors.NONE) {
             line.with("error", outcome.error().name());
@@ -273,6 +289,12 @@ public final class WitnessLedger implements Closeable {
                 .with("latencyUs", nowUs - sent.attempt().sentAtUs())
                 .with("by", sent.producer().number)
                 .with("records", encodeChecksums(sent.batch().checksums(), start, end));
+    }
+
+    /** Adds the number of offsets committed so far, which reveals the commits that follow a failed write. */
+    private EventFields addCommits(EventFields line) {
+        long offsets = consumers.committedOffsetCount();
+        return offsets == 0 ? line : line.with("commits", offsets);
     }
 
     private static String encodeChecksums(long[] checksums, int start, int end) {
@@ -292,7 +314,7 @@ public final class WitnessLedger implements Closeable {
         deletedBefore.forEach((partition, offset) ->
                 lines.write(topics.addPartitionFields(new EventFields().with("deleted", offset), partition)));
         for (WitnessedProducer producer : producers) {
-            lines.write(producer.endLine(topics.lookUpId(producer.topic)));
+            lines.write(addCommits(producer.endLine(topics.lookUpId(producer.topic))));
             common.emit(ProducerEvent.ended(producer.name, producer.topic.name));
         }
         consumers.finish();

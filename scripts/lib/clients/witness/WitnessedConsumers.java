@@ -3,11 +3,13 @@ package scripts.lib.clients.witness;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
@@ -21,6 +23,8 @@ import scripts.lib.core.events.EventFields;
  */
 final class WitnessedConsumers {
     private static final long FLUSH_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int MAX_COMMIT_TIMES = 1000;
+    private static final int MAX_UNCHECKED = 20;
 
     /**
      * The offsets in one commit request.
@@ -41,6 +45,9 @@ final class WitnessedConsumers {
     private final Map<String, WitnessedConsumer> consumersByClientId = new LinkedHashMap<>();
     private final Map<String, WitnessedGroup> groups = new LinkedHashMap<>();
     private final Map<Transaction, List<Commit>> commitsByOpenTransaction = new HashMap<>();
+    private final List<Long> commitTimesMs = new ArrayList<>();
+    private final Set<String> shareGroups = new TreeSet<>();
+    private final Set<List<String>> unchecked = new HashSet<>();
 
     private long lastFlushNanos = System.nanoTime();
 
@@ -67,6 +74,39 @@ final class WitnessedConsumers {
 
     private WitnessedGroup group(String name) {
         return groups.computeIfAbsent(name, unused -> new WitnessedGroup(name, lines, topics));
+    }
+
+    /** Records traffic that no check covers. The kinds are those of the {@code unchecked} event. */
+    synchronized void onUnchecked(Client client, String kind, String subject) {
+        if (unchecked.size() < MAX_UNCHECKED && unchecked.add(List.of(kind, subject))) {
+            int number = consumer(client).number;
+            lines.write(new EventFields()
+                    .with("consumer", number)
+                    .with("unchecked", kind)
+                    .with("subject", subject));
+        }
+    }
+
+    synchronized void onShareGroup(Client client, String group) {
+        shareGroups.add(group);
+        onUnchecked(client, "share-group", group);
+    }
+
+    synchronized Set<String> shareGroups() {
+        return new TreeSet<>(shareGroups);
+    }
+
+    /** Returns how many offsets all groups have committed past so far. */
+    synchronized long committedOffsetCount() {
+        return groups.values().stream()
+                .mapToLong(WitnessedGroup::committedOffsetCount)
+                .sum();
+    }
+
+    private void recordCommitTime() {
+        if (commitTimesMs.size() < MAX_COMMIT_TIMES) {
+            commitTimesMs.add(System.currentTimeMillis());
+        }
     }
 
     synchronized void onFetch(Client client, Map<Partition, Long> fetchOffsets) {
@@ -131,6 +171,7 @@ final class WitnessedConsumers {
     /** Records a commit request. The coordinator may store the commit at any time from now on. */
     synchronized void onCommitSent(Client client, Commit commit) {
         consumer(client).addGroup(commit.group);
+        recordCommitTime();
 
         WitnessedGroup group = group(commit.group);
         commit.offsets.forEach((partition, offset) -> {
@@ -150,6 +191,7 @@ final class WitnessedConsumers {
                 group.onCommitStored(partition, offset);
             } else {
                 group.onResetStored(partition, offset);
+                onUnchecked(client, "reset", commit.group);
             }
         });
     }
@@ -173,6 +215,7 @@ final class WitnessedConsumers {
     /** Records offsets that the coordinator added to a transaction. They count only if the transaction commits. */
     synchronized void onTransactionalCommit(Client producer, Transaction transaction, Commit commit) {
         consumer(producer).addGroup(commit.group);
+        recordCommitTime();
         for (Partition partition : commit.offsets.keySet()) {
             group(commit.group).recordGeneration(partition, commit.generation);
         }
@@ -241,7 +284,10 @@ final class WitnessedConsumers {
         groups.values().forEach(WitnessedGroup::finish);
 
         if (!consumersByClientId.isEmpty()) {
-            lines.write(new EventFields().with("end", true).with("consumers", consumersByClientId.size()));
+            lines.write(new EventFields()
+                    .with("end", true)
+                    .with("consumers", consumersByClientId.size())
+                    .with("commitTimes", commitTimesMs));
         }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import scripts.lib.clients.witness.TopicIncarnation.Partition;
 import scripts.lib.core.events.EventFields;
 
@@ -63,6 +64,11 @@ final class WitnessedGroup {
     private final Set<PartitionOffset> ambiguousOffsets = new HashSet<>();
 
     private final Map<Partition, GrowingRanges> committed = new HashMap<>();
+
+    /** The committed offsets that clients have fetched. A partition's next owner resumes at one of them. */
+    private final Map<Partition, Set<Long>> resumeOffsets = new HashMap<>();
+
+    private long committedOffsetCount;
     private boolean wroteIndeterminateRange;
     private boolean hasMembers;
 
@@ -79,6 +85,7 @@ final class WitnessedGroup {
     /** Records an offset from a client's OffsetFetch response. A negative offset means that the group has none. */
     void onOffsetFetched(Partition partition, long offset) {
         commitGenerations.remove(partition);
+        resumeOffsets.computeIfAbsent(partition, unused -> new TreeSet<>()).add(Math.max(0, offset));
         onOffsetReported(partition, offset);
     }
 
@@ -237,8 +244,13 @@ final class WitnessedGroup {
             writeIndeterminateRange(partition, offset);
         } else if (positions.getOrDefault(partition, offset) < offset) {
             committed.computeIfAbsent(partition, this::newRanges).add(positions.get(partition), offset);
+            committedOffsetCount += offset - positions.get(partition);
         }
         moveTo(partition, offset);
+    }
+
+    long committedOffsetCount() {
+        return committedOffsetCount;
     }
 
     boolean mayHaveCommitted() {
@@ -251,9 +263,14 @@ final class WitnessedGroup {
         committed.values().forEach(GrowingRanges::flush);
     }
 
-    /** Writes the commits that never got a definite response. */
+    /** Writes the commits that never got a definite response, and the offsets at which consumers resumed. */
     void finish() {
         pendingCommits.keySet().forEach(this::writePendingCommits);
+        resumeOffsets.forEach((partition, offsets) -> {
+            if (committed.containsKey(partition)) {
+                lines.write(newLine(partition).with("resumed", List.copyOf(offsets)));
+            }
+        });
     }
 
     private NavigableMap<Long, Integer> pendingCommits(Partition partition) {

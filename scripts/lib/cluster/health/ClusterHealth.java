@@ -3,12 +3,15 @@ package scripts.lib.cluster.health;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ImpactModel;
+import scripts.lib.core.cli.ImpactModel.LinkFaults;
 
 /**
  * A snapshot of a cluster's state. It derives the partition problems and the exit code from that state.
@@ -16,6 +19,7 @@ import scripts.lib.core.cli.Cli;
  * @param brokers the IDs of all brokers that are registered or host a replica, in ascending order
  * @param uncertainBrokers the brokers that are neither provably serving nor provably down
  * @param blockedTopics the internal topics that the cluster is unable to create
+ * @param links the faults of the links between nodes, which are known only for the local cluster
  */
 public record ClusterHealth(
         QuorumHealth quorum,
@@ -24,7 +28,29 @@ public record ClusterHealth(
         Set<Integer> uncertainBrokers,
         List<PartitionReplicas> partitions,
         List<BlockedTopic> blockedTopics,
-        List<Unchecked> unchecked) {
+        List<Unchecked> unchecked,
+        Optional<LinkFaults> links) {
+    /** Returns the model that predicts the impact of further faults. */
+    ImpactModel model(Set<Integer> downBrokers) {
+        int controller = quorum.isKnown() || quorum.isLost() ? quorum.controller() : ImpactModel.ZOOKEEPER;
+        return new ImpactModel(
+                quorum.voters(),
+                quorum.liveVoters(),
+                controller,
+                quorum.absentVoters(),
+                downBrokers,
+                links.orElse(LinkFaults.NONE));
+    }
+
+    /** Returns the cut links, such as "1->2". A node problem is more useful, so they are omitted if there is one. */
+    List<String> unexplainedCuts() {
+        return links.filter(known -> nodeProblems.isEmpty()).stream()
+                .flatMap(known -> known.cut().stream())
+                .map(link -> link.from() + "->" + link.to())
+                .sorted()
+                .toList();
+    }
+
     /** Returns the brokers whose replicas are unavailable. */
     Set<Integer> downBrokers() {
         return NodeProblem.downBrokers(nodeProblems);
@@ -73,6 +99,7 @@ public record ClusterHealth(
     boolean hasProblems() {
         return quorum.isLost()
                 || !nodeProblems.isEmpty()
+                || !unexplainedCuts().isEmpty()
                 || !blockedTopics.isEmpty()
                 || !partitionProblems().isEmpty();
     }

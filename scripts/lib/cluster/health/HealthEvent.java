@@ -87,6 +87,7 @@ public final class HealthEvent {
                 .with("node", forecast.node())
                 .with("harmless", forecast.isHarmless())
                 .with("quorumHolds", forecast.quorumHolds())
+                .with("linksChecked", forecast.health().links().isPresent())
                 .with("stops", topics)
                 .with("reason", forecast.describe());
     }

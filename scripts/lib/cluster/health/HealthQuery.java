@@ -1,5 +1,6 @@
 package scripts.lib.cluster.health;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,13 +42,14 @@ public final class HealthQuery {
         this.nodeToRestart = nodeToRestart;
     }
 
-    public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart) throws Exception {
+    /** @param dataDir the directory of the local cluster, which may or may not be the cluster that is checked */
+    public static ClusterHealth run(Cli.Common common, Optional<Integer> nodeToRestart, Path dataDir) throws Exception {
         ExecutorService executor = Executors.newCachedThreadPool();
         try {
             HealthConnection connection = HealthConnection.open(common, executor);
             Admin admin = connection.newAdmin();
             try (QuorumQuery quorumQuery = new QuorumQuery(connection)) {
-                return new HealthQuery(connection, admin, executor, nodeToRestart).query(quorumQuery);
+                return new HealthQuery(connection, admin, executor, nodeToRestart).query(quorumQuery, dataDir);
             } finally {
                 admin.close(Duration.ZERO);
             }
@@ -56,7 +58,7 @@ public final class HealthQuery {
         }
     }
 
-    private ClusterHealth query(QuorumQuery quorumQuery) throws Exception {
+    private ClusterHealth query(QuorumQuery quorumQuery, Path dataDir) throws Exception {
         BrokerQuery brokerQuery = new BrokerQuery(connection, admin, executor);
         List<BrokerStatus> firstProbes = brokerQuery.run();
         int attempts = 1
@@ -106,7 +108,8 @@ public final class HealthQuery {
                 nodes.uncertainBrokers(),
                 partitions.partitions(),
                 blockedTopics,
-                unchecked);
+                unchecked,
+                LocalLinks.read(dataDir, brokerQuery.clusterId()));
     }
 
     private Map<Integer, ControllerPort> checkControllerPorts(QuorumHealth quorum, QuorumQuery quorumQuery) {
@@ -148,7 +151,7 @@ public final class HealthQuery {
         partitions.addMinIsrs(
                 partition -> cap != MinIsrCap.CAPPED
                         || partition.liveIsr(down).size() < partition.replicas().size()
-                        || nodeToRestart.filter(partition.replicas()::contains).isPresent(),
+                        || nodeToRestart.isPresent(),
                 cap,
                 nodeToRestart.isPresent() ? serving : List.of());
         unchecked.addAll(partitions.unchecked());

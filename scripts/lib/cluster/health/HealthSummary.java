@@ -46,6 +46,9 @@ final class HealthSummary {
         for (NodeProblem.Kind kind : NodeProblem.Kind.values()) {
             nodeClause(kind).ifPresent(clauses::add);
         }
+        if (!health.unexplainedCuts().isEmpty()) {
+            clauses.add("these links are cut: " + String.join(", ", health.unexplainedCuts()));
+        }
         clauses.addAll(partitionClauses(EnumSet.complementOf(AFFECTING_CLIENTS)));
 
         return String.join(" ", clauses.stream().map(HealthSummary::toSentence).toList());

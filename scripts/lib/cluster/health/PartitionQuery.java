@@ -11,7 +11,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry.ConfigSource;
 import org.apache.kafka.clients.admin.ListPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.PartitionReassignment;
@@ -19,19 +18,12 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
-import scripts.lib.core.cli.KafkaSettings;
 import scripts.lib.core.cli.MinIsrCap;
+import scripts.lib.core.cli.MinIsrSetting;
 
 /** Fetches every partition that the principal is allowed to describe, with its reassignment and its min ISR. */
 final class PartitionQuery {
-    private static final String MIN_ISR = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
-
-    /** A value from one of these sources is the same on every broker. */
-    private static final Set<ConfigSource> SHARED_SOURCES =
-            Set.of(ConfigSource.DYNAMIC_TOPIC_CONFIG, ConfigSource.DYNAMIC_DEFAULT_BROKER_CONFIG);
-
     private final Admin admin;
     private final Set<String> topics = new TreeSet<>();
     private final List<PartitionReplicas> partitions = new ArrayList<>();
@@ -142,14 +134,14 @@ final class PartitionQuery {
         for (var response : admin.describeConfigs(selected).values().entrySet()) {
             try {
                 Config settings = response.getValue().get();
-                OptionalInt minIsr = KafkaSettings.findInt(settings, MIN_ISR);
+                OptionalInt minIsr = MinIsrSetting.of(settings);
                 if (minIsr.isEmpty()) {
                     failuresByReason.merge("the broker doesn't report it", 1, Integer::sum);
                     continue;
                 }
 
                 minIsrs.put(response.getKey().name(), minIsr.getAsInt());
-                if (!SHARED_SOURCES.contains(settings.get(MIN_ISR).source())) {
+                if (!MinIsrSetting.isSetOnTopic(settings)) {
                     withBrokerDefault.add(response.getKey().name());
                 }
             } catch (ExecutionException e) {
@@ -167,14 +159,8 @@ final class PartitionQuery {
     }
 
     private int fetchHighestDefault(List<Integer> brokerIds) throws InterruptedException {
-        List<ConfigResource> brokers = brokerIds.stream()
-                .map(id -> new ConfigResource(ConfigResource.Type.BROKER, String.valueOf(id)))
-                .toList();
         try {
-            return admin.describeConfigs(brokers).all().get().values().stream()
-                    .flatMapToInt(settings -> KafkaSettings.findInt(settings, MIN_ISR).stream())
-                    .max()
-                    .orElse(PartitionReplicas.UNKNOWN_MIN_ISR);
+            return MinIsrSetting.highestDefault(admin, brokerIds);
         } catch (ExecutionException e) {
             String reason = Unchecked.reasonFor(e, Unchecked.NEEDS_DESCRIBE_CONFIGS);
             unchecked.add(Unchecked.of("the default min ISR of each broker", reason));
@@ -203,7 +189,7 @@ final class PartitionQuery {
                 new TopicPartition(topic, partition.partition()),
                 hasLeader ? partition.leader().id() : PartitionReplicas.NO_LEADER_ID,
                 isr,
-                sortedIds(partition.replicas()),
+                partition.replicas().stream().map(Node::id).toList(),
                 eligibleLeaders,
                 PartitionReplicas.UNKNOWN_MIN_ISR);
     }

@@ -5,12 +5,14 @@ package scripts.lib.cluster.health;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.cli.ImpactModel;
 import scripts.lib.core.cli.MinIsrCap;
 
 /**
  * A partition's leader and replicas, according to the cluster metadata.
  *
  * @param leader the leader's ID, or {@link #NO_LEADER_ID} if the metadata doesn't name a leader
+ * @param replicas the replicas in the order of their assignment
  * @param eligibleLeaders the replicas that can become leader without data loss. These are the in-sync replicas or, if
  *     the ISR is empty, the eligible leader replicas (ELR) that Kafka tracks since version 4.0.
  * @param minIsr the number of in-sync replicas that a write with acks=all needs, or {@link #UNKNOWN_MIN_ISR}
@@ -64,7 +66,13 @@ public record PartitionReplicas(
         return replicas.stream()
                 .filter(id -> !liveIsr.contains(id))
                 .filter(id -> !adding.contains(id) || downBrokers.contains(id))
+                .sorted()
                 .toList();
+    }
+
+    /** Returns true if the partition accepts writes with acks=all once the cluster has reacted to its faults. */
+    boolean isWritableIn(ImpactModel cluster) {
+        return cluster.inSyncReplicas(leader, isr, replicas) >= Math.max(1, minIsr);
     }
 
     /**

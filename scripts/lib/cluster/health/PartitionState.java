@@ -19,11 +19,6 @@ public enum PartitionState {
         this.plural = plural;
     }
 
-    /** Returns true if the partition accepts writes with acks=all. */
-    boolean isWritable() {
-        return compareTo(UNDER_MIN_ISR) > 0;
-    }
-
     /** Returns a clause about the given number of partitions, such as "1 partition has no leader". */
     String describe(int partitionCount) {
         return partitionCount == 1

@@ -63,10 +63,4 @@ public record QuorumHealth(
         int majority = voters.size() / 2 + 1;
         return liveVoters.size() - majority;
     }
-
-    /** Returns true if the cluster can still elect partition leaders while the given node is down. */
-    boolean holdsWithout(int node) {
-        int needed = liveVoters.contains(node) ? 1 : 0;
-        return !isLost() && (!isKnown() || spareVoters() >= needed);
-    }
 }

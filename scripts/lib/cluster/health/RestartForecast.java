@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import scripts.lib.cluster.health.NodeProblem.Kind;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.ImpactModel;
 
 /**
  * Predicts the impact of restarting a node. The node's voter and its broker are evaluated separately, because one can
@@ -44,17 +45,25 @@ public record RestartForecast(
         }
 
         Set<Integer> down = new TreeSet<>(health.downBrokers());
-        List<PartitionReplicas> unwritable = down.contains(node) ? List.of() : findUnwritable(health, node, down);
+        List<PartitionReplicas> unwritable = findUnwritable(health, node, health.model(down));
 
         // The replicas on a failed disk stay in the ISR until the controller reacts.
         Set<Integer> doubtful = health.nodesWithProblem(Kind.OFFLINE_DIRECTORY::equals);
         doubtful.addAll(health.uncertainBrokers());
         down.addAll(doubtful);
+        Set<Integer> possiblyDown = new TreeSet<>(down);
+        if (!isBrokerDown) {
+            possiblyDown.remove(node);
+        }
         if (unwritable.isEmpty()
-                && !isBrokerDown
-                && !findUnwritable(health, node, down).isEmpty()) {
+                && !findUnwritable(health, node, health.model(possiblyDown)).isEmpty()) {
             String subject = "the state of " + HealthText.nodes("broker", doubtful);
             unchecked.add(Unchecked.of(subject, "writes with acks=all depend on it"));
+        }
+
+        if (dependsOnSlowLinks(health, node)) {
+            unchecked.add(
+                    Unchecked.of("whether the slow links cause timeouts", "the restart is safe only if they don't"));
         }
         return new RestartForecast(node, false, health, unwritable, unchecked);
     }
@@ -94,19 +103,30 @@ public record RestartForecast(
         return isServing || health.quorum().liveVoters().contains(node);
     }
 
-    private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, Set<Integer> alreadyDown) {
-        Set<Integer> down = new TreeSet<>(alreadyDown);
-        down.add(node);
-
-        boolean canElectLeader = health.quorum().holdsWithout(node);
+    /** Other partitions can be affected too, if their brokers can't reach the next active controller. */
+    private static List<PartitionReplicas> findUnwritable(ClusterHealth health, int node, ImpactModel now) {
+        ImpactModel during = now.without(List.of(node));
+        boolean isServing = !now.downBrokers().contains(node);
         return health.partitions().stream()
-                .filter(partition -> partition.replicas().contains(node))
-                .filter(partition -> !partition.state(down, canElectLeader).isWritable())
+                .filter(partition -> (isServing && partition.replicas().contains(node)) || partition.isWritableIn(now))
+                .filter(partition -> !partition.isWritableIn(during))
                 .toList();
     }
 
+    private static boolean dependsOnSlowLinks(ClusterHealth health, int node) {
+        ImpactModel expected = health.model(health.downBrokers()).without(List.of(node));
+        ImpactModel worstCase = expected.withSlowLinksCut();
+        return expected.hasQuorum() != worstCase.hasQuorum()
+                || health.partitions().stream()
+                        .anyMatch(partition -> partition.isWritableIn(expected) && !partition.isWritableIn(worstCase));
+    }
+
+    private ImpactModel duringRestart() {
+        return health.model(health.downBrokers()).without(List.of(node));
+    }
+
     boolean quorumHolds() {
-        return health.quorum().holdsWithout(node);
+        return duringRestart().hasQuorum();
     }
 
     /** Returns true only if the evidence proves that the restart is harmless. */
@@ -172,7 +192,9 @@ public record RestartForecast(
                     + ".";
         }
         String verdict = isRefused() ? "No: node " + node + " can't" : "Yes: node " + node + " can";
-        return verdict + " restart safely. " + describeImpact() + ".";
+        boolean assumesLinks = !isRefused() && health.links().isEmpty();
+        String caveat = assumesLinks ? " The links between the remaining nodes can't be checked." : "";
+        return verdict + " restart safely. " + describeImpact() + "." + caveat;
     }
 
     /** Describes the impact on writes and on the quorum. If the quorum would be lost, that comes first. */
@@ -191,9 +213,10 @@ public record RestartForecast(
     }
 
     private String describeRemainingVoters() {
-        QuorumHealth quorum = health.quorum();
-        long remaining = quorum.liveVoters().stream().filter(id -> id != node).count();
-        return ", with " + remaining + " of " + quorum.voters().size() + " voters left";
+        ImpactModel during = duringRestart();
+        boolean isSplit = during.connectedVoters() < during.remainingVoters().size();
+        return ", with " + during.connectedVoters() + " of " + during.voters().size() + " voters left"
+                + (isSplit ? " that can reach each other" : "");
     }
 
     private String describeUnwritable() {

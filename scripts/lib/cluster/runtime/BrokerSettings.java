@@ -14,7 +14,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
 import org.apache.kafka.common.config.ConfigResource;
 
-/** Finds the settings in which the brokers differ from Kafka's defaults. */
+/** Finds the settings in which the brokers and the topics differ from Kafka's defaults. */
 public final class BrokerSettings {
     /** These settings identify, locate or secure a node. They don't tune it. */
     private static final Pattern DEPLOYMENT_SETTING =
@@ -43,6 +43,25 @@ public final class BrokerSettings {
         for (ConfigEntry entry : entries) {
             if (differsFromDefault(entry)
                     && !DEPLOYMENT_SETTING.matcher(entry.name()).matches()) {
+                settings.computeIfAbsent(entry.name(), name -> distinctValues(name, entries));
+            }
+        }
+        return settings;
+    }
+
+    /** Returns the settings that any of these topics overrides, in the same form as {@link #nonDefault}. */
+    public static Map<String, String> topicOverrides(Admin admin, Collection<String> topics)
+            throws ExecutionException, InterruptedException {
+        List<ConfigResource> resources = topics.stream()
+                .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .toList();
+        List<ConfigEntry> entries = admin.describeConfigs(resources).all().get().values().stream()
+                .flatMap(config -> config.entries().stream())
+                .toList();
+
+        Map<String, String> settings = new TreeMap<>();
+        for (ConfigEntry entry : entries) {
+            if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG) {
                 settings.computeIfAbsent(entry.name(), name -> distinctValues(name, entries));
             }
         }

@@ -69,9 +69,9 @@ public class ProcessCluster extends ExperimentCluster {
         return this;
     }
 
-    /** Makes the followers fetch in batches, unless a node is already running with settings that the user chose. */
-    public void batchReplicationIfStopped() {
-        batchesReplication = !isAnyNodeRunning();
+    /** Makes the followers fetch in batches. Nodes that are already running keep their settings. */
+    public void batchReplication() {
+        batchesReplication = true;
     }
 
     private boolean isAnyNodeRunning() {
@@ -131,6 +131,9 @@ public class ProcessCluster extends ExperimentCluster {
         newData = done.newData();
         common.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
         report.accept(describe(done));
+        if (batchesReplication) {
+            cluster.warnIfBatchingDiffers();
+        }
     }
 
     private String describe(EmbeddedCluster.Up done) {

@@ -40,6 +40,15 @@ public final class Voters {
         return followers(lastFetchMs);
     }
 
+    /** Returns the leader and the voters that recently had its whole log. Only these can help to commit at once. */
+    public static Set<Integer> caughtUp(QuorumInfo quorum) {
+        Map<Integer, Long> lastCaughtUpMs = new TreeMap<>();
+        for (var voter : quorum.voters()) {
+            lastCaughtUpMs.put(voter.replicaId(), voter.lastCaughtUpTimestamp().orElse(NEVER_FETCHED));
+        }
+        return followers(lastCaughtUpMs);
+    }
+
     /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
     static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
         long leaderTimeMs = Collections.max(lastFetchMs.values());

@@ -76,7 +76,7 @@ public final class Exploration {
         generator = new ScheduleGenerator(seed, setup.explore.includesUnsafe, timeScale);
         cluster = new ExploreCluster(home.resolve("cluster"), options);
         trials = new Trials(lab, cluster, options.timeouts, common);
-        report = new ExploreReport(common, messages, junit, seed);
+        report = new ExploreReport(common, messages, junit, seed, setup.lab.settings.kafka);
     }
 
     public int run() throws Exception {

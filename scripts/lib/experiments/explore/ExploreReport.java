@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
@@ -24,6 +25,7 @@ final class ExploreReport {
     private final Messages messages;
     private final JUnitReport junit;
     private final long seed;
+    private final String kafkaVersion;
     private final long startNanos = System.nanoTime();
     private final Map<String, Integer> faultCounts = new TreeMap<>();
     private int passed;
@@ -39,11 +41,13 @@ final class ExploreReport {
     private int replays;
     private int reproduced;
 
-    ExploreReport(Cli.Common common, Messages messages, JUnitReport junit, long seed) {
+    /** @param kafkaVersion the value of --kafka, or null */
+    ExploreReport(Cli.Common common, Messages messages, JUnitReport junit, long seed, String kafkaVersion) {
         this.common = common;
         this.messages = messages;
         this.junit = junit;
         this.seed = seed;
+        this.kafkaVersion = kafkaVersion;
     }
 
     void print(String key, Object... args) {
@@ -197,6 +201,12 @@ final class ExploreReport {
         }
         if (smallest != null) {
             print("explore.saved", smallest.faults().size(), replayCommand);
+        }
+        if (kafkaVersion != null && !kafkaVersion.equals(BrokerJars.OWN)) {
+            print("explore.old-version", kafkaVersion);
+        }
+        if (failure.result.hasFailedTransactions()) {
+            print("explore.transactions");
         }
         common.print(Invocation.adapt(Cli.printable(failure.result.text())));
     }

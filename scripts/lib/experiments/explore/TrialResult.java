@@ -64,6 +64,11 @@ record TrialResult(
         return verdict.equals("fail");
     }
 
+    /** Returns true if the check of the transactions failed. */
+    boolean hasFailedTransactions() {
+        return reasons.contains("transactions");
+    }
+
     boolean hasPassed() {
         return verdict.equals("pass");
     }

@@ -22,6 +22,8 @@ public final class Trials {
             "--id-in-value",
             "--id-in-header",
             "--processed",
+            "--processed-group",
+            "--guarantee",
             "--acks",
             "--flush",
             "--kafka",

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.lab;
 
 import java.io.File;
+import java.io.IOException;
 import java.util.*;
 import java.util.stream.Collectors;
 import scripts.ResilientProducer;
@@ -10,6 +11,7 @@ import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.LoadVerdict;
 import scripts.lib.checks.delivery.TopicFilter;
+import scripts.lib.checks.delivery.UncheckedTraffic;
 import scripts.lib.checks.processing.ProcessingAnomaly;
 import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
@@ -65,7 +67,8 @@ public final class LabChecks {
                     () -> clients.transactions().check(connection("check-delivery"), verdict),
                     () -> checkConsumers(consumers),
                     this::checkLoad,
-                    () -> checkReplicas(topics, early)));
+                    () -> checkReplicas(topics, early),
+                    producer.wireFaults::requireEffect));
         }
     }
 
@@ -112,12 +115,20 @@ public final class LabChecks {
         }
         if (verdict.program.isPresent()) {
             checkTransactions("ledger.jsonl");
+            reportUnchecked("ledger.jsonl");
         }
         journal.end(meaning(delivery));
         List<ConsumerVerdict> readers = producer.client.checkGroups(connection("check-delivery"));
         if (readers.isEmpty()) return;
         String groups = readers.stream().map(ConsumerVerdict::group).distinct().collect(Collectors.joining(", "));
         verdict.readers = new LabGroupResult(groups, readers);
+    }
+
+    private void reportUnchecked(String ledgerName) throws IOException {
+        List<String> sentences =
+                UncheckedTraffic.report(connection("check-delivery"), List.of(file(ledgerName)), journal.words);
+        sentences.forEach(journal::line);
+        verdict.unchecked.addAll(sentences);
     }
 
     /** The user's programs may use transactions. */
@@ -195,13 +206,17 @@ public final class LabChecks {
         journal.begin(journal.text("check-group.title"), "check-delivery consumers.jsonl");
         journal.ask("check-group.question");
         List<Verdict<?>> verdicts = new ArrayList<>(own.check(connection("check-delivery"), journal.powerCuts.worst()));
-        verdicts.addAll(processed.check(connection("check-delivery"), own));
+        verdicts.addAll(processed.check(connection("check-delivery"), own, verdicts));
         for (Verdict<?> each : verdicts) {
             each.requireNotInterrupted();
             journal.line(each.sentence());
+            if (each instanceof DeliveryVerdict written) {
+                written.warnings(journal.words).forEach(journal::line);
+            }
         }
         verdict.group = new LabGroupResult(group, verdicts);
         checkTransactions("consumers.jsonl");
+        reportUnchecked("consumers.jsonl");
         String meaning = journal.text("check-group." + verdict.group.explanationKey());
         journal.end((meaning + " " + verdict.group.describeFailureCauses(journal.words)).strip());
     }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.OffsetReset;
@@ -30,6 +31,7 @@ public final class LabConsumers {
 
     private UserGroup watched;
     private String failure;
+    private Map<TopicPartition, Long> startOffsets = Map.of();
 
     /** @param program the user's own, or null */
     public LabConsumers(LabJournal journal, String topic, ProgramCommand program) {
@@ -47,7 +49,13 @@ public final class LabConsumers {
     public void leaveOutEarlierRecords(ExperimentCluster cluster) throws Exception {
         if (cluster.isNew()) return;
         try (Admin admin = cluster.common.admin()) {
-            name = new OffsetReset(admin, topic).resetToEnd(GROUP);
+            OffsetReset reset = new OffsetReset(admin, topic);
+            if (program == null) {
+                name = reset.resetToEnd(GROUP);
+            } else {
+                name = reset.findUnusedName(GROUP);
+                startOffsets = reset.endOffsets();
+            }
         }
     }
 
@@ -86,6 +94,7 @@ public final class LabConsumers {
         journal.ask("program-group.question");
         sayOtherName();
         watched = new UserGroup(cluster, program, topic, name, ledger, ledger.resolveSibling("consumers.log"));
+        watched.startAt(startOffsets);
         watched.start(background);
         journal.say("program-group.assigned", name, watched.members(), watched.partitions());
         journal.end(journal.text("program-group.means"));

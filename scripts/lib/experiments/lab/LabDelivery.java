@@ -100,7 +100,10 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
         for (DeliveryVerdict verdict : verdicts.subList(0, Math.min(MAX_LISTED_TOPICS, verdicts.size()))) {
             boolean showsStall = verdicts.size() == 1 || verdict.topic().equals(labTopic);
             String stall = showsStall ? describeLongestStall(messages, summary) : "";
-            parts.add(describeTopic(messages, verdict, labTopic) + stall + describeUnacknowledged(messages, verdict));
+            boolean showsTopicName = verdicts.size() > 1 || !verdict.topic().equals(labTopic);
+            parts.add(describeTopic(messages, verdict, showsTopicName)
+                    + stall
+                    + describeIrregularWrites(messages, verdict));
         }
 
         if (verdicts.size() > MAX_LISTED_TOPICS) {
@@ -123,8 +126,7 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
         return text;
     }
 
-    private String describeTopic(Messages messages, DeliveryVerdict verdict, String labTopic) {
-        boolean showsTopicName = verdicts.size() > 1 || !verdict.topic().equals(labTopic);
+    private static String describeTopic(Messages messages, DeliveryVerdict verdict, boolean showsTopicName) {
         return messages.text(
                 "verdict.counts",
                 verdict.acknowledged(),
@@ -134,12 +136,19 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
     }
 
     /**
-     * Counts the records that the user's producer sent but that were neither acknowledged nor stored. The built-in
-     * producer never gives up on a record, and its verdict has no observed acks setting.
+     * Counts the records that the user's producer repeated, and those that were neither acknowledged nor stored. The
+     * built-in producer does neither, and its verdict has no observed acks setting.
      */
-    private static String describeUnacknowledged(Messages messages, DeliveryVerdict verdict) {
+    private static String describeIrregularWrites(Messages messages, DeliveryVerdict verdict) {
         boolean hasUnacknowledged = verdict.acks().isPresent() && verdict.inVain() > 0;
-        return hasUnacknowledged ? messages.text("verdict.in-vain", verdict.inVain()) : "";
+        long equal = verdict.log().equal();
+        return (equal > 0 ? messages.text("verdict.equal", equal) : "")
+                + (hasUnacknowledged ? messages.text("verdict.in-vain", verdict.inVain()) : "");
+    }
+
+    /** Formats the counts of a topic that the user's consumers wrote to. */
+    static String describeOutput(Messages messages, DeliveryVerdict verdict) {
+        return describeTopic(messages, verdict, true) + describeIrregularWrites(messages, verdict);
     }
 
     /**

@@ -28,6 +28,9 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     /** The check failed only because the program committed records that it didn't report as processed. */
     private static final String UNREPORTED_KEY = "unsaid";
 
+    /** The check failed only because the program claims exactly-once, and reported some records twice. */
+    private static final String REPEATED_KEY = "twice";
+
     static LabGroupResult of(ProcessingVerdict processing) {
         return new LabGroupResult(processing.head().group(), List.of(processing));
     }
@@ -44,7 +47,11 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     /** Returns the lab's final line for a failed group check. */
     String failureMessage(Messages messages, String countsText, Path ledger, CheckAdvice advice) {
         if (explanationKey().equals(UNREPORTED_KEY)) {
-            return messages.text("verdict.fail-processed", countUnreported(), countsText);
+            return messages.text("verdict.fail-processed", countReported(ReportedAnomaly.NOT_PROCESSED), countsText);
+        }
+        if (explanationKey().equals(REPEATED_KEY)) {
+            return messages.text(
+                    "verdict.fail-processed-twice", countReported(ReportedAnomaly.PROCESSED_TWICE), countsText);
         }
         if (verdicts.get(0) instanceof ProcessingVerdict) {
             String failure = messages.text("verdict.fail-processing", countsText);
@@ -69,15 +76,20 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
         var otherVerdicts = verdicts.stream()
                 .filter(verdict -> !(verdict instanceof ReportedVerdict))
                 .toList();
-        return Verdict.worst(otherVerdicts).word().equals("fail") ? "fail" : UNREPORTED_KEY;
+        if (Verdict.worst(otherVerdicts) == Verdict.Result.FAIL) {
+            return "fail";
+        }
+
+        boolean hasUnreported = verdicts.stream()
+                .anyMatch(verdict -> verdict.outcome().failed().contains(ReportedAnomaly.NOT_PROCESSED));
+        return hasUnreported ? UNREPORTED_KEY : REPEATED_KEY;
     }
 
-    /** Counts the records that the program committed but didn't report as processed. */
-    private long countUnreported() {
+    private long countReported(ReportedAnomaly anomaly) {
         return verdicts.stream()
                 .filter(ReportedVerdict.class::isInstance)
                 .map(ReportedVerdict.class::cast)
-                .mapToLong(verdict -> verdict.count(ReportedAnomaly.NOT_PROCESSED))
+                .mapToLong(verdict -> verdict.count(anomaly))
                 .sum();
     }
 
@@ -118,7 +130,11 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
             return messages.text("verdict.group", consumers.committed(), skipped);
         }
         if (verdict instanceof ReportedVerdict reported) {
-            return messages.text("verdict.processed", reported.reportedCount());
+            return messages.text(
+                    "verdict.processed", reported.reportedCount(), reported.count(ReportedAnomaly.PROCESSED_TWICE));
+        }
+        if (verdict instanceof DeliveryVerdict written) {
+            return LabDelivery.describeOutput(messages, written);
         }
         return "";
     }

@@ -11,6 +11,7 @@ import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
 import scripts.lib.checks.reported.ProcessedOption;
 import scripts.lib.checks.reported.StoredOptions;
+import scripts.lib.checks.verdict.GuaranteeOption;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -21,8 +22,6 @@ import scripts.lib.teaching.mystery.MysteryOptions;
 
 /** The command-line options that select an experiment's scenario, load, clients and cluster. */
 public final class LabOptions {
-    private static final long MIN_RECORDS_FOR_BATCHING = 500_000;
-
     private static final List<String> LAB_CLUSTER_OPTIONS = List.of("--timeouts", "--data-dir", "--keep");
     private static final List<String> EXTERNAL_CLUSTER_OPTIONS =
             List.of("-b", "--command-config", "--kill-command", "--start-command");
@@ -37,6 +36,8 @@ public final class LabOptions {
             "--id-in-value",
             "--id-in-header",
             "--processed",
+            "--processed-group",
+            "--guarantee",
             "--consumer-command",
             "--rate",
             "--kafka",
@@ -136,6 +137,9 @@ public final class LabOptions {
     public String consumerCommand;
 
     @Mixin
+    public GuaranteeOption guarantee = new GuaranteeOption();
+
+    @Mixin
     ProcessedOption processedOption = new ProcessedOption();
 
     @HelpLayout.Group("Experiment options")
@@ -160,24 +164,14 @@ public final class LabOptions {
         return runtime == KillNode.RuntimeKind.EXTERNAL;
     }
 
-    /**
-     * Returns true if batched replication saves time and can't change the outcome. It delays replication, which would
-     * increase the losses with acks=1, and would distort the latencies that other scenarios measure.
-     */
-    public boolean allowsBatchedReplication() {
-        boolean isClassic = scenarioName.equals("classic") && !mystery.isEnabled;
-        boolean hasBuiltInClients = producerCommand == null && consumerCommand == null;
-        return isClassic && hasBuiltInClients && !"1".equals(settings.acks) && records >= MIN_RECORDS_FOR_BATCHING;
-    }
-
     /** Returns the command that starts the user's producer, or null if the built-in producer is used. */
     public ProgramCommand userProducer() throws Exception {
-        return ProgramCommand.of("--producer-command", producerCommand);
+        return ProgramCommand.of("--producer-command", producerCommand, guarantee.value);
     }
 
     /** Returns the command that starts the user's consumers, or null if the built-in group is used. */
     public ProgramCommand userGroup() throws Exception {
-        return ProgramCommand.of("--consumer-command", consumerCommand);
+        return ProgramCommand.of("--consumer-command", consumerCommand, guarantee.value);
     }
 
     /** Rejects conflicting options and invalid values. For a mystery, it also adjusts the default record count. */
@@ -233,6 +227,9 @@ public final class LabOptions {
             require(!mystery.isEnabled, "--mystery chooses its own acks setting. Remove either --mystery or --acks.");
         }
 
+        require(
+                !settings.batchReplication || runtime == KillNode.RuntimeKind.EMBEDDED,
+                "--batch-replication works only with embedded nodes. Remove either --batch-replication or --runtime.");
         if (settings.kafka != null) {
             require(
                     runtime == KillNode.RuntimeKind.EMBEDDED,
@@ -248,8 +245,11 @@ public final class LabOptions {
         storedOptions.requireUsable(storedOptions.stored != null || processedOption.isGiven());
 
         // This call throws if the regular expression has no capturing group.
-        processedOption.newCollector();
+        processedOption.newCollector(guarantee.value);
 
+        require(
+                !guarantee.value.forbidsDuplicates() || producerCommand != null || consumerCommand != null,
+                "--guarantee applies only to your own programs. Add --producer-command or --consumer-command.");
         require(
                 !processedOption.isGiven() || consumerCommand != null,
                 "--processed applies only to your own consumers. Add --consumer-command.");
@@ -280,6 +280,9 @@ public final class LabOptions {
 
         if (settings.flush) {
             command.append(" --flush");
+        }
+        if (settings.batchReplication) {
+            command.append(" --batch-replication");
         }
         if (mystery.isEnabled) {
             command.append(mystery.reproductionArguments());

@@ -11,7 +11,6 @@ import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserProducer;
-import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /** The steps of the producer that runs while nodes are broken, and what its acknowledgements say about an outage. */
@@ -20,7 +19,7 @@ public final class LabProducer {
     private final String topic;
     private final ProgramCommand program;
     private final boolean isWitnessed;
-    private final List<ActiveWireFault> wireFaults = new ArrayList<>();
+    final ScenarioWireFaults wireFaults;
     private volatile int sendErrors;
     private boolean isEndSaid;
     private List<Long> latencies = new ArrayList<>();
@@ -38,6 +37,7 @@ public final class LabProducer {
         this.topic = topic;
         this.program = program;
         this.isWitnessed = isWitnessed;
+        wireFaults = new ScenarioWireFaults(journal);
         journal.listen(this::seen);
     }
 
@@ -92,9 +92,10 @@ public final class LabProducer {
         journal.begin(journal.text("stop.title"), command);
         journal.ask("stop.question");
         sayEnd();
-        wireFaults.forEach(fault -> journal.say("wire.hits", fault.fault().text(), fault.hits()));
-        wireFaults.forEach(ActiveWireFault::stop);
+        wireFaults.reportHits();
+        wireFaults.stop();
         ResilientProducer.Summary sent = client.stop();
+        wireFaults.evaluate();
         if (program == null) {
             journal.say("stop.sent", sent.sent(), sent.acknowledged(), sent.failed(), sent.indeterminate());
         } else {

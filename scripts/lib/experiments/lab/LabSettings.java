@@ -14,6 +14,12 @@ public final class LabSettings {
                     + "). The lab downloads it" + " from Maven Central the first time.")
     public String kafka;
 
+    @Option(
+            names = "--batch-replication",
+            description = "Make the followers fetch in larger batches, which speeds up the load test on a small"
+                    + " machine. Records are then replicated up to 25 ms later than with Kafka's own settings.")
+    public boolean batchReplication;
+
     @HelpLayout.Group("Experiment options")
     @Option(
             names = "--acks",

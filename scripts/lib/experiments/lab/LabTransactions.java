@@ -2,7 +2,6 @@ package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -19,7 +18,6 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.TransactionalProducer;
-import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /** Runs a scenario's "transaction" actions with the built-in transactional producer, and checks their results. */
@@ -27,7 +25,7 @@ public final class LabTransactions {
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final Path ledger;
-    private final List<ActiveWireFault> wireFaults = new ArrayList<>();
+    final ScenarioWireFaults wireFaults;
 
     /** Is null until the scenario first needs it. */
     private TransactionalProducer producer;
@@ -35,6 +33,7 @@ public final class LabTransactions {
     public LabTransactions(ExperimentCluster cluster, LabJournal journal, LabFolder folder) {
         this.cluster = cluster;
         this.journal = journal;
+        wireFaults = new ScenarioWireFaults(journal);
         ledger = folder.file(LabFolder.TRANSACTIONS_LEDGER);
     }
 
@@ -49,17 +48,6 @@ public final class LabTransactions {
     void injectFault(String fault) throws Exception {
         wireFaults.add(producer().inject(WireFaultParser.parse(fault)));
         journal.say("transaction.fault", fault);
-    }
-
-    /** A scenario whose fault affected no request has tested nothing, so it must not pass. */
-    private void requireFaultsHit() {
-        for (ActiveWireFault fault : wireFaults) {
-            if (fault.hits() == 0) {
-                throw new Cli.Exit(
-                        Cli.INCOMPLETE,
-                        journal.text("transaction.fault-missed", fault.fault().text()));
-            }
-        }
     }
 
     /** An operation that Kafka rejects is a result of the experiment, so it doesn't fail the step. */
@@ -106,14 +94,14 @@ public final class LabTransactions {
         journal.begin(journal.text("check-transactions.title"), "check-delivery " + LabFolder.TRANSACTIONS_LEDGER);
         journal.ask("check-transactions.question");
         stop();
-        wireFaults.forEach(fault -> journal.say("wire.hits", fault.fault().text(), fault.hits()));
+        wireFaults.reportHits();
 
         Optional<TransactionVerdict> checked = checkLedger(common, journal, ledger, verdict);
         String lossCauses = checkForLoss(common, verdict);
 
         boolean hasPassed = lossCauses.isEmpty() && checked.stream().allMatch(result -> result.exitCode() == Cli.OK);
         if (hasPassed) {
-            requireFaultsHit();
+            wireFaults.requireEffect();
         }
 
         String causes =
@@ -161,7 +149,7 @@ public final class LabTransactions {
     }
 
     public void stop() throws Exception {
-        wireFaults.forEach(ActiveWireFault::stop);
+        wireFaults.stop();
         if (producer != null) {
             producer.close();
         }

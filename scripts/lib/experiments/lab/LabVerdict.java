@@ -38,6 +38,9 @@ public final class LabVerdict {
     /** Why programs of the user's own did not get through. */
     public final List<String> failures = new ArrayList<>();
 
+    /** Sentences about the traffic of the user's programs that no check covers. */
+    final Set<String> unchecked = new LinkedHashSet<>();
+
     /** Whether the run did not come to its end. */
     public boolean hasBrokenOff;
 
@@ -142,7 +145,7 @@ public final class LabVerdict {
     /** Returns the last line of the lab. */
     public String sentence(Messages words, LabFolder folder) {
         if (scenarioFailure.isEmpty()) {
-            return describeChecks(words, folder);
+            return (describeChecks(words, folder) + " " + String.join(" ", unchecked)).strip();
         }
 
         ScenarioFailure failure = scenarioFailure.get();
@@ -175,6 +178,9 @@ public final class LabVerdict {
                         counts,
                         result.describeCauses(words));
             }
+        }
+        if (word != null && word.hasOnlyDuplicates()) {
+            return words.text("verdict.fail-stored-twice", word.count(ReportedAnomaly.MORE_OFTEN), counts);
         }
         if (word != null && word.exitCode() == Cli.ANOMALY)
             return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED), counts);
@@ -378,6 +384,9 @@ public final class LabVerdict {
         if (group != null) group.addTo(json);
         if (!transactions.isEmpty()) {
             json.with("transactions", transactions.stream().map(Verdict::fields).toList());
+        }
+        if (!unchecked.isEmpty()) {
+            json.with("unchecked", List.copyOf(unchecked));
         }
         if (!expectations.isEmpty()) {
             json.with(

@@ -3,13 +3,16 @@ package scripts.lib.experiments.lab;
 import java.io.IOException;
 import java.util.List;
 import scripts.lib.checks.delivery.CommittedOffsets;
+import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.TopicFilter;
 import scripts.lib.checks.reported.OutputFollower;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.checks.reported.ReportedProcessedCheck;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.workload.UserGroup;
 
 /**
@@ -20,12 +23,14 @@ public final class ReportedProcessedStep {
     /** Is null if the step is skipped. */
     private final ReportedRecords reported;
 
+    private final Guarantee guarantee;
     private final RecordId recordId;
     private final LabFolder directory;
     private OutputFollower follower;
 
     public ReportedProcessedStep(LabOptions options, LabFolder directory) {
-        reported = options.processedOption.newCollector().orElse(null);
+        reported = options.processedOption.newCollector(options.guarantee.value).orElse(null);
+        guarantee = options.guarantee.value;
         recordId = options.storedOptions.recordId();
         this.directory = directory;
     }
@@ -43,10 +48,16 @@ public final class ReportedProcessedStep {
         follower.followLog(directory.file("consumers.log"));
     }
 
-    /** Runs the comparison. Call this after the consumers have stopped. */
-    List<ReportedVerdict> check(Cli.Common common, UserGroup group) throws Exception {
+    /**
+     * Runs the comparison. Call this after the consumers have stopped.
+     *
+     * @param verdicts the verdicts on the program's traffic
+     */
+    List<ReportedVerdict> check(Cli.Common common, UserGroup group, List<Verdict<?>> verdicts) throws Exception {
         if (reported == null) {
-            return List.of();
+            boolean lacksEvidence =
+                    guarantee.forbidsDuplicates() && verdicts.stream().noneMatch(DeliveryVerdict.class::isInstance);
+            return lacksEvidence ? List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(common)) : List.of();
         }
 
         follower.finish(common.timeout.toMillis());
@@ -56,6 +67,6 @@ public final class ReportedProcessedStep {
 
         var ledgers = List.of(directory.file("consumers.jsonl").toFile());
         List<CommittedOffsets> committed = CommittedOffsets.read(ledgers, new TopicFilter());
-        return ReportedProcessedCheck.run(common, reported, recordId, committed, follower.whyLinesMayBeLost());
+        return ReportedProcessedCheck.run(common, reported, recordId, committed, follower.whyLinesMayBeLost(committed));
     }
 }

@@ -2,6 +2,7 @@ package scripts.lib.experiments.lab;
 
 import java.util.Set;
 import java.util.TreeSet;
+import scripts.lib.checks.delivery.DeliveryCheck;
 import scripts.lib.checks.log.EndOffsets;
 import scripts.lib.checks.reported.LogFiles;
 import scripts.lib.checks.reported.ReportedAnomaly;
@@ -11,6 +12,7 @@ import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.util.Guarantee;
 
 /**
  * Checks that the log contains every record that the user's producer reported as stored. The step is skipped unless
@@ -18,11 +20,13 @@ import scripts.lib.core.cli.Cli;
  */
 public final class ReportedStoredStep {
     private final StoredOptions options;
+    private final Guarantee guarantee;
     private final LabJournal journal;
     private EndOffsets initialEndOffsets;
 
-    public ReportedStoredStep(StoredOptions options, LabJournal journal) {
-        this.options = options;
+    public ReportedStoredStep(LabOptions labOptions, LabJournal journal) {
+        options = labOptions.storedOptions;
+        guarantee = labOptions.guarantee.value;
         this.journal = journal;
     }
 
@@ -44,9 +48,12 @@ public final class ReportedStoredStep {
         journal.ask("word.question");
 
         ReportedRecords reported = new ReportedRecords("--stored", options.stored);
+        reported.guarantee = guarantee;
         LogFiles.read(directory.file("producer.log").toFile(), reported);
         Set<String> topics = new TreeSet<>();
         verdict.delivery.verdicts().forEach(topicVerdict -> topics.add(topicVerdict.topic()));
+        topics.retainAll(DeliveryCheck.withoutInternalTopics(
+                topics, directory.file("ledger.jsonl").toFile()));
 
         ReportedVerdict result =
                 ReportedStoredCheck.run(common, reported, options.recordId(), topics, initialEndOffsets.offsets());
@@ -58,6 +65,8 @@ public final class ReportedStoredStep {
                 result.reportedCount(),
                 result.count(ReportedAnomaly.NOT_STORED),
                 result.count(ReportedAnomaly.MORE_OFTEN));
-        journal.end(journal.text("word." + result.verdict(), String.join("; ", result.incomplete())));
+        journal.end(journal.text(
+                result.hasOnlyDuplicates() ? "word.twice" : "word." + result.verdict(),
+                String.join("; ", result.incomplete())));
     }
 }

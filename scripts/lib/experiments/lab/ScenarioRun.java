@@ -56,7 +56,8 @@ public final class ScenarioRun {
             "out-of-isr", this::awaitOutOfIsr,
             "under-replicated", this::awaitUnderReplicated,
             "in-sync", this::awaitInSync,
-            "caught-up", this::awaitCaughtUp);
+            "caught-up", this::awaitCaughtUp,
+            "late-request", this::awaitLateRequest);
 
     final ScenarioTexts texts;
 
@@ -139,6 +140,7 @@ public final class ScenarioRun {
             }
             perform(next);
         }
+        transactions.wireFaults.evaluate();
         endStep();
     }
 
@@ -447,6 +449,10 @@ public final class ScenarioRun {
 
     private void awaitCaughtUp(ScenarioAction a) throws Exception {
         consumers.awaitCaughtUp(since());
+    }
+
+    private void awaitLateRequest(ScenarioAction a) throws Exception {
+        (scenario.hasTransactions() ? transactions.wireFaults : producer.wireFaults).awaitLateRequest();
     }
 
     // ---- Observations ----

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -46,6 +47,15 @@ public final class SetupReporter {
                 .with("brokerSettings", journal.brokerSettings.isEmpty() ? null : journal.brokerSettings)
                 .with("rate", rate);
         journal.emit("experiment", journal.identity.addTo(setup).toArray());
+    }
+
+    /** Emits the settings that the topics really have. A topic may be left over from a run with other options. */
+    public static void reportTopics(LabJournal journal, Admin admin, List<String> topics) throws InterruptedException {
+        try {
+            journal.emit("topic-settings", "settings", BrokerSettings.topicOverrides(admin, topics));
+        } catch (ExecutionException e) {
+            // Without the event, a comparison of runs treats the settings as unknown.
+        }
     }
 
     /** The run doesn't depend on these settings, so it continues if a broker doesn't respond. */

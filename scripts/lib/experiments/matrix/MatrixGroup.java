@@ -10,6 +10,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
+import scripts.KillNode;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.GroupOptions;
@@ -145,13 +146,7 @@ final class MatrixGroup implements AutoCloseable {
 
     /** Returns the node that coordinates a group. */
     static int coordinator(MatrixLoad load, String name) throws Exception {
-        return load.admin
-                .describeConsumerGroups(List.of(name))
-                .describedGroups()
-                .get(name)
-                .get()
-                .coordinator()
-                .id();
+        return KillNode.coordinator(load.admin, name).id();
     }
 
     /** Applies the combination's fault. */

@@ -28,8 +28,15 @@ final class ScenarioReader {
     private static final String NAME_REGEX = "[a-z][a-z0-9-]*";
     private static final String MEMBER_REGEX = "m-\\d+";
 
-    private static final List<String> CONDITIONS =
-            List.of("controller", "in-sync", "no-quorum", "out-of-isr", "under-replicated", "writes", "caught-up");
+    private static final List<String> CONDITIONS = List.of(
+            "controller",
+            "in-sync",
+            "no-quorum",
+            "out-of-isr",
+            "under-replicated",
+            "writes",
+            "caught-up",
+            "late-request");
 
     private static final String MAJORITY = "majority";
 

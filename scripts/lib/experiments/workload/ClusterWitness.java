@@ -21,7 +21,7 @@ public final class ClusterWitness {
 
     private static final int ANY_FREE_PORT = 0;
 
-    private final WitnessLedger ledger;
+    final WitnessLedger ledger;
     private final WitnessProxy proxy;
     private final EventWriter eventWriter = new EventWriter();
     private boolean isClosed;

@@ -3,20 +3,26 @@ package scripts.lib.experiments.workload;
 import java.util.Map;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.Platform;
+import scripts.lib.core.util.Guarantee;
 
 /**
  * The command that starts the user's program. Like --kill-command, it runs in a shell.
  *
  * @param option the option that supplied the command, for use in error messages
+ * @param guarantee the guarantee that the program claims
  */
-public record ProgramCommand(String option, String line) {
+public record ProgramCommand(String option, String line, Guarantee guarantee) {
+    public ProgramCommand(String option, String line) {
+        this(option, line, Guarantee.AT_LEAST_ONCE);
+    }
+
     /** Creates a command and checks that its program exists. Returns null if {@code line} is null. */
-    public static ProgramCommand of(String option, String line) throws Exception {
+    public static ProgramCommand of(String option, String line, Guarantee guarantee) throws Exception {
         if (line == null) {
             return null;
         }
 
-        ProgramCommand command = new ProgramCommand(option, line);
+        ProgramCommand command = new ProgramCommand(option, line, guarantee);
         command.requireProgram();
         return command;
     }

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,8 +14,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ConsumerGroupDescription;
-import org.apache.kafka.clients.admin.MemberDescription;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
@@ -26,6 +23,7 @@ import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.GroupOffsets;
+import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 
@@ -47,6 +45,7 @@ public final class UserGroup implements ConsumingGroup {
     private Future<?> commitWatchTask;
     private int partitionCount;
     private int memberCount;
+    private volatile Map<TopicPartition, Long> startOffsets = Map.of();
 
     /**
      * @param command the program's command, which may contain {topic}, {group} and {bootstrap}
@@ -66,10 +65,14 @@ public final class UserGroup implements ConsumingGroup {
         admin = cluster.common.admin();
         partitionCount = groupOffsets().ends(OffsetSpec.latest()).size();
 
-        program = new WitnessedProgram(cluster, config, cluster.common.listener);
-        if (!program.awaitWhileRunning(ASSIGNMENT_TIMEOUT, () -> pollAssignedPartitions() == partitionCount)) {
+        program = new WitnessedProgram(cluster, config, cluster.common.listener, this::commitStartOffsets);
+        GroupAssignment assignment = new GroupAssignment(admin, groupId, topic);
+        Callable<Boolean> isAssigned = () -> assignment.pollPartitions() == partitionCount;
+        boolean hasStarted = program.awaitWhileRunning(ASSIGNMENT_TIMEOUT, () -> isShareGroup() || isAssigned.call());
+        if (!hasStarted || isShareGroup()) {
             throw new Cli.Exit(Cli.INCOMPLETE, describeStartupFailure());
         }
+        memberCount = assignment.members();
 
         commitWatch = new CommitWatch(groupOffsets());
         commitWatchTask = background.submit(commitWatch::run);
@@ -79,29 +82,36 @@ public final class UserGroup implements ConsumingGroup {
         return new GroupOffsets(admin, groupId, topic, false);
     }
 
-    /** Returns the number of the topic's partitions that are assigned, and updates {@link #memberCount}. */
-    private int pollAssignedPartitions() throws Exception {
-        ConsumerGroupDescription description;
-        try {
-            description = admin.describeConsumerGroups(List.of(groupId))
-                    .describedGroups()
-                    .get(groupId)
-                    .get();
-        } catch (ExecutionException e) {
-            // The group doesn't exist until its first member joins.
-            return 0;
-        }
-        memberCount = description.members().size();
+    /**
+     * Makes the group start at these offsets. They are committed only when the program turns out to use a consumer
+     * group, because a commit creates such a group, and a share group couldn't use the name any more.
+     */
+    public void startAt(Map<TopicPartition, Long> offsets) {
+        startOffsets = offsets;
+    }
 
-        Set<TopicPartition> assigned = new HashSet<>();
-        for (MemberDescription member : description.members()) {
-            assigned.addAll(member.assignment().topicPartitions());
+    private synchronized void commitStartOffsets() {
+        try {
+            if (!startOffsets.isEmpty()) {
+                new OffsetReset(admin, topic).tryCommit(groupId, startOffsets);
+            }
+        } catch (ExecutionException e) {
+            // The group then also reads earlier records, which takes longer but doesn't affect the verdict.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
-        assigned.removeIf(partition -> !partition.topic().equals(topic));
-        return assigned.size();
+        startOffsets = Map.of();
+    }
+
+    private boolean isShareGroup() {
+        return program.shareGroups().contains(groupId);
     }
 
     private String describeStartupFailure() {
+        if (!program.shareGroups().isEmpty()) {
+            return cluster.words.text("program.share-group", Cli.printable(String.join(", ", program.shareGroups())));
+        }
+
         String command = config.command().line();
         Optional<ProgramExit> exit = program.unexpectedExit();
         if (exit.isPresent()) {

@@ -59,7 +59,7 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public void start(ExecutorService background) throws Exception {
-        program = new WitnessedProgram(cluster, config, this::onWitnessEvent);
+        program = new WitnessedProgram(cluster, config, this::onWitnessEvent, () -> {});
         if (!program.awaitWhileRunning(FIRST_WRITE_TIMEOUT, () -> partitions() > 0)) {
             throw new Cli.Exit(Cli.INCOMPLETE, describeStartupFailure());
         }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -31,14 +32,25 @@ final class WitnessedProgram {
      * Starts the proxy and then the program.
      *
      * @param listener receives the proxy's events
+     * @param beforeGroupRequest runs before each request that joins a consumer group or fetches its offsets
      */
-    WitnessedProgram(ExperimentCluster cluster, Config config, Consumer<Map<String, Object>> listener)
+    WitnessedProgram(
+            ExperimentCluster cluster,
+            Config config,
+            Consumer<Map<String, Object>> listener,
+            Runnable beforeGroupRequest)
             throws Exception {
         witness = new ClusterWitness(cluster, config.ledger, listener);
+        witness.ledger.guarantee = config.command.guarantee();
+        witness.ledger.beforeGroupRequest = beforeGroupRequest;
 
         Map<String, String> placeholders = new HashMap<>(config.placeholders);
         placeholders.put("bootstrap", witness.bootstrap());
         program = new RunningProgram(config.command, placeholders, config.output);
+    }
+
+    Set<String> shareGroups() {
+        return witness.ledger.shareGroups();
     }
 
     ActiveWireFault injectFault(WireFault fault) {

@@ -16,6 +16,7 @@ public final class ActiveWireFault {
     private final WireFault fault;
     private final Cli.Common common;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private final DelayedRequests delayedRequests = new DelayedRequests();
 
     /** Counts the matching requests after the initial delay, including those that {@code each} skips. */
     private long eligibleRequests;
@@ -37,6 +38,15 @@ public final class ActiveWireFault {
     /** Returns the number of requests that the fault has hit. */
     public long hits() {
         return hitCount;
+    }
+
+    public DelayedRequests delayedRequests() {
+        return delayedRequests;
+    }
+
+    /** Returns true if the fault has hit a request. A delay also requires that such a request reached its broker. */
+    public boolean hasTakenEffect() {
+        return fault.kind() == WireFault.Kind.DELAY ? delayedRequests.delivered() > 0 : hitCount > 0;
     }
 
     /**

@@ -11,11 +11,11 @@ import scripts.lib.faults.wire.WireFault.Kind;
 /**
  * Describes how the proxy treats one request and its response.
  *
- * @param kind the kind of fault that hit the request, or null if no fault hit it
+ * @param fault the fault that hit the request, or null if no fault hit it
  * @param release completes when the request may be sent to the broker
  * @param injectedError the error for the client, or null if the request isn't rejected
  */
-public record RequestAction(Kind kind, CompletableFuture<Void> release, InjectedError injectedError) {
+public record RequestAction(ActiveWireFault fault, CompletableFuture<Void> release, InjectedError injectedError) {
     public static final RequestAction NONE = new RequestAction(null, WireQueue.IMMEDIATELY, null);
 
     /** In a request frame, the correlation ID follows the size prefix, the API key and the API version. */
@@ -32,10 +32,10 @@ public record RequestAction(Kind kind, CompletableFuture<Void> release, Injected
         WireFault fault = activeFault.fault();
         return switch (fault.kind()) {
             case DELAY ->
-                new RequestAction(fault.kind(), completeAfter(fault.delay().toMillis()), null);
-            case SILENCE -> new RequestAction(fault.kind(), activeFault.whenStopped(), null);
-            case REFUSE -> new RequestAction(fault.kind(), WireQueue.IMMEDIATELY, errorFactory.apply(fault.error()));
-            default -> new RequestAction(fault.kind(), WireQueue.IMMEDIATELY, null);
+                new RequestAction(activeFault, completeAfter(fault.delay().toMillis()), null);
+            case SILENCE -> new RequestAction(activeFault, activeFault.whenStopped(), null);
+            case REFUSE -> new RequestAction(activeFault, WireQueue.IMMEDIATELY, errorFactory.apply(fault.error()));
+            default -> new RequestAction(activeFault, WireQueue.IMMEDIATELY, null);
         };
     }
 
@@ -43,14 +43,19 @@ public record RequestAction(Kind kind, CompletableFuture<Void> release, Injected
         return new CompletableFuture<Void>().completeOnTimeout(null, delayMs, TimeUnit.MILLISECONDS);
     }
 
+    /** Returns the kind of fault that hit the request, or null if no fault hit it. */
+    public Kind kind() {
+        return fault == null ? null : fault.fault().kind();
+    }
+
     /** Returns true if the proxy forwards nothing on the connection after this request. */
     public boolean endsConnection() {
-        return kind != null && kind.endsConnection();
+        return fault != null && kind().endsConnection();
     }
 
     /** Returns the frame that the proxy sends to the broker for the client's frame. */
     public ByteBuffer frameForBroker(ByteBuffer clientFrame) {
-        if (kind != Kind.DROP && kind != Kind.REFUSE) {
+        if (kind() != Kind.DROP && kind() != Kind.REFUSE) {
             return clientFrame;
         }
         if (injectedError != null && injectedError.needsBroker()) {

@@ -40,11 +40,15 @@ public final class WireQueue {
         this.onFailure = onFailure;
     }
 
-    /** Sends a message after all earlier messages, once {@code release} completes. Only one thread may call this. */
-    public void send(ByteBuffer message, CompletableFuture<Void> release) throws IOException {
+    /**
+     * Sends a message after all earlier messages, once {@code release} completes. Only one thread may call this.
+     *
+     * @return completes when the message has been written, or exceptionally if it can't be written
+     */
+    public CompletableFuture<Void> send(ByteBuffer message, CompletableFuture<Void> release) throws IOException {
         if (lastWrite.isDone() && release.isDone()) {
             write(broker.getOutputStream(), message);
-            return;
+            return IMMEDIATELY;
         }
 
         int reservedBytes = Math.min(message.remaining(), MAX_HELD_BYTES);
@@ -62,6 +66,7 @@ public final class WireQueue {
                 onFailure.run();
             }
         });
+        return lastWrite;
     }
 
     private void writeHeld(ByteBuffer message) {

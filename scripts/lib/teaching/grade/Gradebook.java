@@ -1,6 +1,7 @@
 package scripts.lib.teaching.grade;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Cli;
@@ -41,14 +42,16 @@ public final class Gradebook {
             new Column("Last modified (grade)", Value.EMPTY),
             new Column("Feedback comments", Value.FEEDBACK));
 
-    /** Canvas expects this order: the student's details, then custom columns such as Notes, and then assignments. */
+    /**
+     * Canvas expects the student's details first, and then the assignments. It can import text only into the Notes
+     * column, which belongs to the whole course, so the feedback is left out.
+     */
     private static final List<Column> CANVAS_COLUMNS = List.of(
             new Column("Student", Value.NAME),
             new Column("ID", Value.ID),
             new Column("SIS User ID", Value.EMPTY),
             new Column("SIS Login ID", Value.EMPTY),
             new Column("Section", Value.EMPTY),
-            new Column("Notes", Value.FEEDBACK),
             new Column("kraft-lab", Value.EMPTY));
 
     private static final List<Column> ILIAS_COLUMNS = List.of(
@@ -64,10 +67,12 @@ public final class Gradebook {
             new Column("Feedback", Value.FEEDBACK));
 
     private final Grades grades;
+    private final Messages messages;
     private final StudentResults results;
 
     public Gradebook(Grades grades, Messages messages) {
         this.grades = grades;
+        this.messages = messages;
         results = new StudentResults(grades, messages);
     }
 
@@ -83,17 +88,30 @@ public final class Gradebook {
         return csv.toString();
     }
 
+    /** Returns a warning if importing the file could overwrite or skip grades in the course system. */
+    public Optional<String> importWarning() {
+        return courseSystem().flatMap(system -> switch (system) {
+            case CANVAS -> Optional.of(messages.text("grade.import-canvas"));
+            case MOODLE -> Optional.of(messages.text("grade.import-moodle"));
+            case ILIAS -> Optional.empty();
+        });
+    }
+
     /** The IDs of different course systems must not be imported into one of them, so a mix gets neutral columns. */
-    private List<Column> columns() {
+    private Optional<CourseSystem> courseSystem() {
         List<CourseSystem> systems = grades.students.stream()
                 .flatMap(student -> student.submitter().system().stream())
                 .distinct()
                 .toList();
-        if (systems.size() != 1) {
+        return systems.size() == 1 ? Optional.of(systems.get(0)) : Optional.empty();
+    }
+
+    private List<Column> columns() {
+        if (courseSystem().isEmpty()) {
             return PLAIN_COLUMNS;
         }
 
-        return switch (systems.get(0)) {
+        return switch (courseSystem().get()) {
             case MOODLE -> MOODLE_COLUMNS;
             case CANVAS -> CANVAS_COLUMNS;
             case ILIAS -> ILIAS_COLUMNS;

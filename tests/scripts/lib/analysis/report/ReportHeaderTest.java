@@ -461,6 +461,32 @@ class ReportHeaderTest {
         assertFalse(header.contains("0 in fast"), header);
     }
 
+    private ReportRun runWith(String name, Map<String, String> broker, Map<String, String> topics) throws IOException {
+        PlantedRun run = new PlantedRun().experiment("classic", "brokerSettings", broker);
+        if (topics != null) {
+            run.topicSettings(topics);
+        }
+        return run.delivery("pass", 10, 0).writeAndRead(directory.resolve(name));
+    }
+
+    @Test
+    void comparesAllRecordedBrokerAndTopicSettings() throws Exception {
+        Map<String, String> usual = Map.of("num.partitions", "8");
+        Map<String, String> batched = Map.of("num.partitions", "8", "replica.fetch.min.bytes", "1048576");
+        ReportRun plain = runWith("plain", usual, Map.of());
+
+        assertContainsInOrder(
+                headerText(plain, runWith("batched", batched, Map.of())),
+                "These runs differ in batched replication (off; on) and 1 broker setting.",
+                "replica.fetch.min.bytes (default; 1048576)");
+        assertContainsInOrder(
+                headerText(plain, runWith("flushed", usual, Map.of("flush.messages", "1"))),
+                "These runs differ in flush.messages (default; 1).");
+        assertContainsInOrder(
+                headerText(plain, runWith("same", usual, Map.of())), "These runs used the same settings and workload.");
+        assertContainsInOrder(headerText(plain, runWith("older", usual, null)), "as far as their events show.");
+    }
+
     @Test
     void comparesSingularAndPluralCountsInOneSentence() throws Exception {
         ReportRun lossy = new PlantedRun().delivery("fail", 10, 1).writeAndRead(directory.resolve("lossy"));

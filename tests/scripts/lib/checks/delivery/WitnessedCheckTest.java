@@ -386,8 +386,8 @@ class WitnessedCheckTest extends CheckerFixture {
 
         String summary = expect("pass").sentence();
         assertTrue(
-                summary.endsWith("; no record was lost or reordered; 1 record has the same content as another record,"
-                        + " which may indicate duplication"),
+                summary.endsWith("; no record was lost or reordered; 1 record was written more than once,"
+                        + " with the same key and value"),
                 summary);
     }
 
@@ -409,8 +409,8 @@ class WitnessedCheckTest extends CheckerFixture {
 
         String summary = expect("pass", "DUPLICATE", 1).sentence();
         assertTrue(
-                summary.endsWith("; 1 duplicate record was found; 1 record has the same content as another record,"
-                        + " which may indicate duplication"),
+                summary.endsWith("; 1 duplicate record was found; 1 record was written more than once,"
+                        + " with the same key and value"),
                 summary);
     }
 }

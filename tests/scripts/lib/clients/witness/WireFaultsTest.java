@@ -5,6 +5,7 @@ import static org.apache.kafka.common.protocol.ApiKeys.HEARTBEAT;
 import static org.apache.kafka.common.protocol.ApiKeys.METADATA;
 import static org.apache.kafka.common.protocol.ApiKeys.PRODUCE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFaultParser;
+import support.TestCluster;
 
 /** Tests how each wire fault affects the client and the broker. */
 @Timeout(60)
@@ -170,6 +172,25 @@ class WireFaultsTest {
                 assertEquals(correlationId + " NONE", client.readHeartbeat());
                 assertTrue(System.nanoTime() - startNanos >= TimeUnit.MILLISECONDS.toNanos(500));
             }
+        }
+    }
+
+    @Test
+    void delayTakesEffectOnlyWhenTheBrokerGetsTheRequest() throws Exception {
+        ActiveWireFault held = inject("delay heartbeat by 55s client slow");
+        ActiveWireFault released = inject("delay heartbeat by 300ms client gone");
+
+        try (var slow = wire.client("slow")) {
+            sendHeartbeats(slow, 1);
+            try (var gone = wire.client("gone")) {
+                sendHeartbeats(gone, 1);
+            }
+
+            TestCluster.await("the short delay to end", released::hasTakenEffect);
+            TestCluster.await(
+                    "the long delay to begin", () -> held.delayedRequests().pending() == 1);
+            assertReceived(HEARTBEAT);
+            assertFalse(held.hasTakenEffect());
         }
     }
 

@@ -36,7 +36,8 @@ class HealthScreenTest {
     }
 
     private static ClusterHealth cluster(List<NodeProblem> problems, PartitionReplicas... partitions) {
-        return new ClusterHealth(QUORUM, BROKERS, problems, Set.of(), List.of(partitions), List.of(), List.of());
+        return new ClusterHealth(
+                QUORUM, BROKERS, problems, Set.of(), List.of(partitions), List.of(), List.of(), Optional.empty());
     }
 
     private static NodeProblem problem(NodeProblem.Kind kind, int broker) {
@@ -64,7 +65,8 @@ class HealthScreenTest {
         List<NodeProblem> problems = BROKERS.subList(0, deadCount).stream()
                 .map(id -> problem(NodeProblem.Kind.DEAD_BROKER, id))
                 .toList();
-        return new ClusterHealth(QUORUM, BROKERS, problems, Set.of(), partitions, List.of(), List.of());
+        return new ClusterHealth(
+                QUORUM, BROKERS, problems, Set.of(), partitions, List.of(), List.of(), Optional.empty());
     }
 
     @ParameterizedTest
@@ -156,7 +158,14 @@ class HealthScreenTest {
         List<Unchecked> unchecked = List.of(Unchecked.of("3 of 4 topics", "the principal needs DESCRIBE on them"));
         for (List<PartitionReplicas> visible : List.of(List.<PartitionReplicas>of(), List.of(partition(0, 1, 2, 3)))) {
             ClusterHealth health = new ClusterHealth(
-                    QuorumHealth.UNKNOWN, BROKERS, List.of(), Set.of(), visible, List.of(), unchecked);
+                    QuorumHealth.UNKNOWN,
+                    BROKERS,
+                    List.of(),
+                    Set.of(),
+                    visible,
+                    List.of(),
+                    unchecked,
+                    Optional.empty());
 
             assertEquals(Cli.INCOMPLETE, health.exitCode());
             assertEquals(Cli.INCOMPLETE, RestartForecast.of(health, 1).exitCode());

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -119,7 +120,14 @@ final class SimulatedCluster {
             unchecked.add(Unchecked.of("the quorum", Unchecked.NEEDS_DESCRIBE));
         }
         return new ClusterHealth(
-                quorum, nodes.brokers(), nodes.problems(), nodes.uncertainBrokers(), partitions, List.of(), unchecked);
+                quorum,
+                nodes.brokers(),
+                nodes.problems(),
+                nodes.uncertainBrokers(),
+                partitions,
+                List.of(),
+                unchecked,
+                Optional.empty());
     }
 
     private QuorumObservation observe() {

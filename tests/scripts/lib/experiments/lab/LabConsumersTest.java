@@ -1,6 +1,8 @@
 package scripts.lib.experiments.lab;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
@@ -10,6 +12,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -80,6 +84,35 @@ class LabConsumersTest {
                 List.of("pass", "lab", 20L),
                 List.of(verdict.get("verdict"), verdict.get("group"), verdict.get("committed")),
                 verdict.toString());
+    }
+
+    @Test
+    void namesAShareGroupAndCreatesNoConsumerGroupInItsPlace() throws Exception {
+        String commandLine = String.join(" ", ChildArchive.java())
+                + " scripts.ResilientConsumer --topic {topic} -b {bootstrap} --protocol share --group {group}";
+        try (Admin admin = TestCluster.admin()) {
+            admin.deleteConsumerGroups(List.of("lab"))
+                    .all()
+                    .toCompletionStage()
+                    .exceptionally(absent -> null)
+                    .toCompletableFuture()
+                    .join();
+
+            Cli.Exit exit = assertThrows(
+                    Cli.Exit.class,
+                    () -> runGroup(
+                            directory.resolve("share.jsonl"),
+                            2,
+                            new ProgramCommand("--consumer-command", commandLine)));
+
+            assertEquals(Cli.INCOMPLETE, exit.code);
+            assertTrue(exit.getMessage().contains("share group lab, which wasn't checked"), exit.getMessage());
+            assertEquals(
+                    List.of(),
+                    admin.listGroups(ListGroupsOptions.forConsumerGroups()).all().get().stream()
+                            .filter(group -> group.groupId().equals("lab"))
+                            .toList());
+        }
     }
 
     private Map<String, Object> runAndCheckBuiltInGroup(int records) throws Exception {

@@ -34,7 +34,6 @@ import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.verdict.Findings;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
@@ -74,7 +73,7 @@ class LabVerdictTest {
                 journal,
                 new LabFolder(directory),
                 verdict,
-                new ReportedStoredStep(new StoredOptions(), journal),
+                new ReportedStoredStep(new LabOptions(), journal),
                 new ReportedProcessedStep(new LabOptions(), new LabFolder(directory)));
 
         var gap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4250));

@@ -99,10 +99,12 @@ class CourseDownloadTest {
             studenth  4107  -        no run, only text.html
             """, new StudentResults(grades, Grades.messages("en")).format(TERMINAL_COLUMNS));
         assertEquals(
-                List.of(
-                        "Student,ID,SIS User ID,SIS Login ID,Section,Notes,kraft-lab",
-                        "\"studenta\",4100,,,,\"fine\","),
+                List.of("Student,ID,SIS User ID,SIS Login ID,Section,kraft-lab", "\"studenta\",4100,,,,"),
                 csv(grades).subList(0, 2));
+        assertTrue(new Gradebook(grades, Grades.messages("en"))
+                .importWarning()
+                .orElseThrow()
+                .contains("delete the rows"));
         assertEquals("studenta_4100_990010_run", grades.entries.get(0).name());
         assertEquals(8, grades.entries.size());
         assertEquals(Cli.ANOMALY, grades.exitCode());

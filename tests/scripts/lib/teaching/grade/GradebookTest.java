@@ -21,6 +21,8 @@ import support.TestCluster;
 
 /** Tests that grades.csv is safe to open in a spreadsheet, and that it never replaces the teacher's work. */
 class GradebookTest {
+    private static final String MOODLE_WARNING = Grades.messages("en").text("grade.import-moodle") + "\n";
+
     private Path submissions;
     private Path csv;
 
@@ -40,6 +42,13 @@ class GradebookTest {
         Stream<String> arguments = Stream.of("" + submissions, "--out", "" + submissions.resolve("grades.html"));
         return TestCluster.run(
                 Grade::run, Stream.concat(arguments, Stream.of(options)).toArray(String[]::new));
+    }
+
+    @Test
+    void warnsThatMoodleSkipsOrReplacesExistingGrades() {
+        String warnings = grade().exits(Cli.INCOMPLETE).err();
+
+        assertTrue(warnings.contains("Moodle skips students who already have a grade"), warnings);
     }
 
     @Test
@@ -74,7 +83,7 @@ class GradebookTest {
     void mentionsGradebookOnStderrIfOutputIsPiped() {
         TestCluster.Run run = grade().exits(Cli.INCOMPLETE);
 
-        assertEquals("Gradebook: " + csv + "\n", run.err());
+        assertEquals("Gradebook: " + csv + "\n" + MOODLE_WARNING, run.err());
         assertTrue(run.out().endsWith(submissions.resolve("grades.html") + "\n"), run.out());
         assertFalse(run.out().contains("grades.csv"), run.out());
     }
@@ -84,7 +93,9 @@ class GradebookTest {
         grade().exits(Cli.INCOMPLETE);
         handIn("student-b_2");
 
-        assertEquals("Gradebook: " + csv + "\n", grade().exits(Cli.INCOMPLETE).err());
+        assertEquals(
+                "Gradebook: " + csv + "\n" + MOODLE_WARNING,
+                grade().exits(Cli.INCOMPLETE).err());
         assertEquals(3, Files.readAllLines(csv).size());
         assertTrue(Files.readString(csv).contains("Participant 2,"));
     }

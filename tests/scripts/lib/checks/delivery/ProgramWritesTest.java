@@ -1,0 +1,170 @@
+package scripts.lib.checks.delivery;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+import org.junit.jupiter.api.Test;
+import scripts.lib.core.util.Checksum;
+
+/** Checks what a witness ledger reveals about a whole program: repeated writes, dropped writes and unchecked reads. */
+class ProgramWritesTest extends CheckerFixture {
+    private static final String EXACTLY_ONCE = ",'guarantee':'exactly-once'";
+    private static final String UNKNOWN_OUTCOME = "'outcome':'indeterminate'";
+    private static final String REJECTED = "'outcome':'failed','error':'NOT_ENOUGH_REPLICAS','commits':10";
+
+    private static final String CONSUMER = "{'ledger':4,'run':'r','consumer':1,'client':'app'}";
+    private static final String IN_GROUP = "{'consumer':1,'group':'g'}";
+    private static final String DELIVERY = "{'consumer':1,'topic':'in','partition':0,'delivered':[0,50]}";
+    private static final String COMMIT = "{'group':'g','topic':'in','partition':0,'committed':[0,50]}";
+
+    private static String header(int producer, String moreFields) {
+        return "{'ledger':4,'run':'r','producer':'app#" + producer + "','topic':'t','acks':'all','idempotent':true"
+                + moreFields + "}";
+    }
+
+    private static long checksum(String key) {
+        return Checksum.of(ByteBuffer.wrap(key.getBytes(UTF_8)));
+    }
+
+    private static String write(int producer, int seq, String key, String outcome) {
+        ByteBuffer bytes =
+                ByteBuffer.allocate(Long.BYTES).putLong(0, Checksum.combine(checksum(key), Checksum.of(null)));
+        return "{'seq':" + seq + ",'count':1,'partition':0," + outcome + ",'at':1764000000200000,'by':" + producer
+                + ",'records':'" + Base64.getEncoder().encodeToString(bytes.array()) + "'}";
+    }
+
+    private static String end(int producer, int sent) {
+        return "{'end':true,'by':" + producer + ",'sent':" + sent + ",'commits':50}";
+    }
+
+    private void readLog(String... keys) {
+        for (int offset = 0; offset < keys.length; offset++) {
+            checker.record(new ConsumerRecord<byte[], Long>(
+                    "t",
+                    0,
+                    offset,
+                    1,
+                    TimestampType.CREATE_TIME,
+                    0,
+                    0,
+                    keys[offset].getBytes(UTF_8),
+                    null,
+                    new RecordHeaders(),
+                    Optional.empty()));
+        }
+        checker.reached(0, keys.length);
+    }
+
+    /** The first transaction commits without a response, and a new producer writes its record again. */
+    private void writeAgainAfterLostResponse(String guarantee) throws Exception {
+        load(
+                header(1, guarantee),
+                write(1, 1, "a", UNKNOWN_OUTCOME),
+                header(2, guarantee),
+                write(2, 1, "a", "'offset':1"),
+                end(1, 1),
+                end(2, 1));
+        readLog("a", "a");
+    }
+
+    @Test
+    void reportsARecordThatAnotherProducerWroteAgain() throws Exception {
+        writeAgainAfterLostResponse("");
+
+        DeliveryVerdict verdict = expect("pass");
+
+        assertEquals(List.of("1 record was written more than once, with the same key and value"), verdict.notices());
+        assertTrue(verdict.sentence().contains("no record was lost or reordered"), verdict.sentence());
+    }
+
+    @Test
+    void failsOnThatRecordIfTheProgramClaimsExactlyOnce() throws Exception {
+        writeAgainAfterLostResponse(EXACTLY_ONCE);
+
+        expect("fail", "DUPLICATE", 1);
+    }
+
+    @Test
+    void equalRecordsOfAnUndisturbedProducerProveNoDuplicate() throws Exception {
+        load(header(1, EXACTLY_ONCE), write(1, 1, "a", "'offset':0"), write(1, 2, "a", "'offset':1"), end(1, 2));
+        readLog("a", "a");
+
+        expect("incomplete");
+    }
+
+    @Test
+    void reportsARejectedWriteWithTheCommitsThatFollowed() throws Exception {
+        load(header(1, ""), write(1, 1, "a", "'offset':0"), write(1, 2, "b", REJECTED), end(1, 2));
+        readLog("a");
+
+        DeliveryVerdict verdict = expect("pass");
+
+        assertEquals(
+                List.of("1 write to t was rejected and never retried, and the program then committed 40 more offsets"),
+                verdict.notices());
+        assertTrue(verdict.limits().contains("the program committed 40 more offsets"), verdict.limits());
+    }
+
+    @Test
+    void aRejectedWriteCountsAsRetriedIfAnotherProducerRepeatsIt() throws Exception {
+        load(
+                header(1, ""),
+                write(1, 1, "a", REJECTED),
+                header(2, ""),
+                write(2, 1, "a", "'offset':0"),
+                end(1, 1),
+                end(2, 1));
+        readLog("a");
+
+        assertEquals(List.of(), expect("pass").notices());
+    }
+
+    private Set<UncheckedTraffic> unchecked(String... lines) throws Exception {
+        return UncheckedTraffic.find(ConsumerLedger.read(List.of(ledger(lines))));
+    }
+
+    @Test
+    void namesTheTrafficThatNoCheckCovers() throws Exception {
+        String shareGroup = "{'consumer':1,'unchecked':'share-group','subject':'workers'}";
+        UncheckedTraffic relay = new UncheckedTraffic("input-and-output", "");
+
+        assertEquals(Set.of(), unchecked(CONSUMER, IN_GROUP, DELIVERY, COMMIT));
+        assertEquals(Set.of(relay), unchecked(CONSUMER, IN_GROUP, DELIVERY, COMMIT, header(1, "")));
+        assertEquals(Set.of(new UncheckedTraffic("reads", "in")), unchecked(CONSUMER, IN_GROUP, DELIVERY));
+        assertEquals(Set.of(new UncheckedTraffic("commits", "g")), unchecked(CONSUMER, IN_GROUP, COMMIT));
+        assertEquals(
+                Set.of(new UncheckedTraffic("share-group", "workers"), relay),
+                unchecked(CONSUMER, shareGroup, header(1, "")));
+    }
+
+    @Test
+    void leavesOutTheInternalTopicsOfKafkaStreams() throws Exception {
+        String[] lines = {
+            CONSUMER,
+            IN_GROUP,
+            DELIVERY,
+            COMMIT,
+            DELIVERY.replace("'in'", "'g-counts-changelog'"),
+            DELIVERY.replace("'in'", "'g-by-shop-repartition'"),
+            COMMIT.replace("'in'", "'g-by-shop-repartition'"),
+            DELIVERY.replace("'in'", "'other-repartition'"),
+            COMMIT.replace("'in'", "'other-repartition'")
+        };
+
+        List<CommittedOffsets> commits = CommittedOffsets.read(List.of(ledger(lines)), new TopicFilter());
+
+        assertEquals(
+                List.of("in", "other-repartition"),
+                commits.stream().map(CommittedOffsets::topic).toList());
+        assertEquals(Set.of(), unchecked(lines));
+    }
+}

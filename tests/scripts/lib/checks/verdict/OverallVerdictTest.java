@@ -1,0 +1,58 @@
+package scripts.lib.checks.verdict;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import scripts.lib.checks.delivery.PlantedVerdicts;
+
+/** The last line of a command must agree with its exit code, whatever the order of its checks. */
+class OverallVerdictTest {
+    private final OverallVerdict overall = new OverallVerdict();
+
+    @Test
+    void aFailureOutranksLaterPassesAndDoubts() {
+        overall.add(PlantedVerdicts.lost("orders", 2, 10));
+        overall.add(PlantedVerdicts.lost("payments", 0, 10));
+        overall.addDoubt("a fault never triggered");
+
+        assertEquals("FAIL: orders lost 2 of 10 acknowledged records; 2 records were lost.", overall.line());
+    }
+
+    @Test
+    void aPassNamesTheTrafficThatWasNotChecked() {
+        overall.add(PlantedVerdicts.lost("orders", 0, 10));
+        overall.add(PlantedVerdicts.lost("payments", 0, 10));
+        overall.addUnchecked(List.of("Share group workers wasn't checked."));
+
+        assertEquals("PASS: all 2 checks passed. Share group workers wasn't checked.", overall.line());
+    }
+
+    @Test
+    void passedChecksHideNeitherAFailedProgramNorAnUntestedFault() {
+        overall.add(PlantedVerdicts.lost("orders", 0, 10));
+
+        overall.setProgramFailure("the program exited with code 3");
+        assertTrue(overall.line().startsWith("FAIL: the program exited with code 3, although all 10"), overall.line());
+
+        overall.addDoubt("a fault never triggered");
+        assertEquals("INCOMPLETE: a fault never triggered.", overall.line());
+    }
+
+    @Test
+    void aSingleVerdictEndsWithItsResultAndNotWithItsLimits() {
+        StringWriter text = new StringWriter();
+        Verdict<?> verdict = PlantedVerdicts.load("t", 2, 1000);
+
+        verdict.print(new PrintWriter(text, true));
+        overall.add(verdict);
+        overall.print(new PrintWriter(text, true));
+
+        List<String> lines = text.toString().lines().toList();
+        assertEquals("FAIL: " + verdict.sentence() + ".", lines.get(lines.size() - 1));
+        assertTrue(text.toString().contains(verdict.limits()), text.toString());
+    }
+}

@@ -77,6 +77,12 @@ public record ConsumerVerdict(
         return String.join("; ", parts);
     }
 
+    /** A redelivery is normal, and doesn't show that the program repeated its work. */
+    @Override
+    public List<String> notices() {
+        return outcome.findings().inWords(kind -> kind != ConsumerAnomaly.TWICE);
+    }
+
     @Override
     public String explanation(ConsumerAnomaly kind) {
         return kind == ConsumerAnomaly.AHEAD

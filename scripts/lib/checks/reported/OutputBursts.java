@@ -22,21 +22,27 @@ final class OutputBursts {
 
     private static final double MIN_SHARE_JUST_BEFORE = 0.75;
 
-    private record Burst(long endMs, int bytes, boolean endsWithLine) {}
+    /** The proxy can see a commit this long before the reader sees the lines that preceded it. */
+    private static final long MAX_READER_DELAY_MS = 20;
+
+    private record Burst(long startMs, long bytes, boolean endsWithLine) {}
 
     private final List<Burst> bursts = new ArrayList<>();
+    private long lastEndMs;
 
-    void addRead(long nowMs, int bytes, boolean endsWithLine) {
-        int last = bursts.size() - 1;
-        if (last >= 0 && nowMs - bursts.get(last).endMs <= MAX_GAP_MS) {
-            bursts.set(last, new Burst(nowMs, saturatedSum(bursts.get(last).bytes, bytes), endsWithLine));
-        } else if (bursts.size() < MAX_BURSTS) {
-            bursts.add(new Burst(nowMs, bytes, endsWithLine));
+    /** Adds a read that returned at {@code startMs}, and whose lines had been searched at {@code endMs}. */
+    void addRead(long startMs, long endMs, int bytes, boolean endsWithLine) {
+        if (bursts.size() == MAX_BURSTS) {
+            return;
         }
-    }
 
-    private static int saturatedSum(int first, int second) {
-        return (int) Math.min(Integer.MAX_VALUE, (long) first + second);
+        if (!bursts.isEmpty() && startMs - lastEndMs <= MAX_GAP_MS) {
+            Burst open = bursts.remove(bursts.size() - 1);
+            bursts.add(new Burst(open.startMs, open.bytes + bytes, endsWithLine));
+        } else {
+            bursts.add(new Burst(startMs, bytes, endsWithLine));
+        }
+        lastEndMs = endMs;
     }
 
     /** @param minBlockBytes the size of the smallest buffer that libraries use */
@@ -48,12 +54,11 @@ final class OutputBursts {
                 return false;
             }
 
-            // The proxy may see the commit a moment before the reader sees the lines.
-            Long nextMs = commitTimesMs.ceiling(burst.endMs - MAX_GAP_MS / 10);
+            Long nextMs = commitTimesMs.ceiling(burst.startMs - MAX_READER_DELAY_MS);
             Long previousMs = nextMs == null ? null : commitTimesMs.lower(nextMs);
             if (previousMs != null) {
                 betweenCommits++;
-                justBeforeCommit += nextMs - burst.endMs < JUST_BEFORE * (nextMs - previousMs) ? 1 : 0;
+                justBeforeCommit += nextMs - burst.startMs < JUST_BEFORE * (nextMs - previousMs) ? 1 : 0;
             }
         }
         return justBeforeCommit >= MIN_BURSTS && justBeforeCommit > MIN_SHARE_JUST_BEFORE * betweenCommits;

@@ -114,11 +114,12 @@ public final class ProgramOutput {
     }
 
     synchronized void accept(LineSplitter lines, byte[] bytes, int length) {
+        long arrivalMs = System.currentTimeMillis();
         reportingLines = 0;
         lines.accept(bytes, length);
         trackBuffering(length);
-        if (length > 0 && (reportingLines > 0 || hasReportedRecords)) {
-            bursts.addRead(System.currentTimeMillis(), length, bytes[length - 1] == '\n');
+        if (length > 0 && hasReportedRecords) {
+            bursts.addRead(arrivalMs, System.currentTimeMillis(), length, bytes[length - 1] == '\n');
         }
     }
 

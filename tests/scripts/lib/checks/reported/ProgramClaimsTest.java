@@ -113,7 +113,7 @@ class ProgramClaimsTest {
         "990, 1000, 3000, true, true", // It prints each batch just before the next commit.
         "990, 1000, 4096, true, false", // A full buffer would be flushed at the same moments.
         "990, 1000, 3000, false, false",
-        "10, 1000, 3000, true, false", // It flushes only after the commit.
+        "50, 1000, 3000, true, false", // It flushes only after the commit.
         "90, 100, 300, true, false", // A fast timer flushes.
         "990, 1300, 3000, true, false", // A slow timer flushes.
         "990, 3000, 3000, true, false" // Three bursts could be a coincidence.
@@ -126,7 +126,7 @@ class ProgramClaimsTest {
         }
         OutputBursts bursts = new OutputBursts();
         for (long timeMs = firstMs; timeMs < 10_000; timeMs += periodMs) {
-            bursts.addRead(timeMs, bytes, endsWithLine);
+            bursts.addRead(timeMs, timeMs, bytes, endsWithLine);
         }
 
         assertEquals(expected, bursts.areInStepWith(commitTimesMs, 4096));

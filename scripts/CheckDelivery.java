@@ -168,8 +168,14 @@ public class CheckDelivery implements Callable<Integer> {
             return List.copyOf(DeliveryCheck.checkEachTopic(common, files(), eventsFrom, topics));
         }
 
-        output.addUnchecked(UncheckedTraffic.report(common, files()));
-        return DeliveryCheck.checkClients(common, files(), eventsFrom, topics);
+        List<String> unchecked = UncheckedTraffic.report(common, files());
+        output.addUnchecked(unchecked);
+        try {
+            return DeliveryCheck.checkClients(common, files(), eventsFrom, topics);
+        } catch (Cli.Exit noVerdict) {
+            unchecked.forEach(sentence -> common.say("%s", sentence));
+            throw noVerdict;
+        }
     }
 
     private List<File> files() {

@@ -212,16 +212,22 @@ public class Witness implements Callable<Integer> {
             overall.setProgramFailure("the program exited with code " + programExitCode);
         }
 
-        int exitCode = witnessLedger.isEmpty()
-                ? reportEmptyLedger(emptyLedgerReason, programExitCode)
-                : checkLedger(ledgerFile, programExitCode);
-        exitCode = combineExitCodes(exitCode, checkReported(ledgerFile));
+        int exitCode;
+        try {
+            exitCode = witnessLedger.isEmpty()
+                    ? reportEmptyLedger(emptyLedgerReason, programExitCode)
+                    : checkLedger(ledgerFile, programExitCode);
+            exitCode = combineExitCodes(exitCode, checkReported(ledgerFile));
+        } catch (Exception e) {
+            overall.addDoubt("a check couldn't be completed");
+            throw e;
+        } finally {
+            if (!common.json) {
+                overall.print(common.out);
+            }
+        }
         if (ledger == null && isLedgerDisposable) {
             Files.delete(ledgerFile);
-        }
-
-        if (!common.json) {
-            overall.print(common.out);
         }
 
         boolean areFaultsTested = activeFaults.stream().allMatch(ActiveWireFault::hasTakenEffect);

@@ -94,6 +94,11 @@ final class CommitChecker extends LogCheck {
                 .anyMatch(commits -> new CommitChecker(commits, ledger).findings.of(ConsumerAnomaly.TWICE) > 0);
     }
 
+    /** Returns false if the group read one of the partitions without the proxy. */
+    boolean checksAll(Set<Integer> partitions) {
+        return committed.keySet().containsAll(partitions);
+    }
+
     boolean hasNothingToCheck() {
         return committed.isEmpty() && !hasUncertainCommit;
     }

@@ -2,9 +2,12 @@ package scripts.lib.checks.delivery;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import scripts.lib.core.util.OffsetRanges;
 
@@ -15,6 +18,8 @@ import scripts.lib.core.util.OffsetRanges;
  * @param partitions the offsets, by partition number
  * @param incomplete the reasons why the group may have committed past other offsets too
  * @param resumeOffsets the committed offsets that consumers fetched, by partition number
+ * @param redelivered the offsets that the group may have received more than once, by partition number
+ * @param otherReaders the share groups, and the other groups that received records of the topic
  * @param commitTimesMs when the program sent its first commits, for any group and topic
  */
 public record CommittedOffsets(
@@ -24,9 +29,11 @@ public record CommittedOffsets(
         Map<Integer, OffsetRanges> partitions,
         List<String> incomplete,
         Map<Integer, NavigableSet<Long>> resumeOffsets,
+        Map<Integer, OffsetRanges> redelivered,
+        Set<String> otherReaders,
         NavigableSet<Long> commitTimesMs) {
     public CommittedOffsets(String group, String topic, Map<Integer, OffsetRanges> partitions) {
-        this(group, topic, null, partitions, List.of(), Map.of(), new TreeSet<>());
+        this(group, topic, null, partitions, List.of(), Map.of(), Map.of(), Set.of(), new TreeSet<>());
     }
 
     /**
@@ -45,9 +52,13 @@ public record CommittedOffsets(
     }
 
     private static CommittedOffsets of(ConsumerLedger.GroupCommits commits, ConsumerLedger ledger) {
-        List<String> incomplete = commits.failedLookups.stream()
-                .map(ConsumerLedger.FailedLookup::describe)
-                .toList();
+        List<String> incomplete = new ArrayList<>();
+        commits.failedLookups.forEach(lookup -> incomplete.add(lookup.describe()));
+        if (hasUnknownStart(commits) && sharesClientId(commits.group, ledger)) {
+            incomplete.add("group " + commits.group + " shares its client.id with another group, so the records before"
+                    + " its first commit weren't checked (give each group its own client.id)");
+        }
+
         return new CommittedOffsets(
                 commits.group,
                 commits.topic,
@@ -55,6 +66,59 @@ public record CommittedOffsets(
                 commits.confirmed,
                 incomplete,
                 commits.resumeOffsets,
+                redelivered(commits, ledger),
+                otherReaders(commits, ledger),
                 ledger.commitTimesMs);
+    }
+
+    /** Returns true if the group had no offset in a partition, and the proxy didn't see where it started to read. */
+    private static boolean hasUnknownStart(ConsumerLedger.GroupCommits commits) {
+        return commits.resumeOffsets.entrySet().stream()
+                .filter(resumed -> resumed.getValue().contains(0L))
+                .map(Map.Entry::getKey)
+                .filter(partition -> !commits.startOffsets.containsKey(partition))
+                .map(commits.confirmed::get)
+                .anyMatch(offsets -> offsets != null && offsets.first() > 0);
+    }
+
+    private static boolean sharesClientId(String group, ConsumerLedger ledger) {
+        return ledger.consumers.stream()
+                .map(ConsumerLedger.Consumer::groups)
+                .filter(groups -> groups.contains(group))
+                .anyMatch(groups -> groups.stream().anyMatch(other -> !other.isEmpty() && !other.equals(group)));
+    }
+
+    private static Map<Integer, OffsetRanges> redelivered(ConsumerLedger.GroupCommits commits, ConsumerLedger ledger) {
+        Map<Integer, OffsetRanges> redelivered = new TreeMap<>();
+        for (int partition : commits.confirmed.keySet()) {
+            OffsetRanges seen = new OffsetRanges();
+            OffsetRanges again = new OffsetRanges();
+            ledger.consumers.stream()
+                    .filter(consumer -> consumer.mayReadFor(commits.group))
+                    .flatMap(consumer -> consumer.deliveredRanges(commits.topic, commits.topicId, partition).stream())
+                    .filter(range -> range.count() > 0)
+                    .forEach(range -> {
+                        OffsetRanges delivery = new OffsetRanges();
+                        delivery.add(range);
+                        again.addAll(delivery.without(delivery.without(seen)));
+                        seen.add(range);
+                    });
+            if (!again.isEmpty()) {
+                redelivered.put(partition, again);
+            }
+        }
+        return redelivered;
+    }
+
+    private static Set<String> otherReaders(ConsumerLedger.GroupCommits commits, ConsumerLedger ledger) {
+        Set<String> groups = new TreeSet<>();
+        ledger.unchecked.stream()
+                .filter(traffic -> traffic.getKey().equals("share-group"))
+                .forEach(traffic -> groups.add(traffic.getValue()));
+        ledger.consumers.stream()
+                .filter(consumer -> consumer.topicsWithDeliveries().contains(commits.topic))
+                .forEach(consumer -> groups.addAll(consumer.groups()));
+        groups.removeIf(group -> group.isEmpty() || group.equals(commits.group));
+        return groups;
     }
 }

@@ -166,6 +166,7 @@ final class ConsumerLedger {
 
     boolean hasProducers;
 
+    private final Set<String> streamsGroups = new TreeSet<>();
     private final List<GroupCommits> allCommits = new ArrayList<>();
 
     static ConsumerLedger read(List<File> files) throws IOException {
@@ -183,9 +184,7 @@ final class ConsumerLedger {
 
     /** Returns true if the topic is an internal topic of a Kafka Streams application in this ledger. */
     boolean isInternal(String topic) {
-        return consumers.stream()
-                .flatMap(consumer -> consumer.groups().stream())
-                .anyMatch(group -> StreamsTopics.isInternal(group, topic));
+        return streamsGroups.stream().anyMatch(group -> StreamsTopics.isInternal(group, topic));
     }
 
     /**
@@ -261,6 +260,11 @@ final class ConsumerLedger {
 
         if (line.get("unchecked") instanceof String kind && line.get("subject") instanceof String subject) {
             unchecked.add(Map.entry(kind, subject));
+            return true;
+        }
+
+        if (line.get("streams") instanceof String group) {
+            streamsGroups.add(group);
             return true;
         }
 

@@ -57,7 +57,7 @@ public record UncheckedTraffic(String kind, String subject) {
         }
 
         for (ConsumerLedger.GroupCommits commits : ledger.commits()) {
-            if (!commits.confirmed.isEmpty() && new CommitChecker(commits, ledger).hasNothingToCheck()) {
+            if (!new CommitChecker(commits, ledger).checksAll(commits.confirmed.keySet())) {
                 found.add(new UncheckedTraffic("commits", commits.group));
             }
         }

@@ -1,8 +1,9 @@
 package scripts.lib.checks.delivery;
 
-import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /**
@@ -43,12 +44,24 @@ final class WrittenContents {
         return repeats() - undisturbed;
     }
 
-    /** Returns the producer's records that a broker rejected, and that no producer wrote again. */
+    /** Returns the producer's rejected records that neither it wrote again later, nor any other producer wrote. */
     BitSet abandonedBy(ProducerCheck producer) {
-        BitSet abandoned = new BitSet();
+        BitSet abandoned = producer.rejected();
+        Map<Long, Integer> lastCopies = new HashMap<>();
+        abandoned.stream().forEach(seq -> lastCopies.put(producer.ledger.witnessed.checksumOf(seq), -1));
+        if (lastCopies.isEmpty()) {
+            return abandoned;
+        }
+
+        for (ProducerCheck writer : producers) {
+            writer.acknowledgedOrFound().stream()
+                    .forEach(seq -> lastCopies.computeIfPresent(
+                            writer.ledger.witnessed.checksumOf(seq),
+                            (checksum, last) -> Math.max(last, writer == producer ? seq : Integer.MAX_VALUE)));
+        }
         producer.rejected().stream()
-                .filter(seq -> Arrays.binarySearch(sortedChecksums, producer.ledger.witnessed.checksumOf(seq)) < 0)
-                .forEach(abandoned::set);
+                .filter(seq -> lastCopies.get(producer.ledger.witnessed.checksumOf(seq)) > seq)
+                .forEach(abandoned::clear);
         return abandoned;
     }
 

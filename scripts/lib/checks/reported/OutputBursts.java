@@ -3,6 +3,7 @@ package scripts.lib.checks.reported;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.TreeSet;
 
 /**
  * Recognizes a program that prints the lines of a whole batch at once, and flushes them itself.
@@ -24,6 +25,9 @@ final class OutputBursts {
 
     /** The proxy can see a commit this long before the reader sees the lines that preceded it. */
     private static final long MAX_READER_DELAY_MS = 20;
+
+    /** If commits follow each other more closely, every burst comes just before one of them. */
+    private static final long MIN_COMMIT_INTERVAL_MS = 10 * MAX_READER_DELAY_MS;
 
     private record Burst(long startMs, long bytes, boolean endsWithLine) {}
 
@@ -48,7 +52,7 @@ final class OutputBursts {
     /** @param minBlockBytes the size of the smallest buffer that libraries use */
     boolean areInStepWith(NavigableSet<Long> commitTimesMs, int minBlockBytes) {
         int betweenCommits = 0;
-        int justBeforeCommit = 0;
+        NavigableSet<Long> commitsAfterBurst = new TreeSet<>();
         for (Burst burst : bursts) {
             if (burst.bytes >= minBlockBytes || !burst.endsWithLine) {
                 return false;
@@ -58,9 +62,20 @@ final class OutputBursts {
             Long previousMs = nextMs == null ? null : commitTimesMs.lower(nextMs);
             if (previousMs != null) {
                 betweenCommits++;
-                justBeforeCommit += nextMs - burst.startMs < JUST_BEFORE * (nextMs - previousMs) ? 1 : 0;
+                long intervalMs = nextMs - previousMs;
+                if (intervalMs >= MIN_COMMIT_INTERVAL_MS && nextMs - burst.startMs < JUST_BEFORE * intervalMs) {
+                    commitsAfterBurst.add(nextMs);
+                }
             }
         }
-        return justBeforeCommit >= MIN_BURSTS && justBeforeCommit > MIN_SHARE_JUST_BEFORE * betweenCommits;
+        if (commitsAfterBurst.size() < MIN_BURSTS) {
+            return false;
+        }
+
+        // A small buffer also overflows just before a commit, but only before a few of them.
+        int commits = commitTimesMs
+                .subSet(commitsAfterBurst.first(), true, commitsAfterBurst.last(), true)
+                .size();
+        return commitsAfterBurst.size() > MIN_SHARE_JUST_BEFORE * Math.max(betweenCommits, commits);
     }
 }

@@ -42,11 +42,14 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     /** Whether an ID that was reported too often belongs to several different records. */
     private boolean hasSharedIds;
 
+    /** Whether the repeated lines may come from another group. */
+    private boolean mayHaveForeignLines;
+
     private ReportedProcessedCheck(CommittedOffsets commits, TopicMatches matches) {
         super(commits.topic(), matches);
         this.commits = commits;
         this.topicId = commits.topicId();
-        skips = new SkipEvidence(commits.resumeOffsets());
+        skips = new SkipEvidence(commits);
         doubts.addAll(commits.incomplete());
     }
 
@@ -74,7 +77,7 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
     }
 
     /** Emits the verdict for a program that didn't commit any offset. */
-    static ReportedVerdict reportNoCommits(Cli.Common common, ReportedRecords reported) {
+    public static ReportedVerdict reportNoCommits(Cli.Common common, ReportedRecords reported) {
         String reason = "no group committed an offset, so --processed had nothing to compare";
         return emit(common, inconclusive(reported.count(), reason));
     }
@@ -134,7 +137,11 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         }
 
         if (verdicts.isEmpty() && reported.group.isPresent()) {
-            verdicts.add(inconclusive(reported.count(), "group " + reported.group.get() + " committed no offsets"));
+            String groups =
+                    allCommits.stream().map(CommittedOffsets::group).distinct().collect(Collectors.joining(", "));
+            String others = groups.isEmpty() ? "" : " (groups with commits: " + groups + ")";
+            verdicts.add(
+                    inconclusive(reported.count(), "group " + reported.group.get() + " committed no offsets" + others));
         }
         return verdicts;
     }
@@ -171,11 +178,26 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
 
         // Missing lines can hide a duplicate, but they can't cause one.
         boolean isConclusive = incomplete.isEmpty();
-        boolean failsOnRepeats = matches.reported.guarantee.forbidsDuplicates() && rivals.isEmpty() && !hasSharedIds;
+        boolean isExactlyOnce = matches.reported.guarantee.forbidsDuplicates();
+        boolean failsOnRepeats = isExactlyOnce && !mayHaveForeignLines && !hasSharedIds;
         Set<ReportedAnomaly> failed = findings.found(kind -> (isConclusive && kind == ReportedAnomaly.NOT_PROCESSED)
                 || (failsOnRepeats && kind == ReportedAnomaly.PROCESSED_TWICE));
+        if (isExactlyOnce && failed.isEmpty()) {
+            doubtAbsenceOfRepeats(whyLinesMayBeLost);
+        }
         incomplete.addAll(doubts);
         return new ReportedVerdict(outcome(findings, failed, true), topic, commits.group(), matches.reported.count());
+    }
+
+    private void doubtAbsenceOfRepeats(String whyLinesMayBeLost) {
+        if (matches.reported.all().stream().anyMatch(record -> record.timesReported > 1)) {
+            doubts.add(
+                    "the program reported an ID more than once, but the check can't tell whether that was one record");
+        } else if (unreportedRecords == 0 && !commits.redelivered().isEmpty()) {
+            doubts.addAll(matches.reported.destroyedLineReasons());
+            Optional.ofNullable(whyLinesMayBeLost)
+                    .ifPresent(why -> doubts.add("a missing line could hide a duplicate: " + why));
+        }
     }
 
     /** Returns true if all unreported records lack an ID, and enough lines are left over to account for them. */
@@ -209,7 +231,9 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
 
     /** Compares the counts, unless the lines may come from the other groups that committed the same IDs. */
     private void checkAttribution(List<TopicMatches> groupTopics, Set<String> rivals) {
-        String alsoRead = "group " + String.join(" and group ", rivals) + " read the same IDs";
+        Set<String> readers = new TreeSet<>(rivals);
+        readers.addAll(commits.otherReaders());
+        String alsoRead = "group " + String.join(" and group ", readers) + " read the same IDs";
         if (!rivals.isEmpty() && matches.reported.group.isEmpty()) {
             incomplete.add(alsoRead + ", so the lines can't be attributed to group " + commits.group()
                     + " (select one group with --processed-group, and make --processed match only its lines)");
@@ -217,7 +241,8 @@ public final class ReportedProcessedCheck extends ReportedRecordsCheck {
         }
 
         compareCounts(groupTopics);
-        if (!rivals.isEmpty() && findings.of(ReportedAnomaly.PROCESSED_TWICE) > 0) {
+        mayHaveForeignLines = !readers.isEmpty() && findings.of(ReportedAnomaly.PROCESSED_TWICE) > 0;
+        if (mayHaveForeignLines) {
             doubts.add(alsoRead + ", so the repeated lines may come from there (make --processed match only the lines"
                     + " of group " + commits.group() + ")");
         }

@@ -48,10 +48,10 @@ public record ReportedVerdict(Verdict.Outcome<ReportedAnomaly> outcome, String t
         return switch (outcome.result()) {
             case PASS -> "every record that the program reported is in " + topics + scope;
             case FAIL ->
-                (hasOnlyDuplicates() ? "the program repeated records of " : "the program's output doesn't match ")
+                (hasOnlyDuplicates() ? "the program repeated records of topic " : "the program's output doesn't match ")
                         + topics
                         + scope;
-            case INCOMPLETE -> "the check of the program's output is inconclusive" + scope;
+            case INCOMPLETE -> "the check of the program's output is inconclusive" + (reportedCount == 0 ? "" : scope);
         };
     }
 

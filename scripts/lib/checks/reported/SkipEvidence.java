@@ -3,6 +3,8 @@ package scripts.lib.checks.reported;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableSet;
+import scripts.lib.checks.delivery.CommittedOffsets;
+import scripts.lib.core.util.OffsetRanges;
 
 /**
  * Finds unreported records that buffered output can't explain.
@@ -10,6 +12,7 @@ import java.util.NavigableSet;
  * <p>A killed process loses only its last lines, and its successor resumes from the committed offset. In a partition
  * that is reported in offset order, lost lines therefore end exactly where a consumer resumed. If they end anywhere
  * else, the same process went on to report later records, and its buffer would have held the missing lines first.
+ * Redelivered records prove nothing, because the successor may have recognized them as processed and left them out.
  */
 final class SkipEvidence {
     private static final long NONE = -1;
@@ -21,12 +24,11 @@ final class SkipEvidence {
         boolean hasSkip;
     }
 
-    private final Map<Integer, NavigableSet<Long>> resumeOffsets;
+    private final CommittedOffsets commits;
     private final Map<Integer, Partition> partitions = new HashMap<>();
 
-    /** @param resumeOffsets the committed offsets that consumers fetched, by partition */
-    SkipEvidence(Map<Integer, NavigableSet<Long>> resumeOffsets) {
-        this.resumeOffsets = resumeOffsets;
+    SkipEvidence(CommittedOffsets commits) {
+        this.commits = commits;
     }
 
     /** Within a partition, records must be added in offset order. */
@@ -39,8 +41,12 @@ final class SkipEvidence {
         state.isReportedInOrder &= lineNumber >= state.lastLineNumber;
         state.lastLineNumber = lineNumber;
 
-        if (state.lastUnreportedOffset != NONE && resumeOffsets.containsKey(partition)) {
-            Long resumedAt = resumeOffsets.get(partition).higher(state.lastUnreportedOffset);
+        NavigableSet<Long> resumeOffsets = commits.resumeOffsets().get(partition);
+        OffsetRanges redelivered = commits.redelivered().getOrDefault(partition, new OffsetRanges());
+        if (state.lastUnreportedOffset != NONE
+                && resumeOffsets != null
+                && !redelivered.contains(state.lastUnreportedOffset)) {
+            Long resumedAt = resumeOffsets.higher(state.lastUnreportedOffset);
             state.hasSkip |= resumedAt == null || resumedAt > offset;
         }
         state.lastUnreportedOffset = NONE;

@@ -7,6 +7,7 @@ import org.apache.kafka.common.message.EndTxnResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
+import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -15,6 +16,7 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ShareAcknowledgeRequestData;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
@@ -62,6 +64,9 @@ record RequestDispatcher(
             case END_TXN -> onEndTxn(new EndTxnRequestData(body, version));
             case DELETE_RECORDS ->
                 new DeleteRecordsHandler(new DeleteRecordsRequestData(body, version), topics, ledger);
+            case JOIN_GROUP -> onJoinGroup(client, new JoinGroupRequestData(body, version));
+            case STREAMS_GROUP_HEARTBEAT ->
+                onStreamsGroup(client, new StreamsGroupHeartbeatRequestData(body, version).groupId());
             case SHARE_GROUP_HEARTBEAT ->
                 onShareGroup(client, new ShareGroupHeartbeatRequestData(body, version).groupId());
             case SHARE_FETCH -> onShareGroup(client, new ShareFetchRequestData(body, version).groupId());
@@ -83,6 +88,16 @@ record RequestDispatcher(
         } else if (RequestCoverage.of(ApiKeys.forId(apiId)) != RequestCoverage.IRRELEVANT) {
             ledger.consumers.onUnchecked(client, "request", ApiKeys.forId(apiId).name + " version " + version);
         }
+    }
+
+    /** With the classic protocol, Kafka Streams is recognizable by the name of its partition assignor. */
+    private ResponseHandler onJoinGroup(Client client, JoinGroupRequestData request) {
+        return request.protocols().find("stream") == null ? null : onStreamsGroup(client, request.groupId());
+    }
+
+    private ResponseHandler onStreamsGroup(Client client, String group) {
+        ledger.consumers.onStreamsGroup(client, group);
+        return null;
     }
 
     private ResponseHandler onShareGroup(Client client, String group) {

@@ -24,7 +24,7 @@ import scripts.lib.core.events.EventFields;
 final class WitnessedConsumers {
     private static final long FLUSH_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_COMMIT_TIMES = 1000;
-    private static final int MAX_UNCHECKED = 20;
+    private static final int MAX_UNCHECKED_PER_KIND = 20;
 
     /**
      * The offsets in one commit request.
@@ -47,7 +47,8 @@ final class WitnessedConsumers {
     private final Map<Transaction, List<Commit>> commitsByOpenTransaction = new HashMap<>();
     private final List<Long> commitTimesMs = new ArrayList<>();
     private final Set<String> shareGroups = new TreeSet<>();
-    private final Set<List<String>> unchecked = new HashSet<>();
+    private final Set<String> streamsGroups = new HashSet<>();
+    private final Map<String, Set<String>> uncheckedByKind = new HashMap<>();
 
     private long lastFlushNanos = System.nanoTime();
 
@@ -78,12 +79,21 @@ final class WitnessedConsumers {
 
     /** Records traffic that no check covers. The kinds are those of the {@code unchecked} event. */
     synchronized void onUnchecked(Client client, String kind, String subject) {
-        if (unchecked.size() < MAX_UNCHECKED && unchecked.add(List.of(kind, subject))) {
+        Set<String> subjects = uncheckedByKind.computeIfAbsent(kind, unused -> new HashSet<>());
+        if (subjects.size() < MAX_UNCHECKED_PER_KIND && subjects.add(subject)) {
             int number = consumer(client).number;
             lines.write(new EventFields()
                     .with("consumer", number)
                     .with("unchecked", kind)
                     .with("subject", subject));
+        }
+    }
+
+    /** Records that the group is a Kafka Streams application, whose internal topics start with the group's name. */
+    synchronized void onStreamsGroup(Client client, String group) {
+        if (streamsGroups.add(group)) {
+            int number = consumer(client).number;
+            lines.write(new EventFields().with("consumer", number).with("streams", group));
         }
     }
 

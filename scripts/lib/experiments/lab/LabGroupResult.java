@@ -31,6 +31,9 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     /** The check failed only because the program claims exactly-once, and reported some records twice. */
     private static final String REPEATED_KEY = "twice";
 
+    /** Only the check of the records that the consumers wrote has failed. */
+    private static final String OUTPUT_KEY = "output";
+
     static LabGroupResult of(ProcessingVerdict processing) {
         return new LabGroupResult(processing.head().group(), List.of(processing));
     }
@@ -65,6 +68,13 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
 
     /** Returns the key suffix of the message that explains the result in the notebook. */
     String explanationKey() {
+        boolean hasOnlyOutputFailed = verdicts.stream()
+                .filter(verdict -> verdict.outcome().result() == Verdict.Result.FAIL)
+                .allMatch(DeliveryVerdict.class::isInstance);
+        if (hasFailed() && hasOnlyOutputFailed) {
+            return OUTPUT_KEY;
+        }
+
         boolean checkedReported = verdicts.stream().anyMatch(ReportedVerdict.class::isInstance);
         if (!checkedReported || verdict().equals("incomplete")) {
             return verdict();
@@ -74,7 +84,7 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
         }
 
         var otherVerdicts = verdicts.stream()
-                .filter(verdict -> !(verdict instanceof ReportedVerdict))
+                .filter(verdict -> !(verdict instanceof ReportedVerdict || verdict instanceof DeliveryVerdict))
                 .toList();
         if (Verdict.worst(otherVerdicts) == Verdict.Result.FAIL) {
             return "fail";

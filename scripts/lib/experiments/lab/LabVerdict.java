@@ -144,8 +144,12 @@ public final class LabVerdict {
 
     /** Returns the last line of the lab. */
     public String sentence(Messages words, LabFolder folder) {
+        return (describeRun(words, folder) + " " + String.join(" ", unchecked)).strip();
+    }
+
+    private String describeRun(Messages words, LabFolder folder) {
         if (scenarioFailure.isEmpty()) {
-            return (describeChecks(words, folder) + " " + String.join(" ", unchecked)).strip();
+            return describeChecks(words, folder);
         }
 
         ScenarioFailure failure = scenarioFailure.get();

@@ -67,6 +67,9 @@ public final class ReportedProcessedStep {
 
         var ledgers = List.of(directory.file("consumers.jsonl").toFile());
         List<CommittedOffsets> committed = CommittedOffsets.read(ledgers, new TopicFilter());
+        if (committed.isEmpty() && !verdicts.isEmpty()) {
+            return List.of(ReportedProcessedCheck.reportNoCommits(common, reported));
+        }
         return ReportedProcessedCheck.run(common, reported, recordId, committed, follower.whyLinesMayBeLost(committed));
     }
 }

@@ -128,6 +128,56 @@ class ProgramWritesTest extends CheckerFixture {
         assertEquals(List.of(), expect("pass").notices());
     }
 
+    @Test
+    void anEarlierEqualRecordIsNotARetry() throws Exception {
+        load(header(1, ""), write(1, 1, "a", "'offset':0"), write(1, 2, "a", REJECTED), end(1, 2));
+        readLog("a");
+
+        assertEquals(1, expect("pass").notices().size());
+    }
+
+    private List<CommittedOffsets> commits(String... lines) throws Exception {
+        return CommittedOffsets.read(List.of(ledger(lines)), new TopicFilter());
+    }
+
+    @Test
+    void aTopicIsNotInternalBecauseOfItsNameAlone() throws Exception {
+        assertEquals(
+                1,
+                commits(CONSUMER, IN_GROUP, COMMIT.replace("'in'", "'g-changelog'"))
+                        .size());
+    }
+
+    @Test
+    void findsRedeliveriesAndOtherReaders() throws Exception {
+        CommittedOffsets commits = commits(
+                        CONSUMER,
+                        IN_GROUP,
+                        DELIVERY,
+                        DELIVERY.replace("[0,50]", "[40,60]"),
+                        "{'ledger':4,'run':'r','consumer':2,'client':'other'}",
+                        "{'consumer':2,'group':'audit'}",
+                        DELIVERY.replace("'consumer':1", "'consumer':2"),
+                        COMMIT)
+                .get(0);
+
+        assertEquals(10, commits.redelivered().get(0).count());
+        assertEquals(Set.of("audit"), commits.otherReaders());
+    }
+
+    @Test
+    void groupsThatShareAClientIdHaveAnUnknownStart() throws Exception {
+        CommittedOffsets commits = commits(
+                        CONSUMER,
+                        IN_GROUP,
+                        "{'consumer':1,'group':'audit'}",
+                        COMMIT.replace("[0,50]", "[20,50]"),
+                        "{'group':'g','topic':'in','partition':0,'resumed':[0]}")
+                .get(0);
+
+        assertTrue(commits.incomplete().toString().contains("its own client.id"), commits.incomplete()::toString);
+    }
+
     private Set<UncheckedTraffic> unchecked(String... lines) throws Exception {
         return UncheckedTraffic.find(ConsumerLedger.read(List.of(ledger(lines))));
     }
@@ -142,6 +192,9 @@ class ProgramWritesTest extends CheckerFixture {
         assertEquals(Set.of(new UncheckedTraffic("reads", "in")), unchecked(CONSUMER, IN_GROUP, DELIVERY));
         assertEquals(Set.of(new UncheckedTraffic("commits", "g")), unchecked(CONSUMER, IN_GROUP, COMMIT));
         assertEquals(
+                Set.of(new UncheckedTraffic("commits", "g")),
+                unchecked(CONSUMER, IN_GROUP, DELIVERY, COMMIT, COMMIT.replace("'partition':0", "'partition':1")));
+        assertEquals(
                 Set.of(new UncheckedTraffic("share-group", "workers"), relay),
                 unchecked(CONSUMER, shareGroup, header(1, "")));
     }
@@ -151,6 +204,7 @@ class ProgramWritesTest extends CheckerFixture {
         String[] lines = {
             CONSUMER,
             IN_GROUP,
+            "{'consumer':1,'streams':'g'}",
             DELIVERY,
             COMMIT,
             DELIVERY.replace("'in'", "'g-counts-changelog'"),

@@ -1,12 +1,14 @@
 package scripts.lib.checks.reported;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +26,32 @@ class ProgramClaimsTest {
     private final BinaryTopic topic = BinaryTopic.withKeys("a", "b", "c", "d");
 
     private static CommittedOffsets commits(String group, Long... resumeOffsets) {
+        return commits(group, Map.of(), Set.of(), resumeOffsets);
+    }
+
+    /** A consumer resumed at offset 1, and received the offsets from there on again. */
+    private static CommittedOffsets commitsWithRestart() {
+        OffsetRanges again = new OffsetRanges();
+        again.add(new OffsetRanges.Range(1, 3));
+        return commits("g", Map.of(0, again), Set.of(), 0L, 1L);
+    }
+
+    private static CommittedOffsets commits(
+            String group, Map<Integer, OffsetRanges> redelivered, Set<String> otherReaders, Long... resumeOffsets) {
         OffsetRanges offsets = new OffsetRanges();
         offsets.add(new OffsetRanges.Range(0, 3));
         Map<Integer, NavigableSet<Long>> resumed =
                 resumeOffsets.length == 0 ? Map.of() : Map.of(0, new TreeSet<>(List.of(resumeOffsets)));
         return new CommittedOffsets(
-                group, BinaryTopic.NAME, null, Map.of(0, offsets), List.of(), resumed, new TreeSet<>());
+                group,
+                BinaryTopic.NAME,
+                null,
+                Map.of(0, offsets),
+                List.of(),
+                resumed,
+                redelivered,
+                otherReaders,
+                new TreeSet<>());
     }
 
     private static ReportedRecords lines(String ids) {
@@ -100,6 +122,45 @@ class ProgramClaimsTest {
     })
     void bufferingExplainsOnlyTheLastLinesOfAProcess(String ids, long resumedAt, Result expected) throws Exception {
         assertEquals(List.of(expected), results(check(lines(ids), MAY_BUFFER, commits("g", 0L, resumedAt))));
+    }
+
+    @Test
+    void aSuccessorMayLeaveOutRedeliveredRecords() throws Exception {
+        assertEquals(List.of(Result.INCOMPLETE), results(check(lines("a b d"), MAY_BUFFER, commitsWithRestart())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a b c d, , PASS",
+        "a b c d, the program may buffer its output, INCOMPLETE",
+        "a b c d e e, , INCOMPLETE" // The record e was never committed.
+    })
+    void exactlyOncePassesOnlyIfNoRepeatCanBeHidden(String ids, String whyLost, Result expected) throws Exception {
+        ReportedRecords reported = lines(ids);
+        reported.guarantee = Guarantee.EXACTLY_ONCE;
+
+        assertEquals(List.of(expected), results(check(reported, whyLost, commitsWithRestart())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a b c d, PASS", "a a b c c d d, INCOMPLETE"})
+    void repeatedLinesMayComeFromAGroupThatNeverCommits(String ids, Result expected) throws Exception {
+        assertEquals(List.of(expected), results(check(lines(ids), null, commits("g", Map.of(), Set.of("audit")))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 300", "250, 1250"})
+    void aBufferThatSpansSeveralCommitsIsNotInStepWithThem(long commitPeriodMs, long burstPeriodMs) {
+        NavigableSet<Long> commitTimesMs = new TreeSet<>();
+        for (long timeMs = 0; timeMs < 10_000; timeMs += commitPeriodMs) {
+            commitTimesMs.add(timeMs);
+        }
+        OutputBursts bursts = new OutputBursts();
+        for (long timeMs = burstPeriodMs - 1; timeMs < 10_000; timeMs += burstPeriodMs) {
+            bursts.addRead(timeMs, timeMs, 1000, true);
+        }
+
+        assertFalse(bursts.areInStepWith(commitTimesMs, 4096));
     }
 
     @Test

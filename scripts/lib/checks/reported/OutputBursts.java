@@ -60,10 +60,9 @@ final class OutputBursts {
 
             Long nextMs = commitTimesMs.ceiling(burst.startMs - MAX_READER_DELAY_MS);
             Long previousMs = nextMs == null ? null : commitTimesMs.lower(nextMs);
-            if (previousMs != null) {
+            if (previousMs != null && nextMs - previousMs >= MIN_COMMIT_INTERVAL_MS) {
                 betweenCommits++;
-                long intervalMs = nextMs - previousMs;
-                if (intervalMs >= MIN_COMMIT_INTERVAL_MS && nextMs - burst.startMs < JUST_BEFORE * intervalMs) {
+                if (nextMs - burst.startMs < JUST_BEFORE * (nextMs - previousMs)) {
                     commitsAfterBurst.add(nextMs);
                 }
             }
@@ -72,10 +71,11 @@ final class OutputBursts {
             return false;
         }
 
-        // A small buffer also overflows just before a commit, but only before a few of them.
+        // A small buffer also overflows just before a commit, but at most before every second one.
         int commits = commitTimesMs
                 .subSet(commitsAfterBurst.first(), true, commitsAfterBurst.last(), true)
                 .size();
-        return commitsAfterBurst.size() > MIN_SHARE_JUST_BEFORE * Math.max(betweenCommits, commits);
+        return commitsAfterBurst.size() > MIN_SHARE_JUST_BEFORE * betweenCommits
+                && 2 * commitsAfterBurst.size() > commits + 1;
     }
 }

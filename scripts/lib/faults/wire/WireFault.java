@@ -16,17 +16,23 @@ import org.apache.kafka.common.protocol.Errors;
 public record WireFault(String text, Kind kind, Target target, Schedule schedule, Duration delay, Errors error) {
     public enum Kind {
         /** Delays the request on its way to the broker. */
-        DELAY,
+        DELAY("delay"),
         /** Closes the connection before the broker receives the request. */
-        DROP,
+        DROP("drop"),
         /** Closes the connection after the broker has handled the request, but before the client gets the response. */
-        DROP_AFTER,
+        DROP_AFTER("drop"),
         /** Discards the response and all later traffic, but leaves the connection open. */
-        SWALLOW,
+        SWALLOW("swallow"),
         /** Returns an error to the client. The broker doesn't perform the requested operation. */
-        REFUSE,
+        REFUSE("refuse"),
         /** Holds back all traffic in both directions. */
-        SILENCE;
+        SILENCE("silence");
+
+        final String keyword;
+
+        Kind(String keyword) {
+            this.keyword = keyword;
+        }
 
         /** Returns true if the proxy forwards nothing on the connection after the affected request. */
         boolean endsConnection() {

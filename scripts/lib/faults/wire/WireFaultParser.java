@@ -1,5 +1,6 @@
 package scripts.lib.faults.wire;
 
+import java.util.stream.Stream;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -81,14 +82,15 @@ public final class WireFaultParser {
     }
 
     private Kind parseKind(String token) {
-        return switch (token) {
-            case "delay" -> Kind.DELAY;
-            case "drop" -> Kind.DROP;
-            case "swallow" -> Kind.SWALLOW;
-            case "refuse" -> Kind.REFUSE;
-            case "silence" -> Kind.SILENCE;
-            default -> throw invalid("It must start with delay, drop, swallow, refuse or silence");
-        };
+        return Stream.of(Kind.values())
+                .filter(candidate -> candidate.keyword.equals(token))
+                .findFirst()
+                .orElseThrow(() -> invalid("It must start with delay, drop, swallow, refuse or silence"));
+    }
+
+    /** Returns the words with which a wire fault can start. */
+    public static List<String> keywords() {
+        return Stream.of(Kind.values()).map(kind -> kind.keyword).distinct().toList();
     }
 
     private void parseClause(String token) {

@@ -86,7 +86,7 @@ public class CreateTopic implements Callable<Integer> {
     private static final int ATTEMPT_MS = 4_000;
 
     @Parameters(paramLabel = "TOPIC", arity = "0..*", description = "The topics to create (default: test_topic).")
-    List<String> topics = new ArrayList<>();
+    public List<String> topics = new ArrayList<>();
 
     @Option(
             names = "--topic",
@@ -96,13 +96,13 @@ public class CreateTopic implements Callable<Integer> {
     Set<String> byOption = new LinkedHashSet<>();
 
     @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions per topic (default: 8).")
-    int partitions = 8;
+    public int partitions = 8;
 
     @Option(
             names = "--replication-factor",
             paramLabel = "N",
             description = "The number of replicas per partition (default: 3).")
-    short replicationFactor = 3;
+    public short replicationFactor = 3;
 
     @Option(
             names = "--replica-assignment",
@@ -116,13 +116,13 @@ public class CreateTopic implements Callable<Integer> {
             names = "--config",
             paramLabel = "KEY=VALUE",
             description = "Set a topic configuration, such as min.insync.replicas=2. You can repeat this " + "option.")
-    Map<String, String> configs = new TreeMap<>();
+    public Map<String, String> configs = new TreeMap<>();
 
     @Option(
             names = "--if-not-exists",
             description = "Don't fail if the topic already exists with the requested partitions, replicas and "
                     + "configuration.")
-    boolean ifNotExists;
+    public boolean ifNotExists;
 
     @Option(
             names = "--create",
@@ -144,7 +144,7 @@ public class CreateTopic implements Callable<Integer> {
     boolean modifies;
 
     @Mixin
-    Common common = new Common();
+    public Common common = new Common();
 
     public static void main(String... args) {
         Preloader.start(args);
@@ -230,7 +230,7 @@ public class CreateTopic implements Callable<Integer> {
      * Creates the topics that the options name, by one request; passes on each layout once it is in sync. One that is
      * refused is reported when the others are done.
      */
-    void create(Admin admin, Consumer<Layout> each) throws InterruptedException {
+    public void create(Admin admin, Consumer<Layout> each) throws InterruptedException {
         List<Wanted> all = wantedTopics();
         int ms = (int) common.timeout.toMillis(); // many may take long
         var asked = createTopics(admin, all, all.size() == 1 ? Math.min(ms, ATTEMPT_MS) : ms);
@@ -309,7 +309,7 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {
+    public record Partition(int partition, int leader, List<Integer> replicas, List<Integer> isr) {
         static Partition of(TopicPartitionInfo info) {
             int leader = info.leader() == null ? -1 : info.leader().id();
             return new Partition(info.partition(), leader, ids(info.replicas()), ids(info.isr()));
@@ -678,6 +678,7 @@ public class CreateTopic implements Callable<Integer> {
         private PrintWriter originalOut, originalErr;
         private volatile int errorColumns;
         private boolean isClusterFixed;
+        private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
 
         /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
@@ -713,13 +714,42 @@ public class CreateTopic implements Callable<Integer> {
             }
         }
 
-        /** Sets up a script that another calls: events go to the listener; no stdout, no $KAFKA_COMMAND_CONFIG. */
+        /**
+         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
+         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
+         */
+        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            CommandLine line = embeddedCommandLine(script, err, listener);
+            // The caller sets the required options later, so their absence isn't an error.
+            line.getCommandSpec().parser().collectErrors(true);
+            line.parseArgs();
+        }
+
+        /** Like {@link #embed}, but takes the options from a command line. */
         public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            this.listener = listener;
-            commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null)
-                    .parseArgs(args.toArray(String[]::new));
+            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
             return script;
+        }
+
+        private CommandLine embeddedCommandLine(
+                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            this.listener = listener;
+            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
+                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
+        }
+
+        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
+        public void connectTo(String bootstrapServer, Path commandConfig) {
+            this.commandConfig = commandConfig;
+            if (bootstrapServer != null) {
+                this.bootstrapServer = bootstrapServer;
+                isAddressFromCaller = true;
+            }
+        }
+
+        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
+        public boolean hasExplicitAddress() {
+            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
         protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
@@ -905,7 +935,7 @@ public class CreateTopic implements Callable<Integer> {
         public Properties client(Object... pairs) {
             Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
+            boolean isTyped = hasExplicitAddress();
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
             if (("" + commandConfig).isEmpty()) commandConfig = null;
             boolean isLab = bootstrapServer.equals(LAB_NODES);
@@ -1002,8 +1032,9 @@ public class CreateTopic implements Callable<Integer> {
         /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
         public void nameCluster(Properties client) {
             String at = client.getProperty("bootstrap.servers");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
-            if (!isTyped && !isLab(at)) sayOnce("Using the cluster at " + at + ".");
+            if (!hasExplicitAddress() && !isLab(at)) {
+                sayOnce("Using the cluster at " + at + ".");
+            }
         }
 
         /** Whether addresses are those of the lab's own nodes. */

@@ -91,11 +91,12 @@ public class Dashboard implements Callable<Integer> {
     }
 
     private Report report() {
-        List<String> args = new ArrayList<>(List.of("--serve", "--port", "" + port));
-        if (common.json) args.add("--json");
-        args.addAll(eventsOption());
         Report report = new Report();
-        report.common.configure(report, common.err, event -> {}, args);
+        report.common.embed(report, common.err, event -> {});
+        report.serve = true;
+        report.port = port;
+        report.common.json = common.json;
+        report.common.events = common.events;
         report.common.out = common.out;
         return report;
     }
@@ -137,10 +138,11 @@ public class Dashboard implements Callable<Integer> {
     }
 
     private void watchCluster(ReportRun run) throws Exception {
-        List<String> args = new ArrayList<>(List.of("--interval", "250ms"));
-        args.addAll(eventsOption());
         WatchIsr watch = new WatchIsr();
-        watch.common.configure(watch, nowhere(), run, withConnection(args));
+        watch.common.embed(watch, nowhere(), run);
+        watch.common.connectTo(explicitAddress(), common.commandConfig);
+        watch.common.events = common.events;
+        watch.interval = Duration.ofMillis(250);
         watch.watch(
                 snapshot -> {
                     cluster.recordLeaderChanges(snapshot);
@@ -153,8 +155,9 @@ public class Dashboard implements Callable<Integer> {
     /** Watches processes or containers, if they are this machine's. */
     private void watchNodes() throws Exception {
         Nodes nodes = new Nodes();
-        List<String> args = withConnection(List.of("--data-dir", home.dataDir.toString()));
-        nodes.common.configure(nodes, nowhere(), event -> {}, args);
+        nodes.common.embed(nodes, nowhere(), event -> {});
+        nodes.common.connectTo(explicitAddress(), common.commandConfig);
+        nodes.runtimes.dataDir = home.dataDir;
         KillNode.NodeRuntime runtime = nodes.runtimes.choose();
         while (true) {
             if (!HiddenFaults.areHidden(home.dataDir)) cluster.updateNodes(runtime.name(), runtime.nodes());
@@ -168,17 +171,9 @@ public class Dashboard implements Callable<Integer> {
         }
     }
 
-    private List<String> eventsOption() {
-        return common.events == null ? List.of() : List.of("--events", common.events.toString());
-    }
-
-    private List<String> withConnection(List<String> args) {
-        List<String> all = new ArrayList<>(args);
-        if (common.spec.commandLine().getParseResult().hasMatchedOption("-b")) {
-            all.addAll(List.of("-b", common.bootstrapServer));
-        }
-        if (common.commandConfig != null) all.addAll(List.of("--command-config", common.commandConfig.toString()));
-        return all;
+    /** Unless the user chose the brokers, a script finds them itself, because the cluster may start later. */
+    private String explicitAddress() {
+        return common.hasExplicitAddress() ? common.bootstrapServer : null;
     }
 
     private static PrintWriter nowhere() {

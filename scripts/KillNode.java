@@ -145,7 +145,7 @@ public class KillNode implements Callable<Integer> {
                 "transaction-coordinator:ID",
                 "            the coordinator of a transactional ID"
             })
-    List<String> targets = List.of();
+    public List<String> targets = List.of();
 
     @HelpLayout.Group("Faults")
     @Option(
@@ -161,7 +161,7 @@ public class KillNode implements Callable<Integer> {
                 "The disconnect and isolate modes require a cluster that was started with 'cluster up --links'. The"
                         + " disconnect mode also works on a Docker cluster."
             })
-    Mode mode = Mode.KILL;
+    public Mode mode = Mode.KILL;
 
     @Option(
             names = "--for",
@@ -173,25 +173,25 @@ public class KillNode implements Callable<Integer> {
             names = "--restore",
             description = "Restore the nodes instead of injecting a fault. Using this option is the same as running"
                     + " start-node.")
-    boolean restore;
+    public boolean restore;
 
     @Option(names = "--no-wait", description = "Don't wait for the restored nodes to respond.")
     public boolean noWait;
 
     @Option(names = "--dry-run", description = "Show what would happen, but change nothing.")
-    boolean dryRun;
+    public boolean dryRun;
 
     @Option(
             names = "--force",
             description = "Inject the fault even if the cluster would lose its quorum, a partition would go "
                     + "offline, or the impact is unknown.")
-    boolean force;
+    public boolean force;
 
     @Mixin
     public Common common = new Common();
 
     @Mixin
-    Runtimes runtimes = new Runtimes(common);
+    public Runtimes runtimes = new Runtimes(common);
 
     public final List<Target> broken = new CopyOnWriteArrayList<>(); // or being broken when an interrupt came
     public final Set<Integer> restored = ConcurrentHashMap.newKeySet();
@@ -371,18 +371,38 @@ public class KillNode implements Callable<Integer> {
         return timeout.multipliedBy(2).plusSeconds(90);
     }
 
-    /** Returns what one types to undo it: start-node, with the options by which this script reaches the nodes. */
+    /** Returns the start-node command for these nodes, with the options by which this script reaches them. */
     public String undoCommand(Collection<Integer> nodes) {
-        var connection = Set.of("--bootstrap-server", "--command-config", "--runtime", "--data-dir", "--start-command");
-        StringJoiner command = new StringJoiner(" ").add("./jbang start-node");
-        nodes.forEach(id -> command.add("" + id));
-        for (var option : common.spec.commandLine().getParseResult().matchedOptions()) {
-            if (!connection.contains(option.longestName())) continue;
-            String value = Objects.toString(option.getValue());
-            boolean isPlain = value.matches("[A-Za-z0-9_./:,@=+-]+");
-            command.add(option.longestName()).add(isPlain ? value : "'" + value.replace("'", "'\\''") + "'");
+        List<String> arguments = new ArrayList<>();
+        nodes.forEach(id -> arguments.add("" + id));
+        for (String name : accessOptions()) {
+            Object value = common.spec.findOption(name).getValue();
+            if (value != null) {
+                arguments.addAll(List.of(name, value.toString()));
+            }
         }
-        return command.toString();
+        return Invocation.command("start-node", arguments);
+    }
+
+    /** Returns the names of the options that the user or the calling script has chosen to reach the nodes. */
+    private List<String> accessOptions() {
+        var parsed = common.spec.commandLine().getParseResult();
+        List<String> names = new ArrayList<>(List.of("--bootstrap-server", "--command-config"));
+        if (!parsed.originalArgs().isEmpty()) {
+            names.addAll(List.of("--runtime", "--data-dir", "--start-command"));
+            return parsed.matchedOptions().stream()
+                    .map(option -> option.longestName())
+                    .filter(names::contains)
+                    .toList();
+        }
+
+        names.addAll(
+                switch (runtimes.where) {
+                    case EMBEDDED -> List.of("--runtime", "--data-dir");
+                    case DOCKER -> List.of("--runtime");
+                    case AUTO, EXTERNAL -> List.of("--start-command");
+                });
+        return names;
     }
 
     /** Undoes what was done to every target, and waits until each is back. */
@@ -1583,6 +1603,7 @@ public class KillNode implements Callable<Integer> {
         private PrintWriter originalOut, originalErr;
         private volatile int errorColumns;
         private boolean isClusterFixed;
+        private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
 
         /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
@@ -1618,13 +1639,42 @@ public class KillNode implements Callable<Integer> {
             }
         }
 
-        /** Sets up a script that another calls: events go to the listener; no stdout, no $KAFKA_COMMAND_CONFIG. */
+        /**
+         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
+         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
+         */
+        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            CommandLine line = embeddedCommandLine(script, err, listener);
+            // The caller sets the required options later, so their absence isn't an error.
+            line.getCommandSpec().parser().collectErrors(true);
+            line.parseArgs();
+        }
+
+        /** Like {@link #embed}, but takes the options from a command line. */
         public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            this.listener = listener;
-            commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null)
-                    .parseArgs(args.toArray(String[]::new));
+            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
             return script;
+        }
+
+        private CommandLine embeddedCommandLine(
+                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            this.listener = listener;
+            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
+                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
+        }
+
+        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
+        public void connectTo(String bootstrapServer, Path commandConfig) {
+            this.commandConfig = commandConfig;
+            if (bootstrapServer != null) {
+                this.bootstrapServer = bootstrapServer;
+                isAddressFromCaller = true;
+            }
+        }
+
+        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
+        public boolean hasExplicitAddress() {
+            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
         protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
@@ -1809,7 +1859,7 @@ public class KillNode implements Callable<Integer> {
         public Properties client(Object... pairs) {
             Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
+            boolean isTyped = hasExplicitAddress();
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
             if (("" + commandConfig).isEmpty()) commandConfig = null;
             boolean isLab = bootstrapServer.equals(LAB_NODES);
@@ -1906,8 +1956,9 @@ public class KillNode implements Callable<Integer> {
         /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
         public void nameCluster(Properties client) {
             String at = client.getProperty("bootstrap.servers");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
-            if (!isTyped && !isLab(at)) sayOnce("Using the cluster at " + at + ".");
+            if (!hasExplicitAddress() && !isLab(at)) {
+                sayOnce("Using the cluster at " + at + ".");
+            }
         }
 
         /** Whether addresses are those of the lab's own nodes. */

@@ -499,8 +499,10 @@ public class Lab implements Callable<Integer> {
                 + choice.settings.topicOptions() + " --if-not-exists";
         journal.begin(text("topics.title"), "create-topic " + options);
         journal.ask("topics.question");
-        CreateTopic create = new CreateTopic();
-        create.common.configure(create, common.err, journal::record, cluster.reaching(List.of(options.split(" "))));
+        CreateTopic create = cluster.createTopic(topics, common.err, journal::record);
+        create.replicationFactor = (short) replicas;
+        create.configs = choice.settings.flush ? Map.of("flush.messages", "1") : Map.of();
+        create.ifNotExists = true;
         try (Admin admin = common.admin()) {
             create.create(
                     admin,

@@ -115,7 +115,7 @@ public class PerfTest implements Callable<Integer> {
 
     @HelpLayout.Group("Load")
     @Option(names = "--num-records", paramLabel = "N", description = "The number of records to send.")
-    Long numRecords;
+    public Long numRecords;
 
     @Option(
             names = "--duration",
@@ -128,10 +128,10 @@ public class PerfTest implements Callable<Integer> {
             required = true,
             paramLabel = "RATE",
             description = "The target rate in records per second. Use -1 to send as fast as possible.")
-    double throughput;
+    public double throughput;
 
     @Mixin
-    Load load = new Load();
+    public Load load = new Load();
 
     @HelpLayout.Group("Measurement")
     @Option(
@@ -169,14 +169,14 @@ public class PerfTest implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Write the latencies for each reporting interval to an HdrHistogram log (.hlog), which"
                     + " merge-latency can read.")
-    Path hdrLog;
+    public Path hdrLog;
 
     @Option(
             names = "--ledger",
             paramLabel = "FILE",
             description = "Write the offsets of the acknowledged records to this file, so that check-delivery can check"
                     + " for lost records.")
-    File ledgerFile;
+    public File ledgerFile;
 
     @HelpLayout.Group("Load")
     @Option(
@@ -201,10 +201,10 @@ public class PerfTest implements Callable<Integer> {
     Path percentiles;
 
     /** What is sent, and how: the same options in find-max-rate and compare-settings. */
-    static class Load {
+    public static class Load {
         @HelpLayout.Group("Load")
         @Option(names = "--topic", required = true, paramLabel = "TOPIC", description = "The topic to send to.")
-        String topic;
+        public String topic;
 
         @HelpLayout.Group("Record contents")
         @Option(
@@ -213,7 +213,7 @@ public class PerfTest implements Callable<Integer> {
                 converter = Sizes.class,
                 description = "The size of each record, such as 1000 or 16KiB. You can also specify a range (100-2000)"
                         + " or a list of SIZE:WEIGHT pairs (200:9,10KiB:1).")
-        Sizes recordSize;
+        public Sizes recordSize;
 
         @Option(
                 names = "--payload-file",
@@ -231,7 +231,7 @@ public class PerfTest implements Callable<Integer> {
                 paramLabel = "NAME=VALUE",
                 description = "Set producer properties, such as acks=1. They override the properties in the"
                         + " --command-config file.")
-        List<String> commandProperties = List.of();
+        public List<String> commandProperties = List.of();
 
         @HelpLayout.Group("Load")
         @Option(
@@ -559,11 +559,18 @@ public class PerfTest implements Callable<Integer> {
     // ---- What is sent, and when ----
 
     /** Record sizes: {@code 1000}, {@code 16KiB}, a range {@code 100-2000}, a weighted mix {@code 200:9,10KiB:1}. */
-    static class Sizes implements ITypeConverter<Sizes> {
+    public static class Sizes implements ITypeConverter<Sizes> {
         private static final String SIZE = "([\\w ]+)";
         private static final Pattern RANGE = Pattern.compile(SIZE + "(?:-" + SIZE + ")?(?::(\\d+(?:\\.\\d+)?))?");
         /** Smallest and largest size, by the weights up to and including their own. */
         private final NavigableMap<Double, int[]> ranges = new TreeMap<>();
+
+        /** Returns the same size for every record. */
+        public static Sizes of(int bytes) {
+            Sizes sizes = new Sizes();
+            sizes.ranges.put(1.0, new int[] {bytes, bytes});
+            return sizes;
+        }
 
         @Override
         public Sizes convert(String text) {
@@ -1701,8 +1708,9 @@ public class PerfTest implements Callable<Integer> {
         Properties properties = common.client();
         List<String> pairs = load.producerProps.isEmpty() ? load.commandProperties : load.producerProps;
         ClientHints.add(properties, pairs, common);
-        if (common.spec.commandLine().getParseResult().hasMatchedOption("--bootstrap-server"))
+        if (common.hasExplicitAddress()) {
             properties.put("bootstrap.servers", common.bootstrapServer);
+        }
         common.bootstrapServer = properties.getProperty("bootstrap.servers");
         properties.putIfAbsent("client.id", "perf-producer-client");
         if (load.transactionalId != null) properties.put("transactional.id", load.transactionalId);
@@ -1864,6 +1872,7 @@ public class PerfTest implements Callable<Integer> {
         private PrintWriter originalOut, originalErr;
         private volatile int errorColumns;
         private boolean isClusterFixed;
+        private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
 
         /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
@@ -1899,13 +1908,42 @@ public class PerfTest implements Callable<Integer> {
             }
         }
 
-        /** Sets up a script that another calls: events go to the listener; no stdout, no $KAFKA_COMMAND_CONFIG. */
+        /**
+         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
+         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
+         */
+        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            CommandLine line = embeddedCommandLine(script, err, listener);
+            // The caller sets the required options later, so their absence isn't an error.
+            line.getCommandSpec().parser().collectErrors(true);
+            line.parseArgs();
+        }
+
+        /** Like {@link #embed}, but takes the options from a command line. */
         public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            this.listener = listener;
-            commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null)
-                    .parseArgs(args.toArray(String[]::new));
+            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
             return script;
+        }
+
+        private CommandLine embeddedCommandLine(
+                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            this.listener = listener;
+            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
+                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
+        }
+
+        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
+        public void connectTo(String bootstrapServer, Path commandConfig) {
+            this.commandConfig = commandConfig;
+            if (bootstrapServer != null) {
+                this.bootstrapServer = bootstrapServer;
+                isAddressFromCaller = true;
+            }
+        }
+
+        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
+        public boolean hasExplicitAddress() {
+            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
         protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
@@ -2091,7 +2129,7 @@ public class PerfTest implements Callable<Integer> {
         public Properties client(Object... pairs) {
             Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
+            boolean isTyped = hasExplicitAddress();
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
             if (("" + commandConfig).isEmpty()) commandConfig = null;
             boolean isLab = bootstrapServer.equals(LAB_NODES);
@@ -2188,8 +2226,9 @@ public class PerfTest implements Callable<Integer> {
         /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
         public void nameCluster(Properties client) {
             String at = client.getProperty("bootstrap.servers");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
-            if (!isTyped && !isLab(at)) sayOnce("Using the cluster at " + at + ".");
+            if (!hasExplicitAddress() && !isLab(at)) {
+                sayOnce("Using the cluster at " + at + ".");
+            }
         }
 
         /** Whether addresses are those of the lab's own nodes. */

@@ -99,10 +99,10 @@ public class ResilientProducer implements Callable<Integer> {
             names = "--topic",
             paramLabel = "TOPIC",
             description = "The topic to send to (default: ${DEFAULT-VALUE}). The topic must already exist.")
-    String topic = "critical_data";
+    public String topic = "critical_data";
 
     @Option(names = "--rate", paramLabel = "N", description = "The number of records to send per second (default: 2).")
-    double rate = 2;
+    public double rate = 2;
 
     @Option(
             names = "--count",
@@ -123,7 +123,7 @@ public class ResilientProducer implements Callable<Integer> {
 
     @HelpLayout.Group("Producer settings")
     @Option(names = "--acks", paramLabel = "0|1|all", description = "The acks setting of the producer (default: all).")
-    String acks = "all";
+    public String acks = "all";
 
     @Option(
             names = "--mode",
@@ -139,7 +139,7 @@ public class ResilientProducer implements Callable<Integer> {
             description = "How long to wait for an acknowledgement (default: 2s). When this timeout expires in naive"
                     + " mode, the command resends the record. In resilient mode, it reports that the partition is"
                     + " stalled.")
-    Duration sendTimeout = Duration.ofSeconds(2);
+    public Duration sendTimeout = Duration.ofSeconds(2);
 
     @HelpLayout.Group("Ledger")
     @Option(
@@ -148,7 +148,7 @@ public class ResilientProducer implements Callable<Integer> {
             description = "Record the outcome of every send in this file, called the ledger, so that check-delivery can"
                     + " check for lost records. If the file contains a ledger from a finished run, it is overwritten. A"
                     + " ledger from an unfinished run is renamed so that it isn't lost.")
-    File ledgerFile;
+    public File ledgerFile;
 
     @HelpLayout.Group("Producer settings")
     @Option(
@@ -157,7 +157,7 @@ public class ResilientProducer implements Callable<Integer> {
             paramLabel = "NAME=VALUE",
             description = "Set producer properties, such as linger.ms=5. They override the properties set by"
                     + " --command-config, --acks and --mode.")
-    List<String> commandProperties = List.of();
+    public List<String> commandProperties = List.of();
 
     @HelpLayout.Group("Ledger")
     @Option(
@@ -165,7 +165,7 @@ public class ResilientProducer implements Callable<Integer> {
             paramLabel = "ID",
             description = "The run ID to use in the record keys (default: a timestamp). Each key has the form"
                     + " RUN/PRODUCER/NUMBER.")
-    String runId = timestamp().replaceAll("[^0-9T]", "");
+    public String runId = timestamp().replaceAll("[^0-9T]", "");
 
     @Option(names = "--run", hidden = true, description = "A deprecated alias for --run-id.")
     void run(String id) {
@@ -1060,6 +1060,7 @@ public class ResilientProducer implements Callable<Integer> {
         private PrintWriter originalOut, originalErr;
         private volatile int errorColumns;
         private boolean isClusterFixed;
+        private boolean isAddressFromCaller;
         private final Set<String> said = ConcurrentHashMap.newKeySet();
 
         /** Runs a script. Ctrl-C interrupts it, so that it can clean up before the JVM exits with 130. */
@@ -1095,13 +1096,42 @@ public class ResilientProducer implements Callable<Integer> {
             }
         }
 
-        /** Sets up a script that another calls: events go to the listener; no stdout, no $KAFKA_COMMAND_CONFIG. */
+        /**
+         * Prepares a script to be called from Java, with the default value of each option. Set its fields afterwards.
+         * Events go to the listener, stdout is discarded, and $KAFKA_COMMAND_CONFIG is ignored.
+         */
+        public void embed(Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            CommandLine line = embeddedCommandLine(script, err, listener);
+            // The caller sets the required options later, so their absence isn't an error.
+            line.getCommandSpec().parser().collectErrors(true);
+            line.parseArgs();
+        }
+
+        /** Like {@link #embed}, but takes the options from a command line. */
         public <T> T configure(T script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> args) {
-            this.listener = listener;
-            commandLine(script, new PrintWriter(Writer.nullWriter()), err)
-                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null)
-                    .parseArgs(args.toArray(String[]::new));
+            embeddedCommandLine(script, err, listener).parseArgs(args.toArray(String[]::new));
             return script;
+        }
+
+        private CommandLine embeddedCommandLine(
+                Object script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+            this.listener = listener;
+            return commandLine(script, new PrintWriter(Writer.nullWriter()), err)
+                    .setDefaultValueProvider(o -> o == spec.findOption("--command-config") ? Option.NULL_VALUE : null);
+        }
+
+        /** Has the same effect as --bootstrap-server and --command-config. Pass null to leave one of them out. */
+        public void connectTo(String bootstrapServer, Path commandConfig) {
+            this.commandConfig = commandConfig;
+            if (bootstrapServer != null) {
+                this.bootstrapServer = bootstrapServer;
+                isAddressFromCaller = true;
+            }
+        }
+
+        /** Returns true if the user or the caller chose the brokers. That choice overrides files and variables. */
+        public boolean hasExplicitAddress() {
+            return isAddressFromCaller || spec.commandLine().getParseResult().hasMatchedOption("-b");
         }
 
         protected CommandLine commandLine(Object script, PrintWriter out, PrintWriter err) {
@@ -1287,7 +1317,7 @@ public class ResilientProducer implements Callable<Integer> {
         public Properties client(Object... pairs) {
             Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
+            boolean isTyped = hasExplicitAddress();
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
             if (("" + commandConfig).isEmpty()) commandConfig = null;
             boolean isLab = bootstrapServer.equals(LAB_NODES);
@@ -1384,8 +1414,9 @@ public class ResilientProducer implements Callable<Integer> {
         /** Names the cluster that is about to be changed, unless it was typed: a variable may be forgotten. */
         public void nameCluster(Properties client) {
             String at = client.getProperty("bootstrap.servers");
-            boolean isTyped = spec.commandLine().getParseResult().hasMatchedOption("-b");
-            if (!isTyped && !isLab(at)) sayOnce("Using the cluster at " + at + ".");
+            if (!hasExplicitAddress() && !isLab(at)) {
+                sayOnce("Using the cluster at " + at + ".");
+            }
         }
 
         /** Whether addresses are those of the lab's own nodes. */

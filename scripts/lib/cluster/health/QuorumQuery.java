@@ -144,14 +144,11 @@ final class QuorumQuery implements AutoCloseable {
                 FIND_CONTROLLER_CONNECTIONS * connection.firstResponse().toMillis();
         long timeoutMs = Math.min(Math.max(connection.requestTimeoutMs(), connectionsMs), connection.totalTimeoutMs());
 
-        List<String> options = new ArrayList<>(List.of("-b", common.bootstrapServer, "--timeout", timeoutMs + "ms"));
-        if (common.commandConfig != null) {
-            options.addAll(List.of("--command-config", common.commandConfig.toString()));
-        }
-
         List<Map<String, Object>> events = new ArrayList<>();
         FindController script = new FindController();
-        script.common.configure(script, common.err, events::add, options);
+        script.common.embed(script, common.err, events::add);
+        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        script.common.timeout = Duration.ofMillis(timeoutMs);
         script.probeTimeoutMs = Math.max(script.probeTimeoutMs, connection.requestTimeoutMs() / PROBES_PER_REQUEST);
 
         try {

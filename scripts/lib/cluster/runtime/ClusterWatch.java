@@ -21,11 +21,11 @@ public class ClusterWatch {
     private final ExperimentCluster cluster;
     private final List<String> topics;
     private final Consumer<WatchIsr.Snapshot> listener;
-    private final WatchIsr isrs = new WatchIsr();
     private final List<Future<?>> watches = new ArrayList<>();
     /** When the controller of each epoch was elected, as outages has it. */
     private final Map<Long, Instant> elections = new ConcurrentHashMap<>();
 
+    private volatile WatchIsr isrs;
     private volatile WatchIsr.Snapshot snapshot;
     private volatile long highestEpoch;
 
@@ -42,11 +42,9 @@ public class ClusterWatch {
      * @param ended gets a sentence when another node has ended
      */
     public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
-        List<String> args = new ArrayList<>();
-        topics.forEach(topic -> args.addAll(List.of("--topic", topic)));
         Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
         LeaderWatch leaders = new LeaderWatch(common, Set.copyOf(topics), false);
-        isrs.common.configure(isrs, ExperimentCluster.quiet(), cluster.common.listener, cluster.reaching(args));
+        isrs = cluster.watchIsr(topics, cluster.common.listener);
         pollClosely();
         watches.add(background.submit(() -> isrs.watch(this::seen, null)));
         watches.add(background.submit(leaders::watch));

@@ -218,8 +218,8 @@ public class ContainerCluster extends ExperimentCluster {
     }
 
     @Override
-    protected List<String> nodeOptions() {
-        return List.of("--runtime", "docker");
+    protected void selectRuntime(KillNode.Runtimes runtimes) {
+        runtimes.where = KillNode.RuntimeKind.DOCKER;
     }
 
     @Override
@@ -255,8 +255,12 @@ public class ContainerCluster extends ExperimentCluster {
     /** A paused container could not end. */
     private void unpause() throws Exception {
         for (KillNode.Target n : KillNode.containers()) {
-            if (n.state().equals("paused"))
-                killNode(List.of("" + n.id(), "--restore", "--no-wait")).call();
+            if (n.state().equals("paused")) {
+                KillNode script = killNode(List.of("" + n.id()));
+                script.restore = true;
+                script.noWait = true;
+                script.call();
+            }
         }
     }
 

@@ -14,7 +14,9 @@ import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import scripts.CreateTopic;
 import scripts.KillNode;
+import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -234,13 +236,8 @@ public abstract class ExperimentCluster {
     /** Leaves it to the user, with what a change has stopped that was interrupted. */
     public void leave() throws Exception {}
 
-    /** Returns the options by which clients of the cluster connect and log in. */
-    public List<String> clientOptions() {
-        return options("-b", common.bootstrapServer, "--command-config", common.commandConfig);
-    }
-
-    /** Returns the options by which kill-node reaches the nodes. */
-    protected abstract List<String> nodeOptions();
+    /** Tells kill-node how to reach the nodes. */
+    protected abstract void selectRuntime(KillNode.Runtimes runtimes);
 
     /** Returns the options that have a value. */
     public static List<String> options(Object... namesAndValues) {
@@ -259,12 +256,9 @@ public abstract class ExperimentCluster {
 
     /** Returns what other packages need to reach the cluster. @param command the source that their events name */
     public Cli.Common connection(String command, PrintWriter err, Consumer<Map<String, Object>> listener) {
-        return Connection.of(command, err, listener, clientOptions());
-    }
-
-    /** Returns the arguments of a step, with what it needs to reach the cluster. */
-    public List<String> reaching(List<String> args) {
-        return Stream.concat(clientOptions().stream(), args.stream()).toList();
+        Cli.Common connection = Connection.of(command, err, listener);
+        connection.connectTo(common.bootstrapServer, common.commandConfig);
+        return connection;
     }
 
     /** Returns what knows its nodes' processes or containers. */
@@ -272,12 +266,32 @@ public abstract class ExperimentCluster {
         return killNode(List.of("all")).runtime();
     }
 
-    /** Returns a kill-node that is configured to reach the nodes. */
-    public KillNode killNode(List<String> args) {
+    /** Returns a kill-node for these targets, which are node IDs, names or roles. */
+    public KillNode killNode(List<String> targets) {
         KillNode script = new KillNode();
-        List<String> all = new ArrayList<>(nodeOptions());
-        all.addAll(args);
-        return script.common.configure(script, err(), common.listener, reaching(all));
+        script.common.embed(script, err(), common.listener);
+        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        selectRuntime(script.runtimes);
+        script.targets = targets;
+        return script;
+    }
+
+    /** Returns a watch-isr for these topics that prints nothing. */
+    public WatchIsr watchIsr(Collection<String> topics, Consumer<Map<String, Object>> listener) {
+        WatchIsr script = new WatchIsr();
+        script.common.embed(script, quiet(), listener);
+        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        script.topics = new TreeSet<>(topics);
+        return script;
+    }
+
+    /** Returns a create-topic for these topics. */
+    public CreateTopic createTopic(List<String> topics, PrintWriter err, Consumer<Map<String, Object>> listener) {
+        CreateTopic script = new CreateTopic();
+        script.common.embed(script, err, listener);
+        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        script.topics = new ArrayList<>(topics);
+        return script;
     }
 
     /** Passes an event of the experiment itself to the listener. */

@@ -55,10 +55,14 @@ public final class FoundCluster extends ExperimentCluster {
     }
 
     @Override
-    protected List<String> nodeOptions() {
-        return isExternal()
-                ? options("--kill-command", settings.killCommand(), "--start-command", settings.startCommand())
-                : options("--runtime", settings.runtime(), "--data-dir", settings.dataDir());
+    protected void selectRuntime(KillNode.Runtimes runtimes) {
+        if (isExternal()) {
+            runtimes.killCommand = settings.killCommand();
+            runtimes.startCommand = settings.startCommand();
+        } else {
+            runtimes.where = settings.runtime();
+            runtimes.dataDir = settings.dataDir();
+        }
     }
 
     @Override

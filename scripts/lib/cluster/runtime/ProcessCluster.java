@@ -6,6 +6,7 @@ import java.util.*;
 import java.util.function.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import scripts.KillNode;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.ClusterLinks;
 import scripts.lib.cluster.embedded.ClusterOptions;
@@ -150,7 +151,7 @@ public class ProcessCluster extends ExperimentCluster {
         options.fresh = topics.isEmpty();
         options.links = hasLinks;
         options.batchReplication = batchesReplication;
-        ofCluster = Connection.of("cluster", common.err, common.listener, List.of());
+        ofCluster = Connection.of("cluster", common.err, common.listener);
         cluster = new EmbeddedCluster(settings.dataDir(), options, ofCluster);
         if (options.fresh) return options;
         deleteLeftData(report);
@@ -268,8 +269,9 @@ public class ProcessCluster extends ExperimentCluster {
     }
 
     @Override
-    protected List<String> nodeOptions() {
-        return options("--runtime", "embedded", "--data-dir", settings.dataDir());
+    protected void selectRuntime(KillNode.Runtimes runtimes) {
+        runtimes.where = KillNode.RuntimeKind.EMBEDDED;
+        runtimes.dataDir = settings.dataDir();
     }
 
     @Override

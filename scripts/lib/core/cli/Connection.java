@@ -15,12 +15,12 @@ public final class Connection {
 
     private Connection() {}
 
-    /**
-     * Returns the connection of a script.
-     *
-     * @param script the source that its events name
-     * @param options of the connection: -b, --command-config, --timeout
-     */
+    /** Returns a connection with the default options. Its events name the script as their source. */
+    public static Cli.Common of(String script, PrintWriter err, Consumer<Map<String, Object>> listener) {
+        return of(script, err, listener, List.of());
+    }
+
+    /** Returns a connection with options such as -b, --command-config and --timeout. */
     public static Cli.Common of(
             String script, PrintWriter err, Consumer<Map<String, Object>> listener, List<String> options) {
         Connection connection = new Connection();

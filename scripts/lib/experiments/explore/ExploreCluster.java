@@ -2,7 +2,6 @@ package scripts.lib.experiments.explore;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
@@ -27,7 +26,7 @@ final class ExploreCluster {
     ExploreCluster(Path dataDir, ClusterOptions options) {
         this.dataDir = dataDir;
         this.options = options;
-        connection = Connection.of("cluster", ExperimentCluster.quiet(), event -> {}, List.of());
+        connection = Connection.of("cluster", ExperimentCluster.quiet(), event -> {});
         options.fresh = true;
         options.links = true;
     }
@@ -51,13 +50,9 @@ final class ExploreCluster {
 
     /** Earlier schedules have moved the leaders, so a fault could otherwise hit a node that leads no partition. */
     void electPreferredLeaders() throws InterruptedException {
-        List<String> clientOptions = ExperimentCluster.options(
-                "-b",
-                cluster.local().shape().bootstrap(),
-                "--command-config",
-                cluster.local().clientProperties());
-        try (Admin admin = Connection.of("lab", ExperimentCluster.quiet(), event -> {}, clientOptions)
-                .admin()) {
+        Cli.Common client = Connection.of("lab", ExperimentCluster.quiet(), event -> {});
+        client.connectTo(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
+        try (Admin admin = client.admin()) {
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
         } catch (ExecutionException e) {
             // The schedule is valid with any placement of the leaders.

@@ -1,7 +1,6 @@
 package scripts.lib.experiments.lab;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.PerfTest;
@@ -10,8 +9,9 @@ import scripts.lib.core.cli.Cli;
 
 /** Runs the lab's load test step, with the options of the original lab. */
 public final class LabLoadTest {
-    private static final String OPTIONS =
-            " --throughput -1 --record-size 1000 --command-property batch.size=16384 acks=1 linger.ms=50";
+    private static final int UNTHROTTLED = -1;
+    private static final int RECORD_BYTES = 1000;
+    private static final List<String> PRODUCER_PROPERTIES = List.of("batch.size=16384", "acks=1", "linger.ms=50");
     private static final String LATENCY_LOG = "perf.hlog";
     private static final String LEDGER = "load-ledger.jsonl";
 
@@ -29,12 +29,13 @@ public final class LabLoadTest {
     }
 
     public void run(String topic, long records) throws Exception {
-        String options = "--topic " + topic + " --num-records " + records + OPTIONS;
+        String options = "--topic " + topic + " --num-records " + records + " --throughput " + UNTHROTTLED
+                + " --record-size " + RECORD_BYTES + " --command-property " + String.join(" ", PRODUCER_PROPERTIES);
         journal.begin(
                 journal.text("load.title"), "perf " + options + " --hdr-log " + LATENCY_LOG + " --ledger " + LEDGER);
         journal.ask("load.question");
 
-        PerfTest.Summary summary = send(options);
+        PerfTest.Summary summary = send(topic, records);
         journal.line(summary.line(""));
         if (summary.failed() > 0) {
             journal.say("load.failed", summary.failed());
@@ -47,15 +48,17 @@ public final class LabLoadTest {
         journal.end(journal.text("load.means", summary.recordsPerSec(), summary.mbPerSec()));
     }
 
-    private PerfTest.Summary send(String options) throws Exception {
-        List<String> args = new ArrayList<>(List.of(options.split(" ")));
-        args.addAll(List.of(
-                "--hdr-log",
-                folder.file(LATENCY_LOG).toString(),
-                "--ledger",
-                folder.file(LEDGER).toString()));
+    private PerfTest.Summary send(String topic, long records) throws Exception {
         PerfTest perf = new PerfTest();
-        perf.common.configure(perf, cluster.common.err, journal::record, cluster.reaching(args));
+        perf.common.embed(perf, cluster.common.err, journal::record);
+        perf.common.connectTo(cluster.common.bootstrapServer, cluster.common.commandConfig);
+        perf.numRecords = records;
+        perf.throughput = UNTHROTTLED;
+        perf.load.topic = topic;
+        perf.load.recordSize = PerfTest.Sizes.of(RECORD_BYTES);
+        perf.load.commandProperties = PRODUCER_PROPERTIES;
+        perf.hdrLog = folder.file(LATENCY_LOG);
+        perf.ledgerFile = folder.file(LEDGER).toFile();
 
         PerfTest.Summary summary = perf.measure();
         if (summary.interrupted()) {

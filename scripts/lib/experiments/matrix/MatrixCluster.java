@@ -2,6 +2,7 @@ package scripts.lib.experiments.matrix;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
 import java.util.function.*;
@@ -271,9 +272,8 @@ public final class MatrixCluster {
 
     /** Waits until a topic is in a state. */
     void await(String topic, Predicate<WatchIsr.Snapshot> state) throws Exception {
-        WatchIsr watch = new WatchIsr();
-        List<String> args = cluster.reaching(List.of("--topic", topic, "--interval", "100ms"));
-        watch.common.configure(watch, ExperimentCluster.quiet(), event -> {}, args);
+        WatchIsr watch = cluster.watchIsr(List.of(topic), event -> {});
+        watch.interval = Duration.ofMillis(100);
         watch.await(state, ExperimentCluster.PATIENCE);
     }
 

@@ -37,6 +37,7 @@ public final class BuiltInProducer implements ProducingClient {
     public record Load(
             String topic, double rate, Path ledger, String acks, boolean isIdempotent, boolean isWitnessed) {}
 
+    private static final Duration SEND_TIMEOUT = Duration.ofHours(1);
     private static final Duration ACK_POLL_TIMEOUT = Duration.ofSeconds(1);
     private static final int LIST_OFFSETS_TIMEOUT_MS = 2_000;
     private static final long ABORT_TIMEOUT_SECONDS = 4;
@@ -60,34 +61,27 @@ public final class BuiltInProducer implements ProducingClient {
 
     @Override
     public void start(ExecutorService background) throws Exception {
-        List<String> args = new ArrayList<>(List.of(
-                "--topic=" + load.topic,
-                "--rate=" + load.rate,
-                "--ledger=" + load.ledger,
-                "--acks=" + load.acks,
-                "--command-property=enable.idempotence=" + load.isIdempotent,
-                "--send-timeout=1h"));
+        producer.common.embed(producer, cluster.err(), cluster.common.listener);
+        producer.topic = load.topic;
+        producer.rate = load.rate;
+        producer.ledgerFile = load.ledger.toFile();
+        producer.acks = load.acks;
+        producer.sendTimeout = SEND_TIMEOUT;
+        producer.commandProperties = new ArrayList<>(List.of("enable.idempotence=" + load.isIdempotent));
+        if (runId != null) {
+            producer.runId = runId;
+        }
+
         if (load.isWitnessed) {
             witness = ClusterWitness.reportingOnlyFaults(cluster, load.ledger.resolveSibling("ledger-witness.jsonl"));
-            args.addAll(witnessConnectionArgs());
-        } else {
-            args.addAll(cluster.clientOptions());
+            producer.commandProperties.add("security.protocol=" + ClusterWitness.clientProtocol(cluster));
         }
-        if (runId != null) {
-            args.add("--run-id=" + runId);
-        }
-        producer.common.configure(producer, cluster.err(), cluster.common.listener, args);
+        String bootstrap = load.isWitnessed ? witness.bootstrap() : cluster.common.bootstrapServer;
+        producer.common.connectTo(bootstrap, cluster.common.commandConfig);
 
         long startNanos = System.nanoTime();
         produceTask = background.submit(this::produce);
         awaitWritesAfter(startNanos);
-    }
-
-    private List<String> witnessConnectionArgs() {
-        List<String> args = new ArrayList<>(
-                ExperimentCluster.options("-b", witness.bootstrap(), "--command-config", cluster.common.commandConfig));
-        args.add("--command-property=security.protocol=" + ClusterWitness.clientProtocol(cluster));
-        return args;
     }
 
     private ResilientProducer.Summary produce() throws Exception {

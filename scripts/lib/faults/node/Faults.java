@@ -175,7 +175,9 @@ public class Faults {
     }
 
     private List<KillNode.Done> breakNodes(Kind kind, String target) throws Exception {
-        KillNode script = cluster.killNode(List.of(target, "--mode", kind.toString(), "--force"));
+        KillNode script = cluster.killNode(List.of(target));
+        script.mode = KillNode.Mode.valueOf(kind.name());
+        script.force = true;
 
         // The signal follows immediately after the forecast, which can take seconds without a quorum.
         AtomicReference<Instant> signalledAt = new AtomicReference<>(Instant.now());
@@ -261,9 +263,10 @@ public class Faults {
     }
 
     private KillNode restoring(List<Integer> ids) {
-        List<String> args = new ArrayList<>(ids.stream().map(String::valueOf).toList());
-        args.addAll(List.of("--restore", "--no-wait"));
-        return cluster.killNode(args);
+        KillNode script = cluster.killNode(ids.stream().map(String::valueOf).toList());
+        script.restore = true;
+        script.noWait = true;
+        return script;
     }
 
     private void restore(

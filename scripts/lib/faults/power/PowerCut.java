@@ -128,20 +128,21 @@ public final class PowerCut {
     }
 
     private KillNode killNode() {
-        List<String> args = new ArrayList<>(nodesOrRoles());
-        args.addAll(List.of(
-                "--runtime", "embedded", "--data-dir", cluster.dataDir.toString(), "-b", common.bootstrapServer));
-        args.addAll(List.of("--timeout", common.timeout.toMillis() + "ms"));
-        if (common.commandConfig != null) args.addAll(List.of("--command-config", common.commandConfig.toString()));
-        if (options.dryRun) args.add("--dry-run");
-        if (options.force) args.add("--force");
-        if (common.json) args.add("--json");
-        if (common.events != null) args.addAll(List.of("--events", common.events.toString()));
         KillNode script = new KillNode();
-        PrintWriter out = common.json ? common.out : new PrintWriter(Writer.nullWriter());
-        script.common.configure(script, common.err, event -> {}, args);
-        script.common.out = out;
-        script.common.listener = common.listener;
+        script.common.embed(script, common.err, common.listener);
+        script.common.connectTo(common.bootstrapServer, common.commandConfig);
+        script.common.timeout = common.timeout;
+        script.common.events = common.events;
+        script.common.json = common.json;
+        if (common.json) {
+            script.common.out = common.out;
+        }
+
+        script.runtimes.where = KillNode.RuntimeKind.EMBEDDED;
+        script.runtimes.dataDir = cluster.dataDir;
+        script.targets = nodesOrRoles();
+        script.dryRun = options.dryRun;
+        script.force = options.force;
         script.forecast = forecast;
         return script;
     }

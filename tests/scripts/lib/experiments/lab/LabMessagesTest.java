@@ -392,9 +392,7 @@ class LabMessagesTest {
         public void up(Consumer<String> report) {}
 
         @Override
-        protected List<String> nodeOptions() {
-            return List.of();
-        }
+        protected void selectRuntime(KillNode.Runtimes runtimes) {}
 
         @Override
         protected void endAndDelete() {}

@@ -244,6 +244,13 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>scripts/lib/experiments/engine</directory>
+                  <targetPath>.</targetPath>
+                  <includes>
+                    <include>*.properties</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>scripts/lib/experiments/explore</directory>
                   <targetPath>.</targetPath>
                   <includes>
@@ -262,6 +269,13 @@
                   <targetPath>scenarios</targetPath>
                   <includes>
                     <include>*.txt</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>scripts/lib/faults/model</directory>
+                  <targetPath>.</targetPath>
+                  <includes>
+                    <include>*.properties</include>
                   </includes>
                 </resource>
                 <resource>

@@ -10,8 +10,16 @@
 package scripts;
 
 import java.io.*;
+import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.errors.InterruptException;
@@ -149,7 +157,7 @@ public class FailoverMatrix implements Callable<Integer> {
             return Cli.OK;
         }
         if (choice.faults().contains(Fault.PAUSE_MEMBER)) {
-            OperatingSystem.requireSignals("The pause-member fault", false);
+            OperatingSystem.requireSignals("The " + Fault.PAUSE_MEMBER + " fault", false);
         }
 
         folder = readFolder();

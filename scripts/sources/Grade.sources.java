@@ -47,6 +47,14 @@
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/Fault.java
+//SOURCES ../lib/faults/model/FaultRequest.java
+//SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/Injection.java
+//SOURCES ../lib/faults/model/NetworkFault.java
+//SOURCES ../lib/faults/model/ProcessFault.java
+//SOURCES ../lib/faults/wire/WireFault.java
+//SOURCES ../lib/faults/wire/WireRequest.java
 //SOURCES ../lib/teaching/grade/Acks.java
 //SOURCES ../lib/teaching/grade/ArchivedFile.java
 //SOURCES ../lib/teaching/grade/CourseSystem.java
@@ -94,6 +102,8 @@
 //SOURCES ../lib/teaching/mystery/Question.java
 //SOURCES ../lib/teaching/mystery/Remedy.java
 //FILES META-INF/BC2048KE.DSA=../lib/BC2048KE.DSA
+//FILES fault-messages.properties=../lib/faults/model/fault-messages.properties
+//FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES former-mystery-texts.properties=../lib/teaching/mystery/former-mystery-texts.properties
 //FILES former-mystery-texts_ru.properties=../lib/teaching/mystery/former-mystery-texts_ru.properties
 //FILES grade-messages.properties=../lib/teaching/grade/grade-messages.properties

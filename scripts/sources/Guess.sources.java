@@ -42,6 +42,14 @@
 //SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/Fault.java
+//SOURCES ../lib/faults/model/FaultRequest.java
+//SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/Injection.java
+//SOURCES ../lib/faults/model/NetworkFault.java
+//SOURCES ../lib/faults/model/ProcessFault.java
+//SOURCES ../lib/faults/wire/WireFault.java
+//SOURCES ../lib/faults/wire/WireRequest.java
 //SOURCES ../lib/teaching/grade/Guesses.java
 //SOURCES ../lib/teaching/mystery/InterruptibleLineReader.java
 //SOURCES ../lib/teaching/mystery/MysteryAnswers.java
@@ -53,6 +61,8 @@
 //SOURCES ../lib/teaching/mystery/Question.java
 //SOURCES ../lib/teaching/mystery/Remedy.java
 //FILES META-INF/BC2048KE.DSA=../lib/BC2048KE.DSA
+//FILES fault-messages.properties=../lib/faults/model/fault-messages.properties
+//FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES former-mystery-texts.properties=../lib/teaching/mystery/former-mystery-texts.properties
 //FILES former-mystery-texts_ru.properties=../lib/teaching/mystery/former-mystery-texts_ru.properties
 //FILES mystery-messages.properties=../lib/teaching/mystery/mystery-messages.properties

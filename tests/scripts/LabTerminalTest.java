@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabRun;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
@@ -30,7 +30,7 @@ import support.TestCluster;
 class LabTerminalTest {
     /** The English headline of a state, and the message key that provides its Russian translation. */
     private record Headline(String english, String messageKey) {
-        private static final Messages RUSSIAN = LabJournal.messages("ru");
+        private static final Messages RUSSIAN = LabRun.messages("ru");
 
         /** A live headline counts the seconds of a stall, so a busy machine may see only a later number. */
         private String regex(String language) {

@@ -6,14 +6,21 @@ import static org.junit.jupiter.api.Assertions.*;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.embedded.OursTest;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.experiments.lab.LabFolder;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.lab.LabRun;
 import support.TestCluster;
 
 /** Proves that scripts write into no folder, and replace no file, link or pipe, that is not theirs. No cluster. */
@@ -51,8 +58,8 @@ class OursOutputTest {
     void aLabThatCameToNothingMayBeTriedAgain() throws Exception {
         Path out = temp.resolve("run");
         for (int i = 0; i < 2; i++) {
-            try (LabFolder folder = new LabFolder(out);
-                    Writer events = folder.claim(LabJournal.messages("en"))) {
+            try (LabFolder folder = new LabFolder(out, LabRun.FILES);
+                    Writer events = folder.claim(LabRun.messages("en"))) {
                 events.write(EVENT);
             }
             assertEquals(EVENT, Files.readString(out.resolve("events.jsonl")));
@@ -105,7 +112,7 @@ class OursOutputTest {
                         List.of(Files.readString(theirs), Files.exists(temp.resolve("nothing"))));
                 assertThrows(
                         Cli.Exit.class,
-                        () -> new LabFolder(run).writePage(ReportRun.ofEnded(run)),
+                        () -> new LabFolder(run, LabRun.FILES).writePage(ReportRun.ofEnded(run)),
                         "the lab follows it");
                 assertEquals(
                         List.of("theirs", false),

@@ -3,21 +3,36 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.*;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.*;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.*;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.checks.delivery.LedgerReader;
 import scripts.lib.checks.delivery.ProducerLedger;
 import scripts.lib.cluster.runtime.ClusterRoles;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.matrix.MatrixFolder;
 import scripts.lib.experiments.matrix.MatrixKind;
 import scripts.lib.experiments.scenario.LabScenario;
@@ -94,7 +109,7 @@ class ReleasedTest {
     @MethodSource("scenarios")
     void scenariosAreRead(Path file) throws Exception {
         List<String> lines = Files.readAllLines(file);
-        assertFalse(LabScenario.parse("released", lines, LabJournal.messages("en"), ClusterRoles.CLASSIC)
+        assertFalse(LabScenario.parse("released", lines, LabRun.messages("en"), ClusterRoles.CLASSIC)
                 .actions
                 .isEmpty());
     }

@@ -14,7 +14,7 @@ import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StatusArea;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.lab.LabScreen;
 import scripts.lib.experiments.lab.PlantedLabResult;
 import support.PlantedRun;
@@ -34,7 +34,7 @@ public final class TerminalStates {
 
     private TerminalStates(String language, Path directory) {
         this.language = language;
-        this.messages = LabJournal.messages(language);
+        this.messages = LabRun.messages(language);
         this.directory = directory;
     }
 

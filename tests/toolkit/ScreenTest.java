@@ -4,13 +4,26 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
+import org.junit.jupiter.params.provider.CsvSource;
 import scripts.CheckDelivery;
 import scripts.CheckTopic;
 import scripts.FailoverMatrix;
@@ -23,7 +36,7 @@ import scripts.WatchIsr;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.experiments.lab.LabChartsTest;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabRun;
 import support.PlantedRun;
 import support.Terminal;
 import support.TestCluster;
@@ -355,7 +368,7 @@ public class ScreenTest {
                 TestCluster.HOME.resolve("lab").toString());
         String spark = "(?m)^\u043f\u043e\u0434\u0442\u0432\u0435\u0440\u0436\u0434\u0435\u043d\u043e/\u0441 +\\d+"
                 + " [\u2581-\u2588_.:\\-=+*#]{2,}";
-        String kill = LabJournal.messages("ru").text("classic.first");
+        String kill = LabRun.messages("ru").text("classic.first");
         // The status area truncates the title, because it is too long for 60 columns.
         Pattern title = Pattern.compile(Pattern.quote(kill.substring(0, 24)) + ".* \\| ");
         terminal.await(
@@ -364,7 +377,7 @@ public class ScreenTest {
                         && title.matcher(s).find()
                         && Pattern.compile("(?m)^-{59}$").matcher(s).results().count() == 1);
         terminal.resize(200);
-        Messages russian = LabJournal.messages("ru");
+        Messages russian = LabRun.messages("ru");
         Pattern lost = Pattern.compile(russian.text("screen.quorum-lost", "[\\d:]+") + "\n.*\n"
                 + russian.text("screen.up", "\\d") + " \\| " + russian.text("screen.refuses", "\\d,\\d") + "\n");
         terminal.await(
@@ -455,7 +468,7 @@ public class ScreenTest {
     }
 
     private static void isRussian(Path folder, String terminal) throws Exception {
-        String notWritten = LabJournal.messages("ru").text("ended.not-written", "report.html", folder, "@");
+        String notWritten = LabRun.messages("ru").text("ended.not-written", "report.html", folder, "@");
         String unwrapped = terminal.replace("\n  ", " ");
         assertTrue(unwrapped.contains("\n" + notWritten.substring(0, notWritten.indexOf('@'))), terminal);
         String notebook = Files.readString(folder.resolve("notebook.md"));

@@ -3,9 +3,20 @@ package scripts.lib.cluster.runtime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.*;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.*;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.leaders.LeaderWatch;
@@ -44,11 +55,16 @@ public class ClusterWatch {
     public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
         Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
         LeaderWatch leaders = new LeaderWatch(common, Set.copyOf(topics), false);
-        isrs = cluster.watchIsr(topics, cluster.common.listener);
-        pollClosely();
-        watches.add(background.submit(() -> isrs.watch(this::seen, null)));
+        watchIsrs(cluster.common.listener, background);
         watches.add(background.submit(leaders::watch));
         watches.add(background.submit(() -> watchNodes(broken, ended)));
+    }
+
+    /** Watches only the ISRs, which is enough to await conditions. */
+    public void watchIsrs(Consumer<Map<String, Object>> events, ExecutorService background) {
+        isrs = cluster.watchIsr(topics, events);
+        pollClosely();
+        watches.add(background.submit(() -> isrs.watch(this::seen, null)));
     }
 
     /** Leaves more CPU time to a step that injects no fault. Each poll opens new connections to every node. */

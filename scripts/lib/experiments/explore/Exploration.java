@@ -21,7 +21,7 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
-import scripts.lib.experiments.lab.LabFolder;
+import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.lab.LabOptions;
 import scripts.lib.experiments.workload.RunningProgram;
 

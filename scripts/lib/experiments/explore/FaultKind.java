@@ -1,37 +1,47 @@
 package scripts.lib.experiments.explore;
 
 import java.util.Locale;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.model.PowerFault;
+import scripts.lib.faults.model.ProcessFault;
 
-/** The faults that a random schedule can contain. In the templates, 1 is the affected node and 2 is its peer. */
+/** The faults that a random schedule can contain. In a target, 1 is the affected node and 2 is its peer. */
 enum FaultKind {
-    KILL("kill %1$s", "start %1$s", 3),
-    STOP("stop %1$s", "start %1$s", 1),
-    PAUSE("pause %1$s", "start %1$s", 2),
-    DISCONNECT("disconnect %1$s", "start %1$s", 2),
-    POWER_OFF("power-off %1$s", "start %1$s", 2),
-    ISOLATE("cut %1$s from others", "heal %1$s from others", 4),
-    CUT_LINK("cut %1$s-%2$s", "heal %1$s-%2$s", 1),
-    CUT_ONE_WAY("cut %1$s->%2$s", "heal %1$s->%2$s", 1),
-    SLOW_LINK("slow %1$s-%2$s by 200ms", "heal %1$s-%2$s", 1);
+    KILL(ProcessFault.KILL, "%1$s", 3),
+    STOP(ProcessFault.STOP, "%1$s", 1),
+    PAUSE(ProcessFault.PAUSE, "%1$s", 2),
+    DISCONNECT(ProcessFault.DISCONNECT, "%1$s", 2),
+    POWER_OFF(PowerFault.POWER_OFF, "%1$s", 2),
+    ISOLATE(NetworkFault.CUT, "%1$s from others", 4),
+    CUT_LINK(NetworkFault.CUT, "%1$s-%2$s", 1),
+    CUT_ONE_WAY(NetworkFault.CUT, "%1$s->%2$s", 1),
+    SLOW_LINK(NetworkFault.SLOW_LINK, "%1$s-%2$s", 1);
 
-    final String injectTemplate;
-    final String revertTemplate;
+    final Fault fault;
 
     /** The relative frequency. Faults that move leaders are the most likely to expose a client's mistakes. */
     final int weight;
 
-    FaultKind(String injectTemplate, String revertTemplate, int weight) {
-        this.injectTemplate = injectTemplate;
-        this.revertTemplate = revertTemplate;
+    private final String target;
+
+    FaultKind(Fault fault, String target, int weight) {
+        this.fault = fault;
+        this.target = target;
         this.weight = weight;
     }
 
-    boolean affectsLinks() {
-        return revertTemplate.startsWith("heal");
+    String injectLine(String node, String peer) {
+        String delay = fault.target == Fault.Target.LINKS_WITH_DELAY ? " by 200ms" : "";
+        return fault.keyword() + " " + String.format(Locale.ROOT, target, node, peer) + delay;
     }
 
-    boolean needsSignals() {
-        return this == STOP || this == PAUSE;
+    String revertLine(String node, String peer) {
+        return (affectsLinks() ? "heal " : "start ") + String.format(Locale.ROOT, target, node, peer);
+    }
+
+    boolean affectsLinks() {
+        return fault.target.isLinks();
     }
 
     @Override

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import scripts.lib.faults.model.Fault.Effect;
 
 /** A set of faults with their start and end times. The faults may overlap. */
 record Schedule(List<Fault> faults) {
@@ -40,11 +40,11 @@ record Schedule(List<Fault> faults) {
      * other replicas must stay in sync and must not be killed.
      */
     boolean isSafe() {
-        boolean hasPowerCut = faults.stream().anyMatch(fault -> fault.kind == FaultKind.POWER_OFF);
+        boolean allCanOverlap = faults.stream().allMatch(fault -> fault.kind.fault.isSurvivableWithOtherFaults());
         long disruptiveFaults = faults.stream()
-                .filter(fault -> fault.kind != FaultKind.SLOW_LINK)
+                .filter(fault -> fault.kind.fault.effect != Effect.SLOWDOWN)
                 .count();
-        return !hasPowerCut || disruptiveFaults == 1;
+        return allCanOverlap || disruptiveFaults == 1;
     }
 
     Schedule without(Fault fault) {
@@ -60,10 +60,8 @@ record Schedule(List<Fault> faults) {
     List<String> toScenario() {
         List<Step> steps = new ArrayList<>();
         for (Fault fault : faults) {
-            steps.add(new Step(
-                    fault.startMs, String.format(Locale.ROOT, fault.kind.injectTemplate, fault.node, fault.peer)));
-            steps.add(new Step(
-                    fault.endMs, String.format(Locale.ROOT, fault.kind.revertTemplate, fault.node, fault.peer)));
+            steps.add(new Step(fault.startMs, fault.kind.injectLine(fault.node, fault.peer)));
+            steps.add(new Step(fault.endMs, fault.kind.revertLine(fault.node, fault.peer)));
         }
         steps.sort(Comparator.comparingInt(Step::atMs));
 

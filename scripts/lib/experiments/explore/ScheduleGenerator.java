@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.faults.model.Fault;
 
 /** Generates random schedules. The same seed and settings always give the same sequence. */
 final class ScheduleGenerator {
@@ -30,7 +31,7 @@ final class ScheduleGenerator {
         tickMs = TICK_MS * timeScale;
 
         for (FaultKind kind : FaultKind.values()) {
-            if (OperatingSystem.hasSignals() || !kind.needsSignals()) {
+            if (OperatingSystem.hasSignals() || !kind.fault.needs(Fault.Need.NODE_SIGNALS)) {
                 weightedKinds.addAll(Collections.nCopies(kind.weight, kind));
             }
         }
@@ -52,7 +53,7 @@ final class ScheduleGenerator {
             Schedule.Fault fault = randomFault(faults.isEmpty());
 
             // A clean shutdown needs a quorum, which is certain only before the first fault.
-            boolean canComplete = fault.kind() != FaultKind.STOP || faults.isEmpty();
+            boolean canComplete = fault.kind().fault.effect != Fault.Effect.SHUTDOWN || faults.isEmpty();
             if (canComplete && faults.stream().noneMatch(fault::conflictsWith)) {
                 faults.add(fault);
             }

@@ -3,7 +3,11 @@ package scripts.lib.experiments.lab;
 import java.io.File;
 import java.io.IOException;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
@@ -22,6 +26,9 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.Experiment;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.workload.UserGroup;
 
 /** The last steps of the lab: whether each acknowledged record is there, and whether it was processed. */
@@ -32,6 +39,7 @@ public final class LabChecks {
     private final LabVerdict verdict;
     private final ReportedStoredStep word;
     private final ReportedProcessedStep processed;
+    private EarlyReplicaCheck early;
 
     /** @param verdict gets what the checks find */
     public LabChecks(
@@ -49,31 +57,39 @@ public final class LabChecks {
         this.processed = processed;
     }
 
-    interface Check {
-        void run() throws Exception;
+    /** Returns the checks in the order in which they run. */
+    List<Experiment.Check> all(
+            LabProducer producer,
+            LabConsumers consumers,
+            LabTransactions transactions,
+            LabSurvivor survivor,
+            List<String> topics) {
+        early = earlyReplicaCheck(topics);
+        return List.of(
+                consumers::end,
+                this::startIfEmbedded,
+                survivor::explain,
+                () -> checkDelivery(producer),
+                () -> word.check(connection("check-delivery"), folder, verdict),
+                () -> transactions.check(connection("check-delivery"), verdict),
+                () -> checkConsumers(consumers),
+                this::checkLoad,
+                () -> checkReplicas(topics),
+                producer.wireFaults::requireEffect,
+                () -> Stream.of(producer.failure(), consumers.failure())
+                        .flatMap(Optional::stream)
+                        .forEach(verdict.failures::add));
     }
 
-    /** Answers each question by itself: what ends one check hides no other's result. */
-    public void run(ScenarioRun.LabClients clients, LabSurvivor survivor, List<String> topics) throws Exception {
-        LabProducer producer = clients.producer();
-        LabConsumers consumers = clients.consumers();
-        try (EarlyReplicaCheck early = earlyReplicaCheck(topics)) {
-            run(List.of(
-                    consumers::end,
-                    () -> startIfEmbedded(early),
-                    survivor::explain,
-                    () -> checkDelivery(producer),
-                    () -> word.check(connection("check-delivery"), folder, verdict),
-                    () -> clients.transactions().check(connection("check-delivery"), verdict),
-                    () -> checkConsumers(consumers),
-                    this::checkLoad,
-                    () -> checkReplicas(topics, early),
-                    producer.wireFaults::requireEffect));
+    /** Cancels the work that the checks do in the background. */
+    void close() {
+        if (early != null) {
+            early.close();
         }
     }
 
     /** Only embedded nodes have disks that can be read without slowing the brokers down. */
-    private void startIfEmbedded(EarlyReplicaCheck early) {
+    private void startIfEmbedded() {
         if (cluster instanceof ProcessCluster) {
             early.start();
         }
@@ -82,22 +98,6 @@ public final class LabChecks {
     private EarlyReplicaCheck earlyReplicaCheck(List<String> topics) {
         Cli.Common silent = cluster.connection("check-replicas", ExperimentCluster.quiet(), event -> {});
         return new EarlyReplicaCheck(new ReplicaCheck(silent, topics, cluster.settings.dataDir())::compareAll);
-    }
-
-    /** Throws what ended the first of them, unless another has proved that something is wrong: that says more. */
-    void run(List<Check> checks) throws Exception {
-        Exception first = null;
-        for (Check check : checks) {
-            try {
-                check.run();
-            } catch (Exception e) {
-                Cli.Exit exit = cluster.common.exit(e);
-                if (Thread.currentThread().isInterrupted() || exit.code == Cli.INTERRUPTED) throw e;
-                journal.line(exit.getMessage());
-                if (first == null) first = e;
-            }
-        }
-        if (first != null && !verdict.hasFailed()) throw first;
     }
 
     private void checkDelivery(LabProducer producer) throws Exception {
@@ -244,7 +244,7 @@ public final class LabChecks {
     }
 
     /** Compares the replicas of these topics. */
-    private void checkReplicas(List<String> topics, EarlyReplicaCheck early) throws Exception {
+    private void checkReplicas(List<String> topics) throws Exception {
         String command = "check-replicas --topic " + String.join(" --topic ", topics);
         journal.begin(journal.text("check-replicas.title"), command);
         journal.ask("check-replicas.question");

@@ -10,6 +10,7 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabJournal;
 
 /**
  * Writes the notebook's conclusion. It lists the longest write stalls, names the phase that dominated each one, and

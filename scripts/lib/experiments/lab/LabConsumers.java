@@ -2,6 +2,10 @@ package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
 import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -10,16 +14,21 @@ import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInGroup;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.UserGroup;
 
 /** The steps of the consumer group that works beside the producer. */
-public final class LabConsumers {
+public final class LabConsumers implements Workload {
     static final String GROUP = "lab";
 
+    private final ExperimentCluster cluster;
     private final LabJournal journal;
+    private final Path ledger;
+    private final ExecutorService background;
     private final String topic;
     private final ProgramCommand program;
     private String name = GROUP;
@@ -34,7 +43,16 @@ public final class LabConsumers {
     private Map<TopicPartition, Long> startOffsets = Map.of();
 
     /** @param program the user's own, or null */
-    public LabConsumers(LabJournal journal, String topic, ProgramCommand program) {
+    public LabConsumers(
+            ExperimentCluster cluster,
+            LabJournal journal,
+            String topic,
+            ProgramCommand program,
+            Path ledger,
+            ExecutorService background) {
+        this.cluster = cluster;
+        this.ledger = ledger;
+        this.background = background;
         this.journal = journal;
         this.topic = topic;
         this.program = program;
@@ -46,7 +64,7 @@ public final class LabConsumers {
     }
 
     /** Has the group begin with what is written from now on: on a cluster with a past, it may have offsets. */
-    public void leaveOutEarlierRecords(ExperimentCluster cluster) throws Exception {
+    public void leaveOutEarlierRecords() throws Exception {
         if (cluster.isNew()) return;
         try (Admin admin = cluster.common.admin()) {
             OffsetReset reset = new OffsetReset(admin, topic);
@@ -59,13 +77,16 @@ public final class LabConsumers {
         }
     }
 
-    /** The step that starts the members, and waits until every partition has an owner. */
-    public void begin(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
-        if (program == null) beginOwn(cluster, ledger, background);
-        else beginProgram(cluster, ledger, background);
+    @Override
+    public void start() throws Exception {
+        if (program == null) {
+            beginOwn();
+        } else {
+            beginProgram();
+        }
     }
 
-    private void beginOwn(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
+    private void beginOwn() throws Exception {
         String session = " --command-property " + BuiltInGroup.SESSION_TIMEOUT_PROPERTY;
         String command = "resilient-consumer --group " + name + " --members 3" + (usesProcesses ? " --processes" : "")
                 + " --ledger consumers.jsonl";
@@ -89,7 +110,7 @@ public final class LabConsumers {
         if (!name.equals(GROUP)) journal.say("consumers.other-name", GROUP, name);
     }
 
-    private void beginProgram(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
+    private void beginProgram() throws Exception {
         journal.begin(journal.text("program-group.title"), program.line());
         journal.ask("program-group.question");
         sayOtherName();
@@ -100,8 +121,18 @@ public final class LabConsumers {
         journal.end(journal.text("program-group.means"));
     }
 
-    /** Waits until the group has committed what is there, and says how long that took. */
-    void awaitCaughtUp(LabJournal.Since since) throws Exception {
+    @Override
+    public Optional<String> groupId() {
+        return Optional.of(name);
+    }
+
+    @Override
+    public Optional<BuiltInGroup> members() {
+        return Optional.ofNullable(group);
+    }
+
+    @Override
+    public void awaitCaughtUp(LabJournal.Since since) throws Exception {
         boolean isCaughtUp = program == null ? group.awaitCaughtUp() : watched.awaitCaughtUp();
         journal.waited(since, isCaughtUp ? "seen.caught-up" : "seen.behind");
     }
@@ -156,6 +187,7 @@ public final class LabConsumers {
         return Optional.ofNullable(failure);
     }
 
+    @Override
     public void abort() throws Exception {
         if (group != null) group.abort();
         if (watched != null) watched.abort();

@@ -14,9 +14,7 @@ import scripts.WatchIsr;
 import scripts.lib.analysis.report.LiveCluster;
 import scripts.lib.analysis.report.LivePage;
 import scripts.lib.analysis.report.ReportRun;
-import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.experiments.scenario.LabScenario;
 
 /** Serves the live dashboard, which shows a run's events and the current state of each node. */
 public final class LabDashboard implements Closeable {
@@ -42,8 +40,8 @@ public final class LabDashboard implements Closeable {
      * Shows the planned number of steps. The lab skips the log if no node survives, and adds a step if the scenario
      * leaves a fault in place.
      */
-    public void plan(LabScenario scenario, StoredOptions storedOptions) {
-        run.planSteps(LabPlan.countSteps(scenario, storedOptions));
+    public void plan(int steps) {
+        run.planSteps(steps);
     }
 
     public void show(WatchIsr.Snapshot snapshot) {

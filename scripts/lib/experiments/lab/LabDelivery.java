@@ -14,6 +14,7 @@ import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.engine.LabJournal;
 
 /**
  * The result of checking the records that one client wrote. The built-in producer writes to one topic, but the user's

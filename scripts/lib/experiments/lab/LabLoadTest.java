@@ -6,6 +6,8 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.PerfTest;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 
 /** Runs the lab's load test step, with the options of the original lab. */
 public final class LabLoadTest {

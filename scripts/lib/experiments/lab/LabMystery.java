@@ -13,6 +13,8 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.ScenarioRun;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;

@@ -1,15 +1,24 @@
 package scripts.lib.experiments.lab;
 
 import java.time.*;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabIdentity;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.teaching.notebook.NotebookPart;
 
 /** Makes the notebook of a run: each step, its command, what it printed, what it means. */
@@ -53,7 +62,9 @@ public final class LabNotebook {
         run.add(words.text("notebook.run", TIME.format(Instant.now()), head.run.command));
         if (head.run.clusterRanBefore) run.add(words.text("notebook.found"));
         run.add(words.text("notebook.machine", BrokerJars.OWN, java, cores, head.run.nodes));
-        run.add(identity.describe(words));
+        String identityKey = identity.student().isEmpty() ? "notebook.identity" : "notebook.identity-student";
+        String machine = identity.machine().isEmpty() ? "?" : identity.machine();
+        run.add(words.text(identityKey, identity.runId(), machine, identity.student()));
         say(run.toArray(String[]::new));
         markdown("**" + Markdown.sentence(head.ended) + "**");
         say(words.text("ended.took", head.time));

@@ -2,66 +2,86 @@ package scripts.lib.experiments.lab;
 
 import java.nio.file.Path;
 import java.util.*;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.*;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Consumer;
 import scripts.ResilientProducer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Rig;
+import scripts.lib.experiments.engine.ScenarioWireFaults;
+import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserProducer;
-import scripts.lib.faults.wire.WireFaultParser;
+import scripts.lib.faults.wire.WireFault;
 
 /** The steps of the producer that runs while nodes are broken, and what its acknowledgements say about an outage. */
-public final class LabProducer {
+public final class LabProducer implements Workload {
+    /**
+     * @param program the user's producer, or null for the built-in one
+     * @param isWitnessed whether the scenario injects wire faults into the producer's traffic
+     */
+    record Config(String topic, ProgramCommand program, double rate, String acks, boolean isWitnessed) {}
+
+    private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final String topic;
     private final ProgramCommand program;
-    private final boolean isWitnessed;
+    private final Config config;
+    private final Path ledger;
+    private final ExecutorService background;
     final ScenarioWireFaults wireFaults;
     private volatile int sendErrors;
     private boolean isEndSaid;
-    private List<Long> latencies = new ArrayList<>();
     /** Of the lab's own. */
-    public String acks = "all";
+    final String acks;
     /** Is there as soon as its step begins. */
     ProducingClient client;
 
-    /**
-     * @param program the user's own, or null
-     * @param isWitnessed whether a scenario hurts what passes between it and the brokers
-     */
-    public LabProducer(LabJournal journal, String topic, ProgramCommand program, boolean isWitnessed) {
-        this.journal = journal;
-        this.topic = topic;
-        this.program = program;
-        this.isWitnessed = isWitnessed;
+    /** Receives the producer's summary once it has stopped. */
+    Consumer<ResilientProducer.Summary> onStop = summary -> {};
+
+    LabProducer(Rig rig, Config config, Path ledger, ExecutorService background) {
+        cluster = rig.cluster();
+        journal = rig.journal();
+        topic = config.topic;
+        program = config.program;
+        acks = config.acks;
+        this.config = config;
+        this.ledger = ledger;
+        this.background = background;
         wireFaults = new ScenarioWireFaults(journal);
         journal.listen(this::seen);
     }
 
     private synchronized void seen(Map<String, Object> event) {
-        if ("ack".equals(event.get("type"))) latencies.add(((Number) event.get("latencyUs")).longValue());
         if ("send-error".equals(event.get("type"))) sendErrors++;
     }
 
-    /** The step that starts it, and waits until its writes flow. */
-    public void begin(ExperimentCluster cluster, double rate, Path ledger, ExecutorService background)
-            throws Exception {
-        if (program == null) beginOwn(cluster, rate, ledger, background);
-        else beginProgram(cluster, ledger, background);
+    @Override
+    public void start() throws Exception {
+        if (program == null) {
+            beginOwn();
+        } else {
+            beginProgram();
+        }
     }
 
-    private void beginOwn(ExperimentCluster cluster, double rate, Path ledger, ExecutorService background)
-            throws Exception {
+    private void beginOwn() throws Exception {
+        double rate = config.rate;
         boolean isSafe = acks.equals("all");
         String options = "--rate " + LabJournal.plain(rate) + (isSafe ? "" : " --acks " + acks);
         String command = "resilient-producer " + options + " --ledger ledger.jsonl";
         journal.begin(journal.text("producer.title"), command);
         journal.ask("producer.question");
-        BuiltInProducer own =
-                new BuiltInProducer(cluster, new BuiltInProducer.Load(topic, rate, ledger, acks, isSafe, isWitnessed));
+        BuiltInProducer own = new BuiltInProducer(
+                cluster, new BuiltInProducer.Load(topic, rate, ledger, acks, isSafe, config.isWitnessed));
         own.runId = journal.identity.runId();
         client = own;
         client.start(background);
@@ -70,7 +90,7 @@ public final class LabProducer {
         journal.end(journal.text("producer.means"));
     }
 
-    private void beginProgram(ExperimentCluster cluster, Path ledger, ExecutorService background) throws Exception {
+    private void beginProgram() throws Exception {
         journal.begin(journal.text("program.title"), program.line());
         journal.ask("program.question");
         client = new UserProducer(cluster, program, topic, ledger, ledger.resolveSibling("producer.log"));
@@ -80,14 +100,24 @@ public final class LabProducer {
         journal.end(journal.text("program.means"));
     }
 
-    /** Applies a fault on the wire, which lasts as it says, at the longest as long as the producer works. */
-    void hurt(String fault) {
-        wireFaults.add(client.hurt(WireFaultParser.parse(fault)));
-        journal.say("wire.begins", fault);
+    @Override
+    public boolean acceptsWireFaults() {
+        return true;
     }
 
-    /** The step that stops it. */
-    public ResilientProducer.Summary end() throws Exception {
+    @Override
+    public void injectWireFault(WireFault fault) {
+        wireFaults.add(client.hurt(fault));
+        journal.say("wire.begins", fault.text());
+    }
+
+    @Override
+    public void awaitLateRequest() throws InterruptedException {
+        wireFaults.awaitLateRequest();
+    }
+
+    @Override
+    public void stop() throws Exception {
         String command = program == null ? "Ctrl-C" : "kill -TERM";
         journal.begin(journal.text("stop.title"), command);
         journal.ask("stop.question");
@@ -104,17 +134,22 @@ public final class LabProducer {
         ResilientProducer.Gap gap = sent.longestGap();
         journal.say("stop.gap", LabJournal.seconds(gap.length()), gap.from());
         journal.end(journal.text("stop.means"));
-        return sent;
+        onStop.accept(sent);
     }
 
-    /** Waits until it can write again after a fault, and says how long that took. */
-    void awaitWrites(long nanoTime, LabJournal.Since since) throws Exception {
+    @Override
+    public long acknowledged() {
+        return client.acknowledged();
+    }
+
+    @Override
+    public void awaitWrites(long nanoTime, LabJournal.Since since) throws Exception {
         int written = client.awaitWritesAfter(nanoTime);
         int all = client.partitions();
         if (written == all) journal.waited(since, "seen.writes", all);
         else journal.waited(since, "seen.writes-some", written, all);
         sayEnd();
-        sayGap();
+        reportLongestStall();
     }
 
     /** Says that a program of the user's own has ended by itself, once. */
@@ -144,19 +179,13 @@ public final class LabProducer {
         return client.backlog();
     }
 
+    @Override
     public void abort() throws Exception {
         if (client != null) client.abort();
     }
 
-    /** Returns the latencies, in microseconds, of the acknowledgements since the last call. */
-    synchronized List<Long> takeLatencies() {
-        List<Long> taken = latencies;
-        latencies = new ArrayList<>();
-        return taken;
-    }
-
-    /** Says the longest time so far without any acknowledgement. */
-    void sayGap() {
+    @Override
+    public void reportLongestStall() {
         String key = program == null ? "producer.gap" : "program.gap";
         journal.say(key, LabJournal.seconds(client.longestGap()), sendErrors);
     }

@@ -3,8 +3,14 @@ package scripts.lib.experiments.lab;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.*;
+import java.util.stream.Collectors;
 import scripts.WatchIsr;
 import scripts.lib.analysis.outage.OutageChart;
 import scripts.lib.clients.group.GroupEvent;
@@ -15,6 +21,7 @@ import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.Event;
+import scripts.lib.experiments.engine.StepCount;
 
 /**
  * Shows below the lines of the lab, where they go to a terminal, what is wrong now, the step and its time, the
@@ -46,7 +53,7 @@ public final class LabScreen {
     private final LabClusterState cluster;
     private final LabLinks links;
 
-    private LabPlan plan = new LabPlan();
+    private StepCount plan = new StepCount();
     private boolean sharesTerminalWithErrors;
 
     private String step = "";
@@ -158,7 +165,7 @@ public final class LabScreen {
     }
 
     /** Numbers the steps as "9 of 19" if the output is a terminal. */
-    public synchronized void showTotalSteps(LabPlan runPlan) {
+    public synchronized void showTotalSteps(StepCount runPlan) {
         plan = runPlan;
         if (isTerminal) {
             plan.showTotal();

@@ -1,10 +1,16 @@
 package scripts.lib.experiments.lab;
 
 import java.util.*;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.faults.node.Faults;
 
 /** The step that says what a node to which nothing was done has written to its log about the others. */

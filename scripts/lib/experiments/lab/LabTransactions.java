@@ -16,16 +16,21 @@ import scripts.lib.checks.transactions.TransactionCheck;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.ScenarioWireFaults;
+import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.TransactionalProducer;
-import scripts.lib.faults.wire.WireFaultParser;
+import scripts.lib.faults.wire.WireFault;
 
 /** Runs a scenario's "transaction" actions with the built-in transactional producer, and checks their results. */
-public final class LabTransactions {
+public final class LabTransactions implements Workload {
+    static final String LEDGER = "transactions.jsonl";
+
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final Path ledger;
-    final ScenarioWireFaults wireFaults;
+    private final ScenarioWireFaults wireFaults;
 
     /** Is null until the scenario first needs it. */
     private TransactionalProducer producer;
@@ -34,7 +39,7 @@ public final class LabTransactions {
         this.cluster = cluster;
         this.journal = journal;
         wireFaults = new ScenarioWireFaults(journal);
-        ledger = folder.file(LabFolder.TRANSACTIONS_LEDGER);
+        ledger = folder.file(LEDGER);
     }
 
     private TransactionalProducer producer() throws Exception {
@@ -45,17 +50,38 @@ public final class LabTransactions {
         return producer;
     }
 
-    void injectFault(String fault) throws Exception {
-        wireFaults.add(producer().inject(WireFaultParser.parse(fault)));
-        journal.say("transaction.fault", fault);
+    /** The producer starts only when the scenario first needs it. */
+    @Override
+    public void start() {}
+
+    @Override
+    public boolean acceptsWireFaults() {
+        return true;
+    }
+
+    @Override
+    public void injectWireFault(WireFault fault) throws Exception {
+        wireFaults.add(producer().inject(fault));
+        journal.say("transaction.fault", fault.text());
+    }
+
+    @Override
+    public void awaitLateRequest() throws InterruptedException {
+        wireFaults.awaitLateRequest();
+    }
+
+    @Override
+    public void onLastStep() {
+        wireFaults.evaluate();
     }
 
     /** An operation that Kafka rejects is a result of the experiment, so it doesn't fail the step. */
-    void perform(ScenarioAction action) throws Exception {
+    @Override
+    public void runTransaction(String operation) throws Exception {
         TransactionalProducer client = producer();
         long startNanos = System.nanoTime();
         try {
-            switch (action.target()) {
+            switch (operation) {
                 case "commit" -> {
                     client.commit();
                     journal.say("transaction.committed", secondsSince(startNanos));
@@ -65,7 +91,7 @@ public final class LabTransactions {
                     journal.say("transaction.aborted", secondsSince(startNanos));
                 }
                 default -> {
-                    int partition = Integer.parseInt(action.target().substring("write ".length()));
+                    int partition = Integer.parseInt(operation.substring("write ".length()));
                     journal.say("transaction.written", partition, client.write(partition));
                 }
             }
@@ -75,7 +101,7 @@ public final class LabTransactions {
             Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
             journal.say(
                     "transaction.failed",
-                    "transaction " + action.target(),
+                    "transaction " + operation,
                     secondsSince(startNanos),
                     cause.getClass().getSimpleName());
         }
@@ -91,9 +117,9 @@ public final class LabTransactions {
             return;
         }
 
-        journal.begin(journal.text("check-transactions.title"), "check-delivery " + LabFolder.TRANSACTIONS_LEDGER);
+        journal.begin(journal.text("check-transactions.title"), "check-delivery " + LEDGER);
         journal.ask("check-transactions.question");
-        stop();
+        abort();
         wireFaults.reportHits();
 
         Optional<TransactionVerdict> checked = checkLedger(common, journal, ledger, verdict);
@@ -148,7 +174,8 @@ public final class LabTransactions {
         return checked;
     }
 
-    public void stop() throws Exception {
+    @Override
+    public void abort() throws Exception {
         wireFaults.stop();
         if (producer != null) {
             producer.close();

@@ -1,10 +1,14 @@
 package scripts.lib.experiments.lab;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import scripts.ResilientProducer;
 import scripts.lib.analysis.report.RunAdvice;
@@ -24,11 +28,15 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.RunVerdict;
+import scripts.lib.experiments.engine.ScenarioExpectations;
+import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 
 /** What the checks of an experiment come to: the exit code, the last line, and verdict.json. */
-public final class LabVerdict {
+public final class LabVerdict extends RunVerdict {
     private final String topic;
     private final String loadTopic;
     /** What has not been checked, or sent, is null. */
@@ -40,12 +48,6 @@ public final class LabVerdict {
 
     /** Sentences about the traffic of the user's programs that no check covers. */
     final Set<String> unchecked = new LinkedHashSet<>();
-
-    /** Whether the run did not come to its end. */
-    public boolean hasBrokenOff;
-
-    /** The step of the scenario that failed, if any. Such a run never passes, but its checks can still fail it. */
-    public Optional<ScenarioFailure> scenarioFailure = Optional.empty();
 
     public CheckAdvice checkAdvice = CheckAdvice.SHOWN;
 
@@ -66,8 +68,6 @@ public final class LabVerdict {
     /** One verdict for each ledger that contains transactions. */
     final List<TransactionVerdict> transactions = new ArrayList<>();
 
-    public List<ScenarioExpectations.Result> expectations = List.of();
-
     LoadVerdict load;
     /** Null also where the nodes' disks cannot be read. */
     ReplicaVerdict replicas;
@@ -82,6 +82,7 @@ public final class LabVerdict {
     }
 
     /** What is proved wrong fails, whichever it is; what was not checked to the end proves nothing of all. */
+    @Override
     public int exitCode() {
         if (hasFailed()) return Cli.ANOMALY;
         if (isAborted() || !isAnswered() || Verdict.exitCode(verdicts()) != Cli.OK) return Cli.INCOMPLETE;
@@ -99,6 +100,11 @@ public final class LabVerdict {
         return exitCode() == Cli.MISSED && failures.isEmpty() && rightAnswers() < answers.size();
     }
 
+    @Override
+    protected boolean needsClusterData(int exitCode) {
+        return super.needsClusterData(exitCode) && !isOnlyMisread();
+    }
+
     private long rightAnswers() {
         return answers.stream().filter(MysteryAnswers.GradedAnswer::isRight).count();
     }
@@ -108,12 +114,14 @@ public final class LabVerdict {
     }
 
     /** Returns whether a check has come to its end. */
+    @Override
     public boolean hasAnswer() {
         return !verdicts().isEmpty();
     }
 
     /** Returns whether something is proved wrong, also where other questions have no answer. */
-    boolean hasFailed() {
+    @Override
+    public boolean hasFailed() {
         boolean areDifferent = replicas != null && replicas.exitCode() == Cli.ANOMALY;
         return areDifferent
                 || firstUnmetExpectation().isPresent()
@@ -138,11 +146,8 @@ public final class LabVerdict {
         return delivery != null && group != null && load != null;
     }
 
-    private String name() {
-        return Map.of(0, "pass", Cli.ANOMALY, "fail", Cli.MISSED, "fail").getOrDefault(exitCode(), "incomplete");
-    }
-
     /** Returns the last line of the lab. */
+    @Override
     public String sentence(Messages words, LabFolder folder) {
         return (describeRun(words, folder) + " " + String.join(" ", unchecked)).strip();
     }
@@ -306,6 +311,7 @@ public final class LabVerdict {
     // ---- For a build server ----
 
     /** Adds a question for each thing that is checked, also if the run broke off, and whether it came to its end. */
+    @Override
     public void addTo(JUnitReport junit, String ended) {
         junit.expect(this::questions);
         if (delivery != null) delivery.verdicts().forEach(verdict -> junit.add("producer", verdict));
@@ -352,34 +358,13 @@ public final class LabVerdict {
 
     // ---- verdict.json ----
 
-    /** How a run ended, and how long it took. @param text which begins with the outcome in capitals */
-    public record End(String scenario, String text, Duration took) {
-        /** Returns the text for who shows the outcome in another way. */
-        String sentence() {
-            String[] parts = text.split(" ", 2);
-            if (parts.length == 1) return text;
-            String outcome = parts[0].endsWith(":") ? "" : parts[0].toLowerCase(Locale.ROOT) + " ";
-            String sentence = outcome + parts[1];
-            return sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1);
-        }
-    }
-
-    String json(End end, LabJournal journal) throws IOException {
-        EventFields json = new EventFields()
-                .with("verdict", name())
-                .with("scenario", end.scenario)
-                .with("text", end.text)
-                .with("sentence", end.sentence())
-                .with("tookMs", end.took.toMillis())
-                .with("waitedForKafkaMs", journal.waited().toMillis());
-        journal.identity.addTo(json);
-        Duration busy = journal.machine.overloadedTime();
-        if (!busy.isZero()) json.with("busyMachineMs", busy.toMillis());
+    @Override
+    protected void addResults(EventFields json, Messages words) {
         if (sent != null) {
             json.with("sent", sent.sent()).with("indeterminate", sent.indeterminate());
             json.with("longestGapMs", sent.longestGap().length().toMillis());
         }
-        if (delivery != null) delivery.addTo(json, acks, journal.words);
+        if (delivery != null) delivery.addTo(json, acks, words);
         program.ifPresent(own -> json.with("program", own.fields()));
         if (word != null) json.with("word", word.fields());
         if (readers != null)
@@ -392,22 +377,13 @@ public final class LabVerdict {
         if (!unchecked.isEmpty()) {
             json.with("unchecked", List.copyOf(unchecked));
         }
-        if (!expectations.isEmpty()) {
-            json.with(
-                    "expectations",
-                    expectations.stream()
-                            .map(ScenarioExpectations.Result::fields)
-                            .toList());
-        }
-        if (load != null) json.with("load", loadFields(journal.words));
+        if (load != null) json.with("load", loadFields(words));
         if (delivery != null && load != null) json.with("totalLost", totalLost());
         if (!answers.isEmpty())
             json.with(
                     "answers",
                     answers.stream().map(MysteryAnswers.GradedAnswer::fields).toList());
         if (replicas != null) json.with("replicas", replicas.replicas()).with("sameReplicas", replicas.same());
-        json.with("steps", journal.steps.stream().map(LabVerdict::fields).toList());
-        return JSON.std.with(JSON.Feature.PRETTY_PRINT_OUTPUT).asString(json.asMap()) + "\n";
     }
 
     private Map<String, Object> loadFields(Messages words) {
@@ -421,15 +397,5 @@ public final class LabVerdict {
             if (n > 0 || anomaly == Anomaly.LOST) fields.with(anomaly.field(), n);
         });
         return fields.with("reasons", advice().fields(load.reasons(), words)).asMap();
-    }
-
-    private static Map<String, Object> fields(LabJournal.Step step) {
-        return new EventFields()
-                .with("title", step.title)
-                .with("complete", step.complete)
-                .with("tookMs", step.took.toMillis())
-                .with("waitedForKafkaMs", step.waited.toMillis())
-                .with("lines", step.lines)
-                .asMap();
     }
 }

@@ -13,6 +13,7 @@ import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Guarantee;
+import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.workload.UserGroup;
 
 /**

@@ -13,6 +13,8 @@ import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.util.Guarantee;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 
 /**
  * Checks that the log contains every record that the user's producer reported as stored. The step is skipped unless

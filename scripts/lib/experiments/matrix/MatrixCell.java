@@ -3,9 +3,25 @@ package scripts.lib.experiments.matrix;
 import static scripts.lib.experiments.matrix.Setting.*;
 
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import scripts.lib.clients.group.ProcessingMode;
-import scripts.lib.faults.node.Faults;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.model.Fault.Need;
+import scripts.lib.faults.model.MemberFault;
+import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.model.PowerFault;
+import scripts.lib.faults.model.ProcessFault;
+import scripts.lib.faults.model.RequestFault;
 
 /** One combination of a fault and the settings of a producer, or of a consumer group. */
 public record MatrixCell(Map<Setting, Object> values) {
@@ -36,41 +52,40 @@ public record MatrixCell(Map<Setting, Object> values) {
      * controller.
      */
     public enum Fault {
-        KILL_LEADER(Faults.Kind.KILL),
-        KILL_CONTROLLER(Faults.Kind.KILL),
-        STOP_LEADER(Faults.Kind.STOP),
-        PAUSE_LEADER(Faults.Kind.PAUSE),
-        DISCONNECT_LEADER(Faults.Kind.DISCONNECT),
+        KILL_LEADER(ProcessFault.KILL),
+        KILL_CONTROLLER(ProcessFault.KILL),
+        STOP_LEADER(ProcessFault.STOP),
+        PAUSE_LEADER(ProcessFault.PAUSE),
+        DISCONNECT_LEADER(ProcessFault.DISCONNECT),
         /** The other nodes do not reach it, and clients do. */
-        ISOLATE_LEADER(null),
+        ISOLATE_LEADER(NetworkFault.CUT),
         /** No node is broken: now and then a connection ends before the client hears that its records are written. */
-        LOSE_ANSWERS(null),
-        TWO_OF_THREE(Faults.Kind.KILL),
-        POWER_OFF_LEADER(Faults.Kind.POWER_OFF),
-        POWER_OFF_ALL(Faults.Kind.POWER_OFF),
+        LOSE_ANSWERS(RequestFault.DROP),
+        TWO_OF_THREE(ProcessFault.KILL),
+        POWER_OFF_LEADER(PowerFault.POWER_OFF),
+        POWER_OFF_ALL(PowerFault.POWER_OFF),
         /** The others are shut down cleanly before, so that this node's replicas alone are in sync. */
-        POWER_OFF_LAST(Faults.Kind.POWER_OFF),
-        KILL_COORDINATOR(Faults.Kind.KILL),
-        KILL_MEMBER(Faults.Kind.KILL),
-        PAUSE_MEMBER(Faults.Kind.PAUSE);
+        POWER_OFF_LAST(PowerFault.POWER_OFF),
+        KILL_COORDINATOR(ProcessFault.KILL),
+        KILL_MEMBER(MemberFault.KILL_MEMBER),
+        PAUSE_MEMBER(MemberFault.PAUSE_MEMBER);
 
         static final Set<Fault> OF_CONSUMERS = EnumSet.of(KILL_LEADER, KILL_COORDINATOR, KILL_MEMBER, PAUSE_MEMBER);
 
-        /** What is done to the node; null: it is what passes to and from it that is hurt. */
-        final Faults.Kind kind;
+        public final scripts.lib.faults.model.Fault kind;
 
-        Fault(Faults.Kind kind) {
+        Fault(scripts.lib.faults.model.Fault kind) {
             this.kind = kind;
         }
 
         /** Returns whether processes need links between them that can be cut. */
         public boolean needsLinks() {
-            return this == DISCONNECT_LEADER || this == ISOLATE_LEADER;
+            return kind.needs(Need.LINKS);
         }
 
         /** Returns whether nodes lose what they had not flushed. */
         public boolean isPowerCut() {
-            return kind == Faults.Kind.POWER_OFF;
+            return kind.effect == Effect.POWER_LOSS;
         }
 
         @Override

@@ -2,20 +2,22 @@ package scripts.lib.experiments.matrix;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.*;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.*;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.server.common.EligibleLeaderReplicasVersion;
 import scripts.CreateTopic;
 import scripts.KillNode;
-import scripts.WatchIsr;
 import scripts.lib.checks.processing.ProcessingChecker;
 import scripts.lib.checks.processing.ProcessingVerdict;
 import scripts.lib.checks.reported.StoredOptions;
-import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.FoundCluster;
@@ -27,11 +29,9 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Standalone;
 import scripts.lib.core.os.Platform;
 import scripts.lib.core.os.RunLock;
-import scripts.lib.experiments.matrix.MatrixCell.Fault;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.RunningProgram;
 import scripts.lib.faults.node.Faults;
-import scripts.lib.faults.node.LinkFaultInjector;
 import scripts.lib.faults.power.PowerCut;
 
 /** The cluster of a matrix: one that was running, or one that the matrix starts beside the user's, and deletes. */
@@ -252,41 +252,7 @@ public final class MatrixCluster {
         }
     }
 
-    // ---- Faults ----
-
-    /** Applies a fault to a node, or to who has a role. Returns what was done first. */
-    Faults.Applied fail(Fault fault, String target) throws Exception {
-        if (fault.kind != null) return faults.apply(fault.kind, target, false).get(0);
-        int node = Integer.parseInt(target);
-        faults.links.cut(LinkFaultInjector.between(node, cluster.roles().nodes()));
-        return new Faults.Applied(node, NodeSpec.name(node), Instant.now(), System.nanoTime(), List.of());
-    }
-
-    /** Restores every node and every link. */
-    void restoreAll() throws Exception {
-        faults.links.heal(faults.links.faultedLinks());
-        faults.restoreAll();
-    }
-
     // ---- What a run needs ----
-
-    /** Waits until a topic is in a state. */
-    void await(String topic, Predicate<WatchIsr.Snapshot> state) throws Exception {
-        WatchIsr watch = cluster.watchIsr(List.of(topic), event -> {});
-        watch.interval = Duration.ofMillis(100);
-        watch.await(state, ExperimentCluster.PATIENCE);
-    }
-
-    /** Waits until every partition has a leader other than a node. */
-    void awaitOtherLeaders(String topic, int node) throws Exception {
-        await(topic, state -> state.alive() && state.partitions().noneMatch(isLedBy(node)));
-    }
-
-    private static Predicate<TopicPartitionInfo> isLedBy(int node) {
-        return partition -> partition.leader() == null
-                || partition.leader().isEmpty()
-                || partition.leader().id() == node;
-    }
 
     /** Creates a topic of three replicas, and waits until it is usable. */
     void createTopic(Admin admin, String topic, int partitions, Map<String, String> configs) throws Exception {

@@ -2,25 +2,39 @@ package scripts.lib.experiments.matrix;
 
 import java.nio.file.Path;
 import java.util.*;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.*;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.utils.Utils;
-import scripts.KillNode;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.clients.group.GroupOffsets;
 import scripts.lib.clients.group.GroupOptions;
 import scripts.lib.clients.group.GroupProtocol;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.KafkaSettings;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInGroup;
 
 /** The consumer group of one run: a process for each partition, one of which a fault may kill or pause. */
-final class MatrixGroup implements AutoCloseable {
+final class MatrixGroup implements Workload, AutoCloseable {
     private static final long SESSION_MS = 10_000;
     private static final int MOST_NAMES = 100;
 
@@ -28,13 +42,21 @@ final class MatrixGroup implements AutoCloseable {
     private final MatrixCluster cluster;
     private final MatrixCell cell;
     private final MatrixLoad load;
-    private final String name;
+    private final ExecutorService background;
+    final String name;
     private long sessionMs = SESSION_MS;
     private int rebalancesBefore;
 
     /** @param outputTopic where a mode with an output writes to */
-    MatrixGroup(MatrixCluster cluster, MatrixCell cell, MatrixLoad load, String outputTopic, Path ledger)
+    MatrixGroup(
+            MatrixCluster cluster,
+            MatrixCell cell,
+            MatrixLoad load,
+            String outputTopic,
+            Path ledger,
+            ExecutorService background)
             throws Exception {
+        this.background = background;
         this.cluster = cluster;
         this.cell = cell;
         this.load = load;
@@ -142,36 +164,47 @@ final class MatrixGroup implements AutoCloseable {
         return ends;
     }
 
-    // ---- The fault ----
+    // ---- The scenario ----
 
-    /** Returns the node that coordinates a group. */
-    static int coordinator(MatrixLoad load, String name) throws Exception {
-        return KillNode.coordinator(load.admin, name).id();
+    @Override
+    public void start() throws Exception {
+        members.start(background);
     }
 
-    /** Applies the combination's fault. */
-    void applyFault() throws Exception {
+    /** Waits until the group keeps up with the producer. Only later rebalances count as the cost of the fault. */
+    void awaitSteadyState() throws Exception {
+        members.awaitCaughtUp();
         rebalancesBefore = members.history().unassignedPeriods().size();
-        switch (cell.fault()) {
-            case KILL_COORDINATOR -> load.fail("coordinator:" + name);
-            case KILL_MEMBER -> members.killMember(null);
-            case PAUSE_MEMBER -> members.pauseMember(null);
-            default -> load.fail(load.leaderOtherThan(Set.of(load.controller(), coordinator(load, name))));
-        }
     }
 
-    /** Has a paused member go on, and waits until it has a partition again. */
-    void resume() throws Exception {
+    @Override
+    public Optional<BuiltInGroup> members() {
+        return Optional.of(members);
+    }
+
+    @Override
+    public void awaitCaughtUp(LabJournal.Since since) throws Exception {
+        members.awaitCaughtUp();
+    }
+
+    /** Resumes a paused member, and waits until it has a partition again. The members leave only in {@link #leave}. */
+    @Override
+    public void stop() throws Exception {
         if (cell.fault() == MatrixCell.Fault.PAUSE_MEMBER) {
             members.resumeMember();
             members.awaitAssigned();
         }
     }
 
+    @Override
+    public void abort() throws Exception {
+        members.abort();
+    }
+
     // ---- The end ----
 
     /** Has the members leave. Returns what the fault cost. */
-    Map<Measure, Long> stop() throws Exception {
+    Map<Measure, Long> leave() throws Exception {
         GroupHistory.Wait stall = members.history().longestWait();
         long ownerlessMs = members.history().unassignedPeriods().stream()
                         .skip(rebalancesBefore)
@@ -190,7 +223,7 @@ final class MatrixGroup implements AutoCloseable {
     @Override
     public void close() throws Exception {
         boolean interrupted = Thread.interrupted();
-        members.abort();
+        abort();
         if (!cluster.isOwn()) delete(cluster, load, name, this::resetSession);
         if (interrupted) Thread.currentThread().interrupt();
     }

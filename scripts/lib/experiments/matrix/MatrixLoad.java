@@ -3,20 +3,26 @@ package scripts.lib.experiments.matrix;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.*;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import org.apache.kafka.clients.admin.*;
-import org.apache.kafka.common.Node;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import scripts.ResilientProducer;
-import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.UserProducer;
-import scripts.lib.faults.node.Faults;
 
-/** The topics and the producer of one run, and its faults: all that is undone at its end. */
-final class MatrixLoad implements AutoCloseable {
+/** The topics and the producer of one run. Closing it reverts the faults and deletes the topics. */
+final class MatrixLoad implements Workload, AutoCloseable {
     static final int PARTITIONS = 3;
 
     /** Also the beginning of the names of others that the run needs. */
@@ -29,10 +35,16 @@ final class MatrixLoad implements AutoCloseable {
     private final MatrixCluster cluster;
     private final MatrixCell cell;
     private final List<String> topics = new ArrayList<>();
+    private final ExecutorService background;
     private boolean clusterIsWhole;
 
+    /** Is set when the producer has stopped. */
+    ResilientProducer.Summary summary;
+
     /** Creates the topic. */
-    MatrixLoad(MatrixCluster cluster, MatrixFolder folder, MatrixCell cell, double rate) throws Exception {
+    MatrixLoad(MatrixCluster cluster, MatrixFolder folder, MatrixCell cell, double rate, ExecutorService background)
+            throws Exception {
+        this.background = background;
         this.cluster = cluster;
         this.cell = cell;
         ledger = folder.ledgerOf(topic);
@@ -59,57 +71,32 @@ final class MatrixLoad implements AutoCloseable {
         cluster.createTopic(admin, name, PARTITIONS, cell.topicConfigs());
     }
 
-    /** Waits until each partition has taken a record that was sent after this call. */
-    void awaitWrites() throws Exception {
-        producer.awaitWritesAfter(System.nanoTime());
-    }
-
-    // ---- The fault ----
-
-    /** Applies the combination's fault to a target. Returns the node that it broke. */
-    int fail(String target) throws Exception {
-        return cluster.fail(cell.fault(), target).node();
-    }
-
-    /** Shuts the other nodes down cleanly, one after the other. */
-    void stopAllBut(int node) throws Exception {
-        for (Node other : admin.describeCluster().nodes().get()) {
-            if (other.id() != node) cluster.faults.apply(Faults.Kind.STOP, other.idString(), false);
-        }
-    }
-
     /** Returns the node that is the active controller. */
     int controller() throws Exception {
         return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
 
-    /**
-     * Returns a leader that is none of these nodes, if there is one: in one run of three, a controller election would
-     * make it another fault.
-     */
-    String leaderOtherThan(Set<Integer> nodes) throws Exception {
-        TopicDescription description =
-                admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic);
-        List<Integer> leaders = description.partitions().stream()
-                .map(partition -> partition.leader().id())
-                .toList();
-        return ""
-                + leaders.stream().filter(id -> !nodes.contains(id)).findFirst().orElse(leaders.get(0));
+    @Override
+    public void start() throws Exception {
+        producer.start(background);
     }
 
-    /** Restores the nodes, and waits until every replica is in sync and writes flow. */
-    void restore() throws Exception {
-        cluster.restoreAll();
-        cluster.await(topic, WatchIsr.Until.IN_SYNC);
-        awaitWrites();
+    @Override
+    public void awaitWrites(long sentAfterNanos, LabJournal.Since since) throws Exception {
+        producer.awaitWritesAfter(sentAfterNanos);
+    }
+
+    /** Waits for one more write to each partition first, so that no stall is cut short. */
+    @Override
+    public void stop() throws Exception {
+        producer.awaitWritesAfter(System.nanoTime());
         clusterIsWhole = true;
+        summary = producer.stop();
     }
 
-    // ---- The end ----
-
-    /** Ends the producer. Returns what it measured. */
-    Map<Measure, Long> stop() throws Exception {
-        return measured(producer.stop());
+    @Override
+    public void abort() throws Exception {
+        producer.abort();
     }
 
     static Map<Measure, Long> measured(ResilientProducer.Summary summary) {
@@ -128,10 +115,10 @@ final class MatrixLoad implements AutoCloseable {
     public void close() throws Exception {
         boolean interrupted = Thread.interrupted();
         try (admin) {
-            producer.abort();
+            abort();
             if (clusterIsWhole || !cluster.isOwn()) {
                 try {
-                    cluster.restoreAll();
+                    cluster.faults.restoreAll();
                 } finally {
                     deleteTopics();
                 }

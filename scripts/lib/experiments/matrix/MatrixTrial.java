@@ -5,9 +5,16 @@ import static scripts.lib.experiments.matrix.Measure.*;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
-import scripts.WatchIsr;
 import scripts.lib.checks.delivery.Anomaly;
 import scripts.lib.checks.delivery.DeliveryVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
@@ -19,6 +26,7 @@ import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.scenario.ScenarioAction;
 
 /**
  * Does one run: a topic, a producer and perhaps a group of its own, a fault while they work, its undoing, and the check
@@ -48,7 +56,7 @@ final class MatrixTrial {
         // Beside a group, the producer has the safest settings: what is skipped is the consumers' doing.
         MatrixCell ofProducer = hasGroup ? new MatrixCell("all", 2, true, cell.fault(), cell.timeouts()) : cell;
         cluster.keepEligibleLeaders(ofProducer.is(Setting.ELR));
-        try (MatrixLoad load = new MatrixLoad(cluster, folder, ofProducer, plan.rate())) {
+        try (MatrixLoad load = new MatrixLoad(cluster, folder, ofProducer, plan.rate(), background)) {
             if (cell.isOfOwnGroup()) return breakUnderOwnGroup(load);
             return hasGroup ? breakUnderGroup(load) : breakUnderProducer(load);
         }
@@ -62,10 +70,13 @@ final class MatrixTrial {
 
     private MatrixRun breakUnderProducer(MatrixLoad load) throws Exception {
         long logStart = Files.exists(folder.output()) ? Files.size(folder.output()) : 0;
-        load.producer.start(background);
-        applyFault(load);
-        load.restore();
-        Map<Measure, Long> measured = load.stop();
+        MatrixScenario scenario = new MatrixScenario(plan, load, Optional.empty());
+        return new MatrixExperiment<>(List.of(load), scenario::actions, () -> checkProducer(load, logStart))
+                .run(cluster, List.of(load.topic));
+    }
+
+    private MatrixRun checkProducer(MatrixLoad load, long logStart) throws Exception {
+        Map<Measure, Long> measured = MatrixLoad.measured(load.summary);
         List<Map<String, Object>> findings = new ArrayList<>();
         DeliveryVerdict verdict = load.producer
                 .check(cluster.connection("check-delivery", findings::add), powerLoss())
@@ -102,65 +113,49 @@ final class MatrixTrial {
         return switch (cell.fault()) {
             case POWER_OFF_ALL, POWER_OFF_LAST -> PowerLoss.ALL_REPLICAS;
             case POWER_OFF_LEADER -> cell.minIsr() == 1 ? PowerLoss.ALL_REPLICAS : PowerLoss.HARMLESS;
-            default -> PowerLoss.HARMLESS;
+            case KILL_LEADER,
+                    KILL_CONTROLLER,
+                    STOP_LEADER,
+                    PAUSE_LEADER,
+                    DISCONNECT_LEADER,
+                    ISOLATE_LEADER,
+                    LOSE_ANSWERS,
+                    TWO_OF_THREE,
+                    KILL_COORDINATOR,
+                    KILL_MEMBER,
+                    PAUSE_MEMBER -> PowerLoss.HARMLESS;
         };
-    }
-
-    /** Applies the fault, awaits its effect, and lets it last for --fault-duration. */
-    private void applyFault(MatrixLoad load) throws Exception {
-        switch (cell.fault()) {
-            case TWO_OF_THREE -> {
-                load.fail("controller");
-                load.fail("random");
-                cluster.await(load.topic, WatchIsr.Until.NO_QUORUM);
-            }
-            case PAUSE_LEADER -> {
-                int paused = load.fail(load.leaderOtherThan(Set.of(load.controller())));
-                cluster.awaitOtherLeaders(load.topic, paused);
-            }
-            case KILL_CONTROLLER -> {
-                load.fail("controller");
-                load.awaitWrites();
-            }
-            case POWER_OFF_ALL -> load.fail("all");
-            case POWER_OFF_LAST -> {
-                int last = load.controller(); // the others can leave the ISR as long as it is in the quorum
-                load.stopAllBut(last);
-                load.fail("" + last);
-            }
-            case ISOLATE_LEADER -> {
-                int isolated = load.fail(load.leaderOtherThan(Set.of(load.controller())));
-                cluster.awaitOtherLeaders(load.topic, isolated); // with acks=1, writes flow all the time
-                load.awaitWrites();
-            }
-            default -> {
-                load.fail(load.leaderOtherThan(Set.of(load.controller())));
-                load.awaitWrites();
-            }
-        }
-        // No condition to await: the fault has to last for this long.
-        Thread.sleep(plan.holdMs());
     }
 
     /** Combines what the producer reported with the delivery check's verdict. */
     static MatrixRun result(MatrixRun.Plan plan, Map<Measure, Long> measured, DeliveryVerdict verdict, long tookMs) {
         // Another record at the offset of a lost one is part of the loss.
-        long elsewhere = verdict.count(Anomaly.INCONSISTENT) - verdict.log().overwritten();
-        long read = verdict.count(Anomaly.ABORTED_READ) + verdict.count(Anomaly.PHANTOM);
         Map<Measure, Long> measures = new EnumMap<>(measured);
+        measures.put(OTHER, -verdict.log().overwritten());
+        for (Anomaly anomaly : Anomaly.values()) {
+            measureOf(anomaly).ifPresent(measure -> measures.merge(measure, verdict.count(anomaly), Long::sum));
+        }
+
         measures.put(ACKNOWLEDGED, verdict.acknowledged());
-        measures.put(LOST, verdict.count(Anomaly.LOST));
         measures.put(LANDED, verdict.ledger().landed());
         measures.put(ABSENT, verdict.ledger().absent());
         measures.put(FAILED, verdict.ledger().failed());
-        measures.put(DUPLICATED, verdict.count(Anomaly.DUPLICATE));
-        measures.put(REORDERED, verdict.count(Anomaly.REORDERED));
-        measures.put(OTHER, read + elsewhere);
-        measures.put(UNSEEN, verdict.count(Anomaly.UNSEEN));
         boolean provesNothing =
                 verdict.acknowledged() == 0 && !verdict.verdict().equals("fail");
         String named = provesNothing ? "incomplete" : verdict.verdict();
         return new MatrixRun(plan, measures, new MatrixRun.Result(named, tookMs, verdict.incomplete()));
+    }
+
+    /** The anomalies without a measure make the verdict incomplete, and appear among its reasons. */
+    private static Optional<Measure> measureOf(Anomaly anomaly) {
+        return switch (anomaly) {
+            case LOST -> Optional.of(LOST);
+            case DUPLICATE -> Optional.of(DUPLICATED);
+            case REORDERED -> Optional.of(REORDERED);
+            case UNSEEN -> Optional.of(UNSEEN);
+            case INCONSISTENT, ABORTED_READ, PHANTOM -> Optional.of(OTHER);
+            case EXPIRED, ABORTED -> Optional.empty();
+        };
     }
 
     // ---- A group ----
@@ -170,22 +165,21 @@ final class MatrixTrial {
         Path ledger = folder.ledgerOf(output);
         if (cell.mode().hasOutput()) load.createTopic(output);
         // The group is checked before it is closed, which deletes its offsets.
-        try (MatrixGroup group = new MatrixGroup(cluster, cell, load, output, ledger)) {
-            // The group's start is no stall: the first record is written when each member owns a partition.
-            group.members.start(background);
-            load.producer.start(background);
-            group.members.awaitCaughtUp();
-            group.applyFault();
-            load.awaitWrites();
-            group.members.awaitCaughtUp();
-            // No condition to await: the fault has to last for this long.
-            Thread.sleep(plan.holdMs());
-            load.restore();
-            group.resume();
-            load.stop();
-            group.members.awaitCaughtUp();
-            if (cell.mode().hasOutput()) group.awaitReadable(output);
-            return check(group.stop(), ledger);
+        try (MatrixGroup group = new MatrixGroup(cluster, cell, load, output, ledger, background)) {
+            Callable<List<ScenarioAction>> actions = () -> {
+                group.awaitSteadyState();
+                return new MatrixScenario(plan, load, Optional.of(group.name)).actions();
+            };
+            Callable<MatrixRun> check = () -> {
+                group.members.awaitCaughtUp();
+                if (cell.mode().hasOutput()) {
+                    group.awaitReadable(output);
+                }
+                return check(group.leave(), ledger);
+            };
+
+            // The group starts first, so that its start doesn't count as a stall.
+            return new MatrixExperiment<>(List.of(group, load), actions, check).run(cluster, List.of(load.topic));
         } finally {
             Files.deleteIfExists(ledger);
         }
@@ -193,8 +187,8 @@ final class MatrixTrial {
 
     private MatrixRun breakUnderOwnGroup(MatrixLoad load) throws Exception {
         Path ledger = folder.ledgerOf(load.topic + "own");
-        try (MatrixUserGroup group = new MatrixUserGroup(cluster, folder, load, plan, ledger)) {
-            MatrixRun run = group.run(background);
+        try (MatrixUserGroup group = new MatrixUserGroup(cluster, folder, load, plan, ledger, background)) {
+            MatrixRun run = group.run();
             if (run.verdict().equals("fail")) keep(ledger, "fail", List.of());
             return run;
         } finally {

@@ -6,13 +6,16 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
@@ -21,16 +24,25 @@ import scripts.lib.experiments.workload.UserGroup;
  * Runs the user's consumer program for one cell of the matrix. The lab can't observe which records the program
  * processes, so it checks the committed offsets instead.
  */
-final class MatrixUserGroup implements AutoCloseable {
+final class MatrixUserGroup implements Workload, AutoCloseable {
     private final MatrixCluster cluster;
     private final MatrixLoad load;
     private final MatrixRun.Plan plan;
     private final ProgramCommand command;
     private final String groupId;
     private final UserGroup group;
+    private final ExecutorService background;
+    private final long startNanos = System.nanoTime();
 
-    MatrixUserGroup(MatrixCluster cluster, MatrixFolder directory, MatrixLoad load, MatrixRun.Plan plan, Path ledger)
+    MatrixUserGroup(
+            MatrixCluster cluster,
+            MatrixFolder directory,
+            MatrixLoad load,
+            MatrixRun.Plan plan,
+            Path ledger,
+            ExecutorService background)
             throws Exception {
+        this.background = background;
         this.cluster = cluster;
         this.load = load;
         this.plan = plan;
@@ -39,20 +51,32 @@ final class MatrixUserGroup implements AutoCloseable {
         group = new UserGroup(cluster.cluster, command, load.topic, groupId, ledger, directory.output());
     }
 
-    /** Starts the group and a producer, injects and reverts the cell's fault, and checks the group's commits. */
-    MatrixRun run(ExecutorService background) throws Exception {
-        long startNanos = System.nanoTime();
+    MatrixRun run() throws Exception {
+        return new MatrixExperiment<>(List.of(this, load), this::actions, this::check)
+                .run(cluster, List.of(load.topic));
+    }
+
+    private List<ScenarioAction> actions() throws Exception {
+        group.awaitCaughtUp();
+        return new MatrixScenario(plan, load, Optional.of(groupId)).actions();
+    }
+
+    @Override
+    public void start() throws Exception {
         group.start(background);
-        load.producer.start(background);
-        group.awaitCaughtUp();
+    }
 
-        injectFault();
-        load.awaitWrites();
+    @Override
+    public void awaitCaughtUp(LabJournal.Since since) throws Exception {
         group.awaitCaughtUp();
-        Thread.sleep(plan.holdMs()); // The fault must last for the requested duration.
-        load.restore();
-        load.stop();
+    }
 
+    @Override
+    public void abort() throws Exception {
+        group.abort();
+    }
+
+    private MatrixRun check() throws Exception {
         boolean isCaughtUp = group.awaitCaughtUp();
         ProgramReport report = new ProgramReport(command.line(), List.of(), group.unexpectedExit());
         long lag = isCaughtUp ? 0 : group.lag();
@@ -67,15 +91,6 @@ final class MatrixUserGroup implements AutoCloseable {
         measures.put(Measure.LONGEST_STALL, longestStall.toMillis());
         measures.put(Measure.BEHIND, lag);
         return new MatrixRun(plan, measures, summarize(verdicts, isCaughtUp, startNanos), report);
-    }
-
-    private void injectFault() throws Exception {
-        if (plan.cell().fault() == MatrixCell.Fault.KILL_COORDINATOR) {
-            load.fail("coordinator:" + groupId);
-        } else {
-            int coordinator = MatrixGroup.coordinator(load, groupId);
-            load.fail(load.leaderOtherThan(Set.of(load.controller(), coordinator)));
-        }
     }
 
     private static Map<Measure, Long> measures(ConsumerVerdict verdict) {
@@ -110,7 +125,7 @@ final class MatrixUserGroup implements AutoCloseable {
     public void close() throws Exception {
         boolean wasInterrupted = Thread.interrupted();
 
-        group.abort();
+        abort();
         if (!cluster.isOwn()) {
             MatrixGroup.delete(cluster, load, groupId, () -> null);
         }

@@ -9,19 +9,23 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
-import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.faults.node.Faults;
+import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.wire.WireFault;
 
 /**
  * Runs several programs concurrently on a new cluster and exposes them to the same fault. Each program writes to a
  * separate topic, which is then compared with the records that the program reported as stored.
  */
-final class ProgramTrial {
+final class ProgramTrial implements Workload {
     /** The cluster has three nodes, so each node leads one partition of every topic. */
     private static final int PARTITIONS = 3;
 
@@ -30,13 +34,6 @@ final class ProgramTrial {
 
     /** The programs get up to this long to resume after the cluster recovers, because some clients retry rarely. */
     private static final long MAX_RESUME_WAIT_MS = 40_000;
-
-    /**
-     * A fault that was injected and has since been reverted.
-     *
-     * @param partitionByTopic the partition of each topic whose leader was affected; empty if no leader was affected
-     */
-    private record InjectedFault(long startMs, Map<String, Integer> partitionByTopic) {}
 
     private interface ProgramTask<T> {
         T apply(ProgramUnderTest program) throws Exception;
@@ -48,6 +45,13 @@ final class ProgramTrial {
     private final MatrixCell.Fault fault;
     private final long faultDurationMs;
     private final List<ProgramUnderTest> programs = new ArrayList<>();
+
+    /** The partition of each topic whose leader the fault affects. It is empty if no leader is affected. */
+    private Map<String, Integer> partitionByTopic = Map.of();
+
+    private long faultStartMs;
+    private long recoveredMs;
+    private long stopMs;
 
     /** All plans must have the same fault and fault duration. */
     ProgramTrial(MatrixCluster cluster, ProgramDirectory directory, List<ProgramResult.Plan> plans) {
@@ -61,34 +65,28 @@ final class ProgramTrial {
     List<ProgramResult> run(Timeouts timeouts) throws Exception {
         cluster.hasLinks = fault.needsLinks();
         cluster.start(timeouts);
-        try (Admin admin = cluster.admin()) {
-            startPrograms(admin);
-
-            InjectedFault injected = fault == MatrixCell.Fault.LOSE_ANSWERS ? dropResponses() : disruptLeader(admin);
-            cluster.await(String.join(",", topics()), WatchIsr.Until.IN_SYNC);
-            long recoveredMs = System.currentTimeMillis();
-
-            Thread.sleep(Math.min(MAX_RESUME_WAIT_MS, faultDurationMs));
-            long stopMs = System.currentTimeMillis();
-            stopPrograms();
-
-            cluster.say("   Checking that the topics contain the records that were reported as stored ...");
-            return runInParallel(program -> {
-                int partition = injected.partitionByTopic.getOrDefault(program.topic, 0);
-                return program.check(new ProgramHistory.Timeline(partition, injected.startMs, recoveredMs, stopMs));
-            });
+        try {
+            return new MatrixExperiment<>(List.of(this), this::actions, this::check).run(cluster, topics());
         } finally {
-            stopPrograms();
+            abort();
             cluster.end();
         }
     }
 
-    private void startPrograms(Admin admin) throws Exception {
-        Map<String, String> topicConfig = Map.of("min.insync.replicas", "2");
-        for (ProgramResult.Plan plan : plans) {
-            String topic = MatrixFolder.TOPIC + "program-" + (programs.size() + 1);
-            cluster.createTopic(admin, topic, PARTITIONS, topicConfig);
-            programs.add(new ProgramUnderTest(cluster, plan, topic, directory.createLog(plan)));
+    private List<String> topics() {
+        return IntStream.rangeClosed(1, plans.size())
+                .mapToObj(number -> MatrixFolder.TOPIC + "program-" + number)
+                .toList();
+    }
+
+    @Override
+    public void start() throws Exception {
+        try (Admin admin = cluster.admin()) {
+            for (ProgramResult.Plan plan : plans) {
+                String topic = topics().get(programs.size());
+                cluster.createTopic(admin, topic, PARTITIONS, Map.of("min.insync.replicas", "2"));
+                programs.add(new ProgramUnderTest(cluster, plan, topic, directory.createLog(plan)));
+            }
         }
 
         long deadlineNanos = System.nanoTime() + STARTUP_TIMEOUT.toNanos();
@@ -98,40 +96,76 @@ final class ProgramTrial {
         programs.forEach(ProgramUnderTest::markFaultStart);
     }
 
-    private List<String> topics() {
-        return programs.stream().map(program -> program.topic).toList();
+    private List<ScenarioAction> actions() throws Exception {
+        if (fault == MatrixCell.Fault.LOSE_ANSWERS) {
+            return dropResponses();
+        }
+
+        try (Admin admin = cluster.admin()) {
+            int target = chooseTarget(admin);
+            partitionByTopic = partitionsLedBy(target, admin);
+            cluster.say("   Injecting %s on node %d for %d s.", fault, target, faultDurationMs / 1000);
+            return List.of(
+                    MatrixScenario.onNode(fault, target), ScenarioAction.waitFor(Duration.ofMillis(faultDurationMs)));
+        }
     }
 
     /** Drops one produce response per program and interval, until the fault duration has elapsed. */
-    private InjectedFault dropResponses() throws InterruptedException {
+    private List<ScenarioAction> dropResponses() {
         cluster.say(
                 "   Injecting %s for %d s. Each program loses one produce response every %d s.",
                 fault, faultDurationMs / 1000, ResponseDropper.INTERVAL_MS / 1000);
-        List<ResponseDropper> droppers = programs.stream()
-                .flatMap(program -> program.responseDropper.stream())
-                .toList();
 
-        long startMs = System.currentTimeMillis();
+        List<ScenarioAction> actions = new ArrayList<>();
         for (long remainingMs = faultDurationMs; remainingMs > 0; remainingMs -= ResponseDropper.INTERVAL_MS) {
-            droppers.forEach(ResponseDropper::dropNext);
-            Thread.sleep(Math.min(remainingMs, ResponseDropper.INTERVAL_MS));
+            actions.add(ScenarioAction.inject(fault.kind, null).withText("drop produce after it is written once"));
+            actions.add(ScenarioAction.waitFor(Duration.ofMillis(Math.min(remainingMs, ResponseDropper.INTERVAL_MS))));
         }
-        droppers.forEach(ResponseDropper::stopDropping);
-
-        return new InjectedFault(startMs, Map.of());
+        return actions;
     }
 
-    /** Injects the fault into a partition leader, and reverts it after the fault duration. */
-    private InjectedFault disruptLeader(Admin admin) throws Exception {
-        int target = chooseTarget(admin);
-        Map<String, Integer> partitionByTopic = partitionsLedBy(target, admin);
+    private Stream<ResponseDropper> droppers() {
+        return programs.stream().flatMap(program -> program.responseDropper.stream());
+    }
 
-        Faults.Applied applied = cluster.fail(fault, String.valueOf(target));
-        cluster.say("   Injecting %s on node %d for %d s.", fault, applied.node(), faultDurationMs / 1000);
-        Thread.sleep(faultDurationMs);
-        cluster.restoreAll();
+    @Override
+    public boolean acceptsWireFaults() {
+        return true;
+    }
 
-        return new InjectedFault(applied.at().toEpochMilli(), partitionByTopic);
+    @Override
+    public void injectWireFault(WireFault wireFault) {
+        droppers().forEach(dropper -> dropper.dropNext(wireFault));
+    }
+
+    @Override
+    public void onFault(Injection injection) {
+        if (faultStartMs == 0) {
+            long elapsedMs =
+                    Duration.ofNanos(System.nanoTime() - injection.startNanos()).toMillis();
+            faultStartMs = System.currentTimeMillis() - elapsedMs;
+        }
+    }
+
+    @Override
+    public void onLastStep() {
+        droppers().forEach(ResponseDropper::stopDropping);
+    }
+
+    @Override
+    public void stop() throws Exception {
+        recoveredMs = System.currentTimeMillis();
+        Thread.sleep(Math.min(MAX_RESUME_WAIT_MS, faultDurationMs));
+        stopMs = System.currentTimeMillis();
+        abort();
+    }
+
+    private List<ProgramResult> check() throws Exception {
+        cluster.say("   Checking that the topics contain the records that were reported as stored ...");
+        return runInParallel(program -> {
+            int partition = partitionByTopic.getOrDefault(program.topic, 0);
+            return program.check(new ProgramHistory.Timeline(partition, faultStartMs, recoveredMs, stopMs));
+        });
     }
 
     /** Returns a node that leads a partition of every topic and isn't the active controller. */
@@ -153,19 +187,20 @@ final class ProgramTrial {
         Map<String, TopicDescription> descriptions =
                 admin.describeTopics(topics()).allTopicNames().get();
 
-        Map<String, Integer> partitionByTopic = new TreeMap<>();
+        Map<String, Integer> led = new TreeMap<>();
         for (TopicDescription topic : descriptions.values()) {
             for (TopicPartitionInfo partition : topic.partitions()) {
                 if (partition.leader().id() == node) {
-                    partitionByTopic.put(topic.name(), partition.partition());
+                    led.put(topic.name(), partition.partition());
                 }
             }
         }
-        return partitionByTopic;
+        return led;
     }
 
     /** Clears the interrupt flag while it works, so that the programs also stop after Ctrl-C. */
-    private void stopPrograms() throws Exception {
+    @Override
+    public void abort() throws Exception {
         boolean wasInterrupted = Thread.interrupted();
         try {
             runInParallel(program -> {

@@ -7,7 +7,6 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.workload.ClusterWitness;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
-import scripts.lib.faults.wire.WireFaultParser;
 
 /**
  * A witness proxy for one program that drops a produce response on demand.
@@ -17,8 +16,6 @@ import scripts.lib.faults.wire.WireFaultParser;
  */
 final class ResponseDropper {
     static final long INTERVAL_MS = 3_000;
-
-    private static final WireFault DROP_ONE_RESPONSE = WireFaultParser.parse("drop produce after it is written once");
 
     private final ClusterWitness witness;
     private final List<ActiveWireFault> injectedFaults = new ArrayList<>();
@@ -34,9 +31,9 @@ final class ResponseDropper {
     }
 
     /** Drops the next produce response. Cancels a pending drop, so that drops don't accumulate for an idle program. */
-    void dropNext() {
+    void dropNext(WireFault drop) {
         stopDropping();
-        injectedFaults.add(witness.apply(DROP_ONE_RESPONSE));
+        injectedFaults.add(witness.apply(drop));
     }
 
     void stopDropping() {

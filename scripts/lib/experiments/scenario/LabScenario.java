@@ -3,17 +3,28 @@
 package scripts.lib.experiments.scenario;
 
 import java.io.*;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.Collectors;
 import scripts.KillNode;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.node.Faults;
 
 /**
@@ -50,16 +61,6 @@ public final class LabScenario {
     /** Built-in scenarios that need no majority of voters: no node fails, or a rack whatever is in it. */
     private static final List<String> WITHOUT_MAJORITY =
             List.of("rebalance-storm", "zombie", "power-cut-rack", "late-abort", "late-commit", "hanging-transaction");
-    /** What is done to the lab's own processes alone, besides faults. */
-    private static final Set<String> OF_PROCESSES = Stream.of(
-                    ScenarioAction.CLUSTER_ACTIONS, ScenarioAction.LINK_ACTIONS)
-            .flatMap(List::stream)
-            .collect(Collectors.toSet());
-
-    private static final String PAUSE_MEMBER = "pause-member";
-
-    /** These actions pause a node or shut it down cleanly. */
-    private static final Set<String> NODE_SIGNAL_ACTIONS = Set.of("stop", "pause", "slow", "upgrade");
     /** In a built-in scenario, a word that begins with @ is a text of the lab's messages. */
     private static final Pattern MESSAGE = Pattern.compile("@([a-z.-]+)");
 
@@ -82,42 +83,33 @@ public final class LabScenario {
         }
 
         for (ScenarioAction action : actions) {
-            String word = action.keyword();
-            if (!isPossible(action, runtime)) {
-                throw new Cli.Exit(Cli.USAGE, words.text("runtime.embedded", word));
+            if (!isEmbedded && action.needs(Fault.Need.EMBEDDED_NODES)) {
+                throw new Cli.Exit(Cli.USAGE, words.text("runtime.embedded", action.keyword()));
             }
-            if ((isEmbedded && NODE_SIGNAL_ACTIONS.contains(word)) || word.equals(PAUSE_MEMBER)) {
-                OperatingSystem.requireSignals("The scenario's '" + word + "' action", worksInDockerWithoutSignals());
+            if ((isEmbedded && action.needs(Fault.Need.NODE_SIGNALS)) || action.needs(Fault.Need.CLIENT_SIGNALS)) {
+                OperatingSystem.requireSignals(
+                        "The scenario's '" + action.keyword() + "' action", worksInDockerWithoutSignals());
             }
         }
     }
 
-    private static boolean isPossible(ScenarioAction action, KillNode.RuntimeKind runtime) {
-        return action.fault()
-                .map(fault -> fault.isPossible(runtime))
-                .orElse(runtime == KillNode.RuntimeKind.EMBEDDED || !OF_PROCESSES.contains(action.keyword()));
+    private boolean needs(Fault.Need need) {
+        return actions.stream().anyMatch(action -> action.needs(need));
     }
 
     /** The members of the consumer group are local processes, even if the nodes run in Docker. */
     private boolean worksInDockerWithoutSignals() {
-        return !settings.hasTopology()
-                && actions.stream()
-                        .allMatch(action -> isPossible(action, KillNode.RuntimeKind.DOCKER)
-                                && !action.keyword().equals(PAUSE_MEMBER));
+        return !settings.hasTopology() && !needs(Fault.Need.EMBEDDED_NODES) && !needs(Fault.Need.CLIENT_SIGNALS);
     }
 
     /** Returns whether nodes of this runtime have to be started in a way that their links can be cut. */
     public boolean needsLinks(KillNode.RuntimeKind runtime) {
-        return runtime == KillNode.RuntimeKind.EMBEDDED
-                && actions.stream()
-                        .anyMatch(action -> ScenarioAction.LINK_ACTIONS.contains(action.keyword())
-                                || action.fault().equals(Optional.of(Faults.Kind.DISCONNECT)));
+        return runtime == KillNode.RuntimeKind.EMBEDDED && needs(Fault.Need.LINKS);
     }
 
     /** Returns whether the producer has to reach the cluster through a witness. */
     public boolean needsWitness() {
-        return !hasTransactions()
-                && actions.stream().anyMatch(action -> ScenarioAction.WIRE_ACTIONS.contains(action.keyword()));
+        return !hasTransactions() && actions.stream().anyMatch(ScenarioAction::isWireFault);
     }
 
     /** Returns true if the scenario uses the transactional producer. That producer then receives the wire faults. */
@@ -128,8 +120,7 @@ public final class LabScenario {
     /** Throws an Exit if an action is on members of the lab's own group. */
     public void requireNoMembers(Messages words) {
         for (ScenarioAction action : actions) {
-            if (ScenarioAction.MEMBER_ACTIONS.contains(action.keyword()))
-                throw new Cli.Exit(2, words.text("program-group.member", action.keyword()));
+            if (action.affectsMembers()) throw new Cli.Exit(2, words.text("program-group.member", action.keyword()));
         }
     }
 
@@ -151,8 +142,15 @@ public final class LabScenario {
     /** Throws an Exit if the power of a rack is cut that there is not, which would be seen only then. */
     public void requireRacks(Faults faults) {
         actions.stream()
-                .filter(action -> action.fault().equals(Optional.of(Faults.Kind.POWER_OFF)))
+                .filter(action -> action.isFaultOn(Fault.Target.MACHINES::equals))
                 .forEach(action -> faults.requireRack(action.target()));
+    }
+
+    /** Creates a scenario that a command has generated. */
+    public static LabScenario of(String name, List<ScenarioAction> actions) {
+        LabScenario scenario = new LabScenario(name, name, new ScenarioSettings());
+        scenario.actions.addAll(actions);
+        return scenario;
     }
 
     /** Reads a built-in scenario, or a file. Throws an Exit when there is none, or a line of it is wrong. */

@@ -3,11 +3,14 @@ package scripts.lib.experiments.scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.faults.node.Faults;
+import java.util.function.Predicate;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.FaultCatalog;
 
 /**
  * One parsed action of a scenario. Components that don't apply to the keyword are null.
  *
+ * @param keyword the first word of the line, or the name of a fault
  * @param target a node, role, name, link, group member or condition, or "all"
  * @param name the name that "as NAME" gives to the affected nodes
  * @param duration how long the action lasts, or the added delay for "slow-link"
@@ -15,15 +18,8 @@ import scripts.lib.faults.node.Faults;
  */
 public record ScenarioAction(
         Position position, String keyword, String target, String name, Duration duration, String text) {
-    /** These actions affect the links between nodes. The "slow" action isn't listed, because it affects a node. */
-    public static final List<String> LINK_ACTIONS = List.of("cut", "slow-link", "heal");
-
-    /** These actions inject faults into the traffic between the producer and the brokers. */
-    public static final List<String> WIRE_ACTIONS = List.of("delay", "drop", "swallow", "refuse", "silence");
-
-    /** These actions affect the members of the built-in consumer group. */
-    public static final List<String> MEMBER_ACTIONS =
-            List.of("add-member", "stop-member", "kill-member", "pause-member");
+    public static final ScenarioAction START_ALL = of(0, "start").withTarget("all");
+    public static final ScenarioAction HEAL_ALL = of(0, "heal");
 
     /** These actions reconfigure the running cluster. Each one matches a subcommand of {@code cluster}. */
     public static final List<String> CLUSTER_ACTIONS =
@@ -33,7 +29,6 @@ public record ScenarioAction(
     public static final String ANOTHER = "another";
 
     static final String TRANSACTION = "transaction";
-    static final String TORN = "torn";
 
     /**
      * An action's position in the scenario.
@@ -45,6 +40,18 @@ public record ScenarioAction(
 
     public static ScenarioAction of(int line, String actionKeyword) {
         return new ScenarioAction(new Position(line, 0, 0), actionKeyword, null, null, null, null);
+    }
+
+    public static ScenarioAction inject(Fault fault, String faultTarget) {
+        return of(0, fault.name).withTarget(faultTarget);
+    }
+
+    public static ScenarioAction await(Condition condition) {
+        return of(0, "await").withTarget(condition.toString());
+    }
+
+    public static ScenarioAction waitFor(Duration time) {
+        return of(0, "wait").withDuration(time);
     }
 
     public ScenarioAction withTarget(String newTarget) {
@@ -59,7 +66,7 @@ public record ScenarioAction(
         return new ScenarioAction(position, keyword, target, name, newDuration, text);
     }
 
-    ScenarioAction withText(String newText) {
+    public ScenarioAction withText(String newText) {
         return new ScenarioAction(position, keyword, target, name, duration, newText);
     }
 
@@ -68,17 +75,38 @@ public record ScenarioAction(
                 new Position(position.line, iteration, iterations), keyword, target, name, duration, text);
     }
 
-    public Optional<Faults.Kind> fault() {
-        return Faults.Kind.of(keyword);
+    public Optional<Fault> fault() {
+        return FaultCatalog.named(keyword);
     }
 
-    public boolean isFault() {
-        return fault().isPresent();
+    /** Returns true if the action is a fault whose target satisfies the condition. */
+    public boolean isFaultOn(Predicate<Fault.Target> condition) {
+        return fault().filter(fault -> condition.test(fault.target)).isPresent();
     }
 
-    /** Returns true if a power cut should simulate a torn write, which leaves part of the first lost batch on disk. */
-    public boolean isTorn() {
-        return TORN.equals(text);
+    public boolean affectsLinks() {
+        return keyword.equals("heal") || isFaultOn(Fault.Target::isLinks);
+    }
+
+    public boolean affectsMembers() {
+        return keyword.equals("add-member") || isFaultOn(Fault.Target::isMember);
+    }
+
+    public boolean isWireFault() {
+        return isFaultOn(Fault.Target.REQUESTS::equals);
+    }
+
+    public boolean changesCluster() {
+        return CLUSTER_ACTIONS.contains(keyword);
+    }
+
+    public boolean needs(Fault.Need need) {
+        return fault().map(fault -> fault.needs(need)).orElseGet(() -> switch (need) {
+            case EMBEDDED_NODES -> changesCluster() || affectsLinks();
+            case LINKS -> affectsLinks();
+            case NODE_SIGNALS -> keyword.equals("upgrade");
+            case CLIENT_SIGNALS -> false;
+        });
     }
 
     public boolean isTransaction() {
@@ -91,11 +119,8 @@ public record ScenarioAction(
 
     /** Returns true if the action starts a notebook step. The waits that follow it belong to the same step. */
     public boolean startsStep() {
-        return isFault()
-                || MEMBER_ACTIONS.contains(keyword)
-                || CLUSTER_ACTIONS.contains(keyword)
-                || LINK_ACTIONS.contains(keyword)
-                || WIRE_ACTIONS.contains(keyword)
-                || List.of("start", "slow", "probe").contains(keyword);
+        return fault().isPresent()
+                || changesCluster()
+                || List.of("start", "heal", "add-member", "probe").contains(keyword);
     }
 }

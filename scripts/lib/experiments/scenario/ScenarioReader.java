@@ -1,6 +1,7 @@
 package scripts.lib.experiments.scenario;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,11 +10,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
-import scripts.lib.faults.node.Faults;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.FaultCatalog;
+import scripts.lib.faults.model.FaultRequest;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /** Parses the lines of a scenario into a flat list of actions, and expands its repeat blocks. */
@@ -27,16 +31,6 @@ final class ScenarioReader {
     private static final String ROLE_REGEX = "majority|random|" + SINGLE_ROLE_REGEX;
     private static final String NAME_REGEX = "[a-z][a-z0-9-]*";
     private static final String MEMBER_REGEX = "m-\\d+";
-
-    private static final List<String> CONDITIONS = List.of(
-            "controller",
-            "in-sync",
-            "no-quorum",
-            "out-of-isr",
-            "under-replicated",
-            "writes",
-            "caught-up",
-            "late-request");
 
     private static final String MAJORITY = "majority";
 
@@ -63,7 +57,7 @@ final class ScenarioReader {
     private final ClusterRoles roles;
     private final Set<String> definedNames = new HashSet<>();
 
-    /** Maps each keyword to its parser. {@code ScenarioRun} has a matching table that executes the actions. */
+    /** Maps each keyword to its parser. {@code ScenarioRun} performs the actions. */
     private final Map<String, Consumer<ScenarioLine>> handlers = new LinkedHashMap<>();
 
     /** Collects the actions of the open repeat block. It is null outside a block. */
@@ -78,17 +72,11 @@ final class ScenarioReader {
         this.roles = roles;
 
         // The error message for an unknown keyword lists the keywords in this order.
-        for (Faults.Kind kind : Faults.Kind.values()) {
-            registerAction(kind.toString(), this::parseFault);
-        }
+        FaultCatalog.all().forEach(fault -> registerAction(fault.keyword(), this::parseFault));
         ScenarioAction.CLUSTER_ACTIONS.forEach(keyword -> registerAction(keyword, this::parseClusterChange));
-        registerAction(Faults.Kind.POWER_OFF.toString(), this::parsePowerOff);
-        registerAction("slow", this::parseSlow);
-        registerAction("cut", this::parseCut);
         registerAction("heal", this::parseHeal);
-        ScenarioAction.WIRE_ACTIONS.forEach(keyword -> registerAction(keyword, ScenarioReader::parseWireFault));
         registerAction("start", this::parseStart);
-        ScenarioAction.MEMBER_ACTIONS.forEach(keyword -> registerAction(keyword, ScenarioReader::parseMemberAction));
+        registerAction("add-member", ScenarioLine::newAction);
         registerAction("await", ScenarioReader::parseAwait);
         registerAction("wait", ScenarioReader::parseWait);
         registerAction("probe", ScenarioLine::newAction);
@@ -211,7 +199,7 @@ final class ScenarioReader {
         for (ScenarioAction action : repeatBody) {
             if (action.target() == null) {
                 actions.add(action);
-            } else if (ScenarioAction.LINK_ACTIONS.contains(action.keyword())) {
+            } else if (action.affectsLinks()) {
                 LinkTarget link = LinkTarget.parse(action.target()).mapNodes(resolve);
                 if (NodeName.toId(link.node()).equals(NodeName.toId(link.peer()))) {
                     String problem = "When the block repeats for node " + nodeId
@@ -226,19 +214,39 @@ final class ScenarioReader {
     }
 
     private ScenarioAction parseFault(ScenarioLine line) {
-        String hint = "a node ID, controller, random, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION,"
-                + " coordinator:GROUP, or a name defined earlier with 'as'";
-        String target = parseNode(line, hint, NODE_REGEX + "|" + ROLE_REGEX);
-        return parseModifiers(line, line.newAction().withTarget(target));
+        // Two faults can share a keyword if only one of them has a "by" clause.
+        Fault fault = FaultCatalog.all().stream()
+                .filter(candidate -> candidate.keyword().equals(line.keyword))
+                .max(Comparator.comparing(
+                        candidate -> line.hasRemaining("by") == (candidate.target == Fault.Target.LINKS_WITH_DELAY)))
+                .orElseThrow();
+
+        ScenarioAction action = ScenarioAction.of(line.number, fault.name);
+        return switch (fault.target) {
+            case NODE -> parseNodeFault(line, action);
+            case MACHINES -> parseMachineFault(line, action);
+            case NODE_FOR_DURATION -> requireDuration(line, parseNodeFault(line, action));
+            case LINKS -> parseModifiers(line, action.withTarget(parseLink(line)));
+            case LINKS_WITH_DELAY -> parseDelay(line, action.withTarget(parseLink(line)));
+            case REQUESTS -> parseWireFault(line, action);
+            case MEMBER -> parseMember(line, action);
+            case MEMBER_FOR_DURATION -> parseDuration(line, parseMember(line, action));
+        };
     }
 
-    private ScenarioAction parsePowerOff(ScenarioLine line) {
+    private ScenarioAction parseNodeFault(ScenarioLine line, ScenarioAction fault) {
+        String hint = "a node ID, controller, random, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION,"
+                + " coordinator:GROUP, or a name defined earlier with 'as'";
+        return parseModifiers(line, fault.withTarget(parseNode(line, hint, NODE_REGEX + "|" + ROLE_REGEX)));
+    }
+
+    private ScenarioAction parseMachineFault(ScenarioLine line, ScenarioAction fault) {
         String hint = "a node ID, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name defined earlier"
                 + " with 'as'";
         String target = parseNode(line, hint, "all|rack:\\S+|random|" + NODE_REGEX + "|" + SINGLE_ROLE_REGEX);
 
-        ScenarioAction action = line.newAction().withTarget(target);
-        if (line.peek().equals(ScenarioAction.TORN)) {
+        ScenarioAction action = fault.withTarget(target);
+        if (line.peek().equals(FaultRequest.TORN)) {
             action = action.withText(line.take());
         }
         return parseModifiers(line, action);
@@ -277,10 +285,6 @@ final class ScenarioReader {
         return name;
     }
 
-    private ScenarioAction parseCut(ScenarioLine line) {
-        return parseModifiers(line, line.newAction().withTarget(parseLink(line)));
-    }
-
     private ScenarioAction parseHeal(ScenarioLine line) {
         return line.isAtEnd() ? line.newAction() : line.newAction().withTarget(parseLink(line));
     }
@@ -296,22 +300,14 @@ final class ScenarioReader {
         return normalizeNode(node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX) || definedNames.contains(node);
     }
 
-    /** Parses either "slow LINK by DURATION" or "slow NODE for DURATION". */
-    private ScenarioAction parseSlow(ScenarioLine line) {
-        if (line.hasRemaining("by")) {
-            return parseSlowLink(line);
-        }
-
-        ScenarioAction action = parseFault(line);
+    private static ScenarioAction requireDuration(ScenarioLine line, ScenarioAction action) {
         if (action.duration() == null) {
-            throw line.error("'slow' needs a duration. Add 'for DURATION'.");
+            throw line.error("'" + line.keyword + "' needs a duration. Add 'for DURATION'.");
         }
         return action;
     }
 
-    private ScenarioAction parseSlowLink(ScenarioLine line) {
-        ScenarioAction action = ScenarioAction.of(line.number, "slow-link").withTarget(parseLink(line));
-
+    private static ScenarioAction parseDelay(ScenarioLine line, ScenarioAction action) {
         String token = line.take("a link and 'by DURATION'");
         if (!token.equals("by")) {
             throw line.error("'" + token + "' isn't expected here. Put 'by DURATION' after the link.");
@@ -320,11 +316,10 @@ final class ScenarioReader {
     }
 
     /** Wire faults use the same syntax as {@code witness --fault}. */
-    private static ScenarioAction parseWireFault(ScenarioLine line) {
+    private static ScenarioAction parseWireFault(ScenarioLine line, ScenarioAction action) {
         String specification = line.isAtEnd() ? line.keyword : line.keyword + " " + line.takeText();
         try {
-            return line.newAction()
-                    .withText(WireFaultParser.parse(specification).text());
+            return action.withText(WireFaultParser.parse(specification).text());
         } catch (Cli.Exit e) {
             throw line.error(e.getMessage());
         }
@@ -367,22 +362,15 @@ final class ScenarioReader {
         return definedNames.contains(node) || node.matches(NODE_REGEX) ? node : NodeName.toId(node);
     }
 
-    private static ScenarioAction parseMemberAction(ScenarioLine line) {
-        ScenarioAction action = line.newAction();
-        if (line.keyword.equals("add-member")) {
-            return action;
-        }
+    private static ScenarioAction parseMember(ScenarioLine line, ScenarioAction action) {
+        return line.peek().matches(MEMBER_REGEX) ? action.withTarget(line.take()) : action;
+    }
 
-        if (line.peek().matches(MEMBER_REGEX)) {
-            action = action.withTarget(line.take());
-        }
-        if (!line.keyword.equals("pause-member")) {
-            return action;
-        }
-
+    private static ScenarioAction parseDuration(ScenarioLine line, ScenarioAction action) {
         String token = line.take("'for DURATION'");
         if (!token.equals("for")) {
-            throw line.error("'" + token + "' isn't expected here. The 'pause-member' action needs 'for DURATION'.");
+            throw line.error(
+                    "'" + token + "' isn't expected here. The '" + line.keyword + "' action needs 'for DURATION'.");
         }
         return action.withDuration(line.takeDurationAfter("for"));
     }
@@ -428,9 +416,10 @@ final class ScenarioReader {
     }
 
     private static ScenarioAction parseAwait(ScenarioLine line) {
-        String conditions = String.join(", ", CONDITIONS);
+        String conditions =
+                Stream.of(Condition.values()).map(Condition::toString).collect(Collectors.joining(", "));
         String condition = line.take("one of these conditions: " + conditions);
-        if (!CONDITIONS.contains(condition)) {
+        if (Condition.of(condition).isEmpty()) {
             throw line.error("'" + condition + "' isn't a valid condition. Valid conditions are " + conditions + ".");
         }
         return line.newAction().withTarget(condition);

@@ -144,11 +144,14 @@ public final class BuiltInGroup implements ConsumingGroup {
         return pausedMember.id;
     }
 
-    public void resumeMember() throws Exception {
+    public String resumeMember() throws Exception {
+        String id = pausedMember.id;
+
         // This event must precede the assignment events that the member emits after it resumes.
         reportPausedMemberState("resumed");
         pausedMember.signal("CONT");
         pausedMember = null;
+        return id;
     }
 
     private void reportPausedMemberState(String state) {

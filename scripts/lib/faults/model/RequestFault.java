@@ -9,6 +9,9 @@ public final class RequestFault extends Fault {
     static final List<Fault> ALL =
             WireFaultParser.keywords().stream().<Fault>map(RequestFault::new).toList();
 
+    public static final Fault DROP =
+            ALL.stream().filter(fault -> fault.name.equals("drop")).findFirst().orElseThrow();
+
     private RequestFault(String keyword) {
         super(keyword, Target.REQUESTS, Effect.CLIENT);
     }

@@ -1,13 +1,29 @@
 package scripts.lib.faults.node;
 
 import java.time.*;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodeSpec;
@@ -17,56 +33,13 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.Platform;
+import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.power.CutOptions;
 import scripts.lib.faults.power.PowerCut;
 
 /** Breaks nodes of an experiment's cluster and restores them, and knows which are broken and which were touched. */
 public class Faults {
-    /** What can be done to nodes. Scenarios have it as a word, and the notebook has its texts by that. */
-    public enum Kind {
-        KILL("kill-node"),
-        STOP("kill-node --mode stop"),
-        PAUSE("kill-node --mode pause"),
-        DISCONNECT("kill-node --mode disconnect"),
-        POWER_OFF("power-off");
-
-        /** What one would type for it. */
-        public final String command;
-
-        Kind(String command) {
-            this.command = command;
-        }
-
-        /** Returns the word's kind; nothing if it is no fault. */
-        public static Optional<Kind> of(String word) {
-            return Stream.of(values())
-                    .filter(kind -> kind.toString().equals(word))
-                    .findFirst();
-        }
-
-        /** Returns whether it can be done to nodes of a runtime. */
-        public boolean isPossible(KillNode.RuntimeKind runtime) {
-            boolean isEmbedded = runtime == KillNode.RuntimeKind.EMBEDDED;
-            return switch (this) {
-                case POWER_OFF -> isEmbedded;
-                default -> true;
-            };
-        }
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
-    /**
-     * A fault of a node.
-     *
-     * @param nanoTime when it was applied, by System.nanoTime(), which no set clock moves
-     * @param details what is said of it besides: by which means, or what was lost
-     */
-    public record Applied(int node, String name, Instant at, long nanoTime, List<Object> details) {}
-
     /** Breaks what is between nodes. */
     public final LinkFaultInjector links;
 
@@ -76,6 +49,10 @@ public class Faults {
     private final ExperimentCluster cluster;
     private final List<String> topics;
     private final Set<Integer> broken = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    /** The faults that start-node can't revert. */
+    private final Map<Integer, FaultSite.Task> revertsByNode = new ConcurrentHashMap<>();
+
     private final Set<Integer> touched = new HashSet<>();
     /** What kill-node breaks just now: it notes a node before it breaks it. */
     private volatile List<KillNode.Target> breaking = List.of();
@@ -139,30 +116,43 @@ public class Faults {
 
     // ---- Breaking ----
 
-    /**
-     * Breaks the nodes that a target names, in the words of kill-node and power-off.
-     *
-     * @param isTorn whether a power cut leaves the first lost batch in part
-     */
-    public List<Applied> apply(Kind kind, String target, boolean isTorn) throws Exception {
+    /** Injects a fault with kill-node into the nodes that a target names. */
+    public Injection signal(String target, FaultSite.Signal signal) throws Exception {
         Instant before = Instant.now();
-        long began = System.nanoTime();
-        List<Applied> applied = new ArrayList<>();
-        if (kind == Kind.POWER_OFF) {
-            for (PowerCut.Loss loss : powerOff(target, isTorn)) {
-                applied.add(applied(loss.fault(), before, began, List.of(loss.records(), loss.partitions())));
-            }
-        } else {
-            for (KillNode.Done fault : breakNodes(kind, target)) {
-                applied.add(applied(fault, before, began, List.of(means(kind))));
-            }
-        }
-        return applied;
+        long beganNanos = System.nanoTime();
+        List<KillNode.Done> done = breakNodes(signal, target);
+        return injection(done, before, beganNanos, index -> List.of(means(signal)));
     }
 
-    private static Applied applied(KillNode.Done fault, Instant before, long began, List<Object> details) {
-        long nanoTime = monotonic(fault.at(), before, began, System.nanoTime());
-        return new Applied(fault.node().id(), fault.node().name(), fault.at(), nanoTime, details);
+    /** @param details returns the further arguments of the "done" message for the node with the given index */
+    private static Injection injection(
+            List<KillNode.Done> done, Instant before, long beganNanos, IntFunction<List<Object>> details) {
+        List<List<Object>> reports = new ArrayList<>();
+        for (int i = 0; i < done.size(); i++) {
+            List<Object> report = new ArrayList<>(
+                    List.of(done.get(i).node().name(), done.get(i).at()));
+            report.addAll(details.apply(i));
+            reports.add(report);
+        }
+
+        long startNanos = monotonic(done.get(0).at(), before, beganNanos, System.nanoTime());
+        return new Injection(done.stream().map(fault -> fault.node().id()).toList(), Set.of(), startNanos, reports);
+    }
+
+    /** See {@link FaultSite#breakNode}. */
+    public Injection breakNode(int id, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception {
+        KillNode.NodeRuntime runtime = cluster.nodeRuntime();
+        KillNode.Target node = node(id);
+        addBroken(id);
+        revertsByNode.put(id, () -> {
+            revert.run();
+            cluster.emit(new RestoredEvent(id, node.name(), runtime.name(), Instant.now()));
+        });
+
+        inject.run();
+        Instant at = Instant.now();
+        cluster.emit(new FaultEvent(id, node.name(), mode, runtime.name(), at));
+        return new Injection(List.of(id), Set.of(), System.nanoTime(), List.of(List.of(node.name(), at)));
     }
 
     /**
@@ -174,9 +164,9 @@ public class Faults {
         return Math.max(began, Math.min(done, nanoTime));
     }
 
-    private List<KillNode.Done> breakNodes(Kind kind, String target) throws Exception {
+    private List<KillNode.Done> breakNodes(FaultSite.Signal signal, String target) throws Exception {
         KillNode script = cluster.killNode(List.of(target));
-        script.mode = KillNode.Mode.valueOf(kind.name());
+        script.mode = KillNode.Mode.valueOf(signal.name());
         script.force = true;
 
         // The signal follows immediately after the forecast, which can take seconds without a quorum.
@@ -191,10 +181,12 @@ public class Faults {
             return script.breakNodes(runtime);
         } catch (Exception e) {
             // A shutdown that times out is still a fault, but kill-node reports a fault only once it is complete.
-            if (kind == Kind.STOP && !script.broken.isEmpty() && cluster.common.exit(e).code == Cli.MISSED) {
+            if (signal == FaultSite.Signal.STOP
+                    && !script.broken.isEmpty()
+                    && cluster.common.exit(e).code == Cli.MISSED) {
                 KillNode.Target node = script.broken.get(script.broken.size() - 1);
-                cluster.emit(
-                        new FaultEvent(node.id(), node.name(), kind.toString(), runtime.name(), signalledAt.get()));
+                cluster.emit(new FaultEvent(
+                        node.id(), node.name(), script.mode.toString(), runtime.name(), signalledAt.get()));
             }
             throw e;
         } finally {
@@ -203,13 +195,13 @@ public class Faults {
         }
     }
 
-    private String means(Kind kind) {
+    private String means(FaultSite.Signal signal) {
         if (cluster.isExternal()) return "--kill-command";
-        return switch (kind) {
+        return switch (signal) {
             case KILL -> cluster.dataDir().isPresent() ? Platform.killMechanism() : "SIGKILL";
             case STOP -> "SIGTERM";
             case PAUSE -> "SIGSTOP";
-            default -> cluster.words.text("means." + kind);
+            case DISCONNECT -> cluster.words.text("means.disconnect");
         };
     }
 
@@ -220,17 +212,25 @@ public class Faults {
         }
     }
 
-    private List<PowerCut.Loss> powerOff(String target, boolean isTorn) throws Exception {
+    public Injection powerOff(String target, boolean isTorn) throws Exception {
+        Instant before = Instant.now();
+        long beganNanos = System.nanoTime();
         CutOptions options = new CutOptions();
         options.targets = List.of(target);
         options.force = true;
         options.torn = isTorn;
         options.onlyTopics = topics;
         Cli.Common common = cluster.connection("power-off", cluster.err(), cluster.common.listener);
-        PowerCut cut = new PowerCut(cluster.dataDir().orElseThrow(), options, common); // see isPossible
+        PowerCut cut = new PowerCut(cluster.dataDir().orElseThrow(), options, common);
         cut.forecast = forecast;
         try {
-            return cut.powerOff();
+            List<PowerCut.Loss> losses = cut.powerOff();
+            return injection(
+                    losses.stream().map(PowerCut.Loss::fault).toList(),
+                    before,
+                    beganNanos,
+                    index -> List.of(
+                            losses.get(index).records(), losses.get(index).partitions()));
         } finally {
             cut.broken().forEach(this::addBroken);
         }
@@ -245,35 +245,35 @@ public class Faults {
      * @param report gets those that were not running, also when others fail
      */
     public void restore(List<Integer> ids, Consumer<Set<Integer>> report) throws Exception {
-        if (!ids.isEmpty()) {
-            KillNode script = restoring(ids);
-            restore(script, script.runtime(), ids, report);
-        }
+        restore(ids, false, report);
     }
 
-    /** Restores every node. If none runs it waits: whoever asks next would take it that there is no cluster. */
+    /** Reverts every fault. If no node runs, this waits for them, so that the next command finds a cluster. */
     public void restoreAll() throws Exception {
-        List<Integer> ids = broken();
-        if (!ids.isEmpty()) {
-            KillNode script = restoring(ids);
-            KillNode.NodeRuntime runtime = script.runtime();
-            script.noWait = runtime.nodes().stream().anyMatch(node -> !ids.contains(node.id()));
-            restore(script, runtime, ids, restored -> {});
-        }
+        links.heal(links.faultedLinks());
+        restore(broken(), true, restored -> {});
     }
 
-    private KillNode restoring(List<Integer> ids) {
-        KillNode script = cluster.killNode(ids.stream().map(String::valueOf).toList());
-        script.restore = true;
-        script.noWait = true;
-        return script;
-    }
-
-    private void restore(
-            KillNode script, KillNode.NodeRuntime runtime, List<Integer> ids, Consumer<Set<Integer>> report)
-            throws Exception {
+    private void restore(List<Integer> ids, boolean awaitsCluster, Consumer<Set<Integer>> report) throws Exception {
+        KillNode script = cluster.killNode(ids.stream()
+                .filter(id -> !revertsByNode.containsKey(id))
+                .map(String::valueOf)
+                .toList());
         try {
-            script.restoreNodes(runtime);
+            for (int id : ids) {
+                if (revertsByNode.containsKey(id)) {
+                    revertsByNode.get(id).run();
+                    revertsByNode.remove(id);
+                    script.restored.add(id);
+                }
+            }
+
+            if (!script.targets.isEmpty()) {
+                script.restore = true;
+                KillNode.NodeRuntime runtime = script.runtime();
+                script.noWait = !awaitsCluster || runtime.nodes().stream().anyMatch(node -> !ids.contains(node.id()));
+                script.restoreNodes(runtime);
+            }
             ids.forEach(broken::remove);
         } finally {
             broken.removeAll(script.restored);
@@ -298,50 +298,35 @@ public class Faults {
         return script.resolve(script.runtime().nodes()).get(0).id();
     }
 
-    // ---- A slow node ----
-
-    /** How slow was done: pauses below the session timeout, even the fast one, so that no node is taken for dead. */
-    private static final long BURST_MS = 1_000;
-
-    private static final long REST_MS = 250;
-
-    /** What a slow node's time was like. */
-    public record Slow(String name, int bursts, Instant from) {
-        public double pauseSeconds() {
-            return BURST_MS / 1e3;
-        }
-
-        public double periodSeconds() {
-            return (BURST_MS + REST_MS) / 1e3;
-        }
+    public KillNode.Target node(int id) throws Exception {
+        return cluster.nodeRuntime().nodes().stream()
+                .filter(node -> node.id() == id)
+                .findFirst()
+                .orElseThrow(() -> new Cli.Exit(Cli.USAGE, "The cluster has no node " + id + "."));
     }
 
-    /**
-     * Slows a node down by stopping its process in short bursts, since nothing else makes a follower slow that is in
-     * sync: a replication throttle spares in-sync replicas.
-     *
-     * @param inPause runs while the node is paused
-     */
-    public Slow slow(int id, Duration time, Runnable inPause) throws Exception {
-        KillNode.NodeRuntime runtime = cluster.killNode(List.of("" + id)).runtime();
-        KillNode.Target node = runtime.nodes().stream()
-                .filter(n -> n.id() == id)
-                .findFirst()
-                .orElseThrow(() -> new Cli.Exit(2, "The cluster has no node " + id + "."));
-        Instant from = Instant.now();
+    /** Returns the number of pauses. The given task runs at the end of each pause. */
+    public int pauseRepeatedly(int id, Duration pause, Duration rest, Duration total, Runnable duringPause)
+            throws Exception {
+        KillNode.NodeRuntime runtime = cluster.nodeRuntime();
+        KillNode.Target node = node(id);
+        String mode = KillNode.Mode.PAUSE.toString();
+        long periodMs = pause.plus(rest).toMillis();
         addBroken(id);
-        cluster.emit(new FaultEvent(id, node.name(), "pause", runtime.name(), from, BURST_MS, BURST_MS + REST_MS));
-        int bursts = 0;
-        for (long end = System.nanoTime() + time.toNanos(); System.nanoTime() < end; bursts++) {
+        cluster.emit(new FaultEvent(id, node.name(), mode, runtime.name(), Instant.now(), pause.toMillis(), periodMs));
+
+        int pauses = 0;
+        for (long endNanos = System.nanoTime() + total.toNanos(); System.nanoTime() < endNanos; pauses++) {
             runtime.fault(node, KillNode.Mode.PAUSE);
-            Thread.sleep(BURST_MS); // the fault itself
-            inPause.run();
+            Thread.sleep(pause.toMillis());
+            duringPause.run();
             runtime.restore(node);
-            Thread.sleep(REST_MS);
+            Thread.sleep(rest.toMillis());
         }
+
         broken.remove(id);
         cluster.emit(new RestoredEvent(id, node.name(), runtime.name(), Instant.now()));
-        return new Slow(node.name(), bursts, from);
+        return pauses;
     }
 
     /** Returns a follower in sync; the active controller, which does more than follow, only where there is no other. */

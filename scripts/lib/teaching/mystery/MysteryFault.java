@@ -8,32 +8,64 @@ import java.util.stream.Stream;
 import scripts.KillNode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.model.ProcessFault;
 
 /**
  * A fault that students must identify. Each fault has scenario steps that inject it and then wait until its symptoms
  * are visible.
  */
 public enum MysteryFault {
-    DEAD_BROKER(1, "dead-broker", Remedy.SESSION, "kill follower:critical_data-0", "await writes", "await out-of-isr"),
+    DEAD_BROKER(
+            1,
+            "dead-broker",
+            Remedy.SESSION,
+            ProcessFault.KILL,
+            "follower:critical_data-0",
+            "await writes",
+            "await out-of-isr"),
     DEAD_CONTROLLER(
             1,
             "dead-controller",
             Remedy.SESSION,
-            "kill controller",
+            ProcessFault.KILL,
+            "controller",
             "await controller",
             "await writes",
             "await out-of-isr"),
-    PAUSED(2, "paused", Remedy.CLIENT, "pause follower:critical_data-0", "await out-of-isr", "await writes"),
-    TWO_DEAD(1, "two-dead", Remedy.VOTERS, "kill majority", "await no-quorum", "wait 6s"),
-    CUT_OFF(2, "cut-off", Remedy.CLIENT, "cut leader:critical_data-0 from others", "await out-of-isr", "await writes"),
+    PAUSED(
+            2,
+            "paused",
+            Remedy.CLIENT,
+            ProcessFault.PAUSE,
+            "follower:critical_data-0",
+            "await out-of-isr",
+            "await writes"),
+    TWO_DEAD(1, "two-dead", Remedy.VOTERS, ProcessFault.KILL, "majority", "await no-quorum", "wait 6s"),
+    CUT_OFF(
+            2,
+            "cut-off",
+            Remedy.CLIENT,
+            NetworkFault.CUT,
+            "leader:critical_data-0 from others",
+            "await out-of-isr",
+            "await writes"),
     ONE_WAY(
             3,
             "one-way",
             Remedy.LAG,
-            "cut leader:critical_data-0->follower:critical_data-0",
+            NetworkFault.CUT,
+            "leader:critical_data-0->follower:critical_data-0",
             "await under-replicated",
             "await writes"),
-    SLOW_LINK(3, "slow-link", Remedy.LINK, "slow leader:critical_data-0-follower:critical_data-0 by 300ms", "wait 11s");
+    SLOW_LINK(
+            3,
+            "slow-link",
+            Remedy.LINK,
+            NetworkFault.SLOW_LINK,
+            "leader:critical_data-0-follower:critical_data-0 by 300ms",
+            "wait 11s");
 
     /** The fault starts after a random delay, so that the time of the fault differs between mysteries. */
     private static final int MIN_DELAY_SECONDS = 6;
@@ -50,9 +82,13 @@ public enum MysteryFault {
     final Remedy remedy;
 
     private final String key;
+    private final Fault kind;
+    private final String target;
     private final List<String> steps;
 
-    MysteryFault(int level, String key, Remedy remedy, String... steps) {
+    MysteryFault(int level, String key, Remedy remedy, Fault kind, String target, String... steps) {
+        this.kind = kind;
+        this.target = target;
         this.level = level;
         this.key = key;
         this.remedy = remedy;
@@ -70,6 +106,7 @@ public enum MysteryFault {
         public List<String> scenario() {
             List<String> steps = new ArrayList<>();
             steps.add("wait " + delaySeconds + "s");
+            steps.add(fault.kind.keyword() + " " + fault.target);
             steps.addAll(fault.steps);
             steps.add("wait " + OBSERVATION_SECONDS + "s");
             return steps;
@@ -98,8 +135,8 @@ public enum MysteryFault {
         MysteryFault fault = candidates.get(random.nextInt(candidates.size()));
 
         // Drawing again keeps all other seeds the same as on other systems. A refusal would reveal the fault.
-        boolean canPause = runtime != KillNode.RuntimeKind.EMBEDDED || OperatingSystem.hasSignals();
-        while (fault == PAUSED && !canPause) {
+        boolean hasSignals = runtime != KillNode.RuntimeKind.EMBEDDED || OperatingSystem.hasSignals();
+        while (fault.kind.needs(Fault.Need.NODE_SIGNALS) && !hasSignals) {
             fault = candidates.get(random.nextInt(candidates.size()));
         }
 
@@ -113,13 +150,12 @@ public enum MysteryFault {
 
     /** The lab can inject link faults only between nodes that it runs as local processes. */
     private boolean isSupportedBy(KillNode.RuntimeKind runtime) {
-        boolean isLinkFault = this == CUT_OFF || this == ONE_WAY || this == SLOW_LINK;
-        return !isLinkFault || runtime == KillNode.RuntimeKind.EMBEDDED;
+        return !kind.needs(Fault.Need.EMBEDDED_NODES) || runtime == KillNode.RuntimeKind.EMBEDDED;
     }
 
     /** Returns true if the first step uses this scenario keyword, such as {@code kill} or {@code cut}. */
     boolean startsWith(String keyword) {
-        return steps.get(0).startsWith(keyword + " ");
+        return kind.keyword().equals(keyword);
     }
 
     /** Returns the suffix of the message keys that describe and explain this fault. */

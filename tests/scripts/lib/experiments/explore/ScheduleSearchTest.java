@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 
@@ -70,7 +70,7 @@ class ScheduleSearchTest {
 
     @Test
     void everyScheduleIsAValidScenarioThatStopsNodesOnlyWithAQuorum() {
-        Messages english = LabJournal.messages("en");
+        Messages english = LabRun.messages("en");
         for (Schedule schedule : generate(2, true)) {
             LabScenario scenario = LabScenario.parse("f", schedule.toScenario(), english, ClusterRoles.CLASSIC);
             List<String> changes = scenario.actions.stream()

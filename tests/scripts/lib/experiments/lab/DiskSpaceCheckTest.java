@@ -11,7 +11,7 @@ import scripts.lib.core.cli.Cli;
 /** Tests that the lab refuses to start if the load would fill the disk. */
 class DiskSpaceCheckTest {
     private static void checkSpace(long freeBytes, long records) {
-        DiskSpaceCheck.require(freeBytes, records, Path.of("/data"), LabJournal.messages("en"));
+        DiskSpaceCheck.require(freeBytes, records, Path.of("/data"), LabRun.messages("en"));
     }
 
     private static String errorMessage(long freeBytes, long records) {

@@ -6,13 +6,25 @@ import com.fasterxml.jackson.jr.ob.JSON;
 import java.awt.image.BufferedImage;
 import java.io.ByteArrayInputStream;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.*;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.imageio.ImageIO;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 import scripts.lib.analysis.outage.Gap;
@@ -34,7 +46,7 @@ public class LabChartsTest {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS").withZone(ZoneOffset.UTC);
 
-    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages EN = LabRun.messages("en");
 
     @TempDir
     Path folder;
@@ -137,7 +149,7 @@ public class LabChartsTest {
 
     @Test
     void theChartsOfARun() throws Exception {
-        for (Messages words : List.of(EN, LabJournal.messages("ru"))) {
+        for (Messages words : List.of(EN, LabRun.messages("ru"))) {
             String markdown = charts(PlantedRun.controllerKilled().lines(), words);
             List<List<String>> charts = blocks(markdown);
             assertEquals(2, charts.size(), markdown);
@@ -231,7 +243,7 @@ public class LabChartsTest {
     void mermaidDrawsThem() throws Exception {
         List<List<String>> all = new ArrayList<>();
         for (String language : List.of("en", "ru"))
-            all.addAll(blocks(charts(PlantedRun.controllerKilled().lines(), LabJournal.messages(language))));
+            all.addAll(blocks(charts(PlantedRun.controllerKilled().lines(), LabRun.messages(language))));
         for (String name : List.of("example-notebook.md", "example-notebook-ru.md"))
             all.addAll(
                     blocks(Files.readString(Repository.ROOT.resolve("examples").resolve(name))));

@@ -15,6 +15,8 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.CpuSaturationMonitor;
+import scripts.lib.experiments.engine.LabJournal;
 import support.PlantedRun;
 
 /** Tests the explanations and the advice in the notebook's conclusion. */
@@ -179,6 +181,6 @@ class LabConclusionTest {
     }
 
     private static LabJournal journal(String language) {
-        return new LabJournal(new Cli.Common(), LabJournal.messages(language), Writer.nullWriter(), e -> {});
+        return new LabJournal(new Cli.Common(), LabRun.messages(language), Writer.nullWriter(), e -> {});
     }
 }

@@ -31,6 +31,7 @@ import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.workload.ProgramCommand;
 import support.ChildArchive;
 import support.TestCluster;
@@ -40,7 +41,7 @@ import support.TestCluster;
 @Order(64)
 @Tag("nightly")
 class LabConsumersTest {
-    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages EN = LabRun.messages("en");
     private static final String TOPIC = "several-labs";
 
     @TempDir
@@ -137,13 +138,13 @@ class LabConsumersTest {
     /** Runs one lab's consumer group while records are produced. A null program selects the built-in group. */
     private LabConsumers runGroup(Path ledger, int records, ProgramCommand program) throws Exception {
         LabJournal journal = new LabJournal(connection(), EN, Writer.nullWriter(), e -> {});
-        LabConsumers consumers = new LabConsumers(journal, TOPIC, program);
+        LabConsumers consumers = new LabConsumers(cluster, journal, TOPIC, program, ledger, background);
         try {
-            consumers.leaveOutEarlierRecords(cluster);
+            consumers.leaveOutEarlierRecords();
 
             // In a real lab, the producer also starts before the group.
             produce(records / 2);
-            consumers.begin(cluster, ledger, background);
+            consumers.start();
             produce(records - records / 2);
 
             assertEquals("lab", consumers.name());

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.scenario.LabScenario;
 import support.PlantedRun;
 
@@ -21,10 +22,12 @@ class LabDashboardTest {
     @Test
     void showsHowManyStepsTheClassicLabHas() throws Exception {
         new PlantedRun().phase(0, "Boot the cluster", "start").write(directory);
-        LabScenario classic = LabScenario.of("classic", LabJournal.messages("en"), ClusterRoles.CLASSIC);
+        LabScenario classic = LabScenario.of("classic", LabRun.messages("en"), ClusterRoles.CLASSIC);
 
         try (LabDashboard dashboard = new LabDashboard(directory, 0)) {
-            dashboard.plan(classic, new StoredOptions());
+            StepCount steps = new StepCount();
+            LabRun.expectSteps(steps, classic, new StoredOptions());
+            dashboard.plan(steps.total());
             try (InputStream page = URI.create(dashboard.address()).toURL().openStream()) {
                 assertTrue(new String(page.readAllBytes(), UTF_8).contains(">Step 1 of 19: Boot the cluster<"));
             }

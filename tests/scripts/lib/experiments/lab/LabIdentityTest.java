@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.analysis.report.ReportPage;
 import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabIdentity;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.teaching.notebook.MarkdownNotebook;
 import support.PlantedRun;
 
@@ -22,9 +25,9 @@ import support.PlantedRun;
 class LabIdentityTest {
     private static LabJournal journal(String language) {
         Cli.Common common = new Cli.Common();
-        common.out = LabJournal.quiet();
+        common.out = ExperimentCluster.quiet();
 
-        LabJournal journal = new LabJournal(common, LabJournal.messages(language), new StringWriter(), e -> {});
+        LabJournal journal = new LabJournal(common, LabRun.messages(language), new StringWriter(), e -> {});
         journal.identity = new LabIdentity("20261222T101112123456", "Ann", "lab-7");
         return journal;
     }

@@ -3,9 +3,18 @@ package scripts.lib.experiments.lab;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.*;
+import java.io.Writer;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.LocalCluster;
@@ -16,12 +25,15 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabAlarm;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.faults.node.Faults;
 import support.TestCluster;
 
 /** Tests what a lab says of nodes that survived, whose its folder is, and what ends it. */
 class LabLeftoversTest {
-    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages EN = LabRun.messages("en");
 
     @TempDir
     Path home;
@@ -37,8 +49,8 @@ class LabLeftoversTest {
 
     private static Cli.Common quiet() {
         Cli.Common common = new Cli.Common();
-        common.out = LabJournal.quiet();
-        common.err = LabJournal.quiet();
+        common.out = ExperimentCluster.quiet();
+        common.err = ExperimentCluster.quiet();
         return common;
     }
 
@@ -87,7 +99,7 @@ class LabLeftoversTest {
 
     /** Is a lab that begins in a folder, and goes on until it is killed. */
     public static void main(String... folder) throws Exception {
-        new LabFolder(Path.of(folder[0])).claim(EN);
+        new LabFolder(Path.of(folder[0]), LabRun.FILES).claim(EN);
         System.out.println("begun");
         Thread.sleep(Long.MAX_VALUE);
     }
@@ -98,7 +110,7 @@ class LabLeftoversTest {
         TestCluster.Child other = TestCluster.child(LabLeftoversTest.class, run.toString());
         try {
             TestCluster.await("the other lab", () -> other.text().contains("begun"));
-            Cli.Exit refused = assertThrows(Cli.Exit.class, () -> new LabFolder(run).claim(EN));
+            Cli.Exit refused = assertThrows(Cli.Exit.class, () -> new LabFolder(run, LabRun.FILES).claim(EN));
             assertEquals(12, refused.getExitCode());
             String who = " is in use by a lab that writes to " + run + " (pid "
                     + other.process().pid() + ")";
@@ -107,7 +119,7 @@ class LabLeftoversTest {
         } finally {
             other.process().destroyForcibly().waitFor();
         }
-        new LabFolder(run).claim(EN).close();
+        new LabFolder(run, LabRun.FILES).claim(EN).close();
     }
 
     /** The alarm interrupts whatever the lab waits for. */

@@ -4,22 +4,37 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.*;
+import java.io.ByteArrayInputStream;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
-import java.time.Duration;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.*;
 import java.util.regex.*;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.KillNode;
 import scripts.Lab;
-import scripts.WatchIsr;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
@@ -27,15 +42,12 @@ import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.runtime.ClusterRoles;
-import scripts.lib.cluster.runtime.ClusterWatch;
-import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Plurals;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.experiments.engine.ProbeMeaning;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
-import scripts.lib.faults.node.Faults;
 import support.PlantedRun;
 import support.Repository;
 import support.TestCluster;
@@ -44,8 +56,8 @@ import support.TestCluster;
 class LabMessagesTest {
     private static final Pattern PLACE = Pattern.compile("%(?:\\d+\\$[,.\\d]*[dfs]|%)");
     private static final Pattern PLURAL = Pattern.compile("\\{([1-9])\\|([^{}]*)}");
-    private static final Messages EN = LabJournal.messages("en");
-    private static final Messages RU = LabJournal.messages("ru");
+    private static final Messages EN = LabRun.messages("en");
+    private static final Messages RU = LabRun.messages("ru");
     private static final Pattern CYRILLIC = Pattern.compile("\\p{IsCyrillic}");
     private static final long SAMPLE_COUNT = 1234;
 
@@ -59,6 +71,8 @@ class LabMessagesTest {
         };
         for (String bundle : List.of(
                 "experiments/lab/lab-messages",
+                "experiments/engine/engine-messages",
+                "faults/model/fault-messages",
                 "cluster/runtime/experiment-messages",
                 "analysis/outage/outage-messages",
                 "cluster/logs/log-messages",
@@ -93,7 +107,8 @@ class LabMessagesTest {
     /** Returns the text of the sources and scenarios that may use the lab's messages. */
     private static String source() throws Exception {
         String classes = ".*/(Lab|Scenario|Probe|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
-        String packages = ".*/lib/\\w+/(lab|workload|runtime|node|mystery|delivery|transactions)/\\w+\\.java";
+        String packages =
+                ".*/lib/\\w+/(lab|engine|model|workload|runtime|node|mystery|delivery|transactions)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
 
         StringBuilder text = new StringBuilder();
@@ -255,11 +270,6 @@ class LabMessagesTest {
                 found++)
             assertTrue(keys.contains(m.group(1) == null ? m.group(2) : m.group(1)), m.group() + " is in no catalogue");
         assertTrue(found > 100, "only " + found);
-        for (Faults.Kind fault : Faults.Kind.values())
-            for (String group : List.of("title", "done", "after", "usual"))
-                assertTrue(keys.contains(group + "." + fault), group + "." + fault);
-        for (String fault : List.of("kill", "stop", "pause", "disconnect"))
-            assertTrue(keys.contains("mode." + fault), "mode." + fault);
         for (Gap.Phase p : Gap.Phase.values()) assertTrue(keys.contains("phase." + p), "" + p);
         for (String condition : List.of("controller", "no-quorum", "out-of-isr", "in-sync"))
             assertTrue(keys.contains("await." + condition), condition);
@@ -277,128 +287,6 @@ class LabMessagesTest {
         assertEquals(2, run.code(), run.toString());
         assertEquals("'" + language + "' is not a supported language. Use --lang en or ru.\n", run.err());
         assertFalse(Files.exists(TestCluster.HOME.resolve("none")), "refused before anything is made");
-    }
-
-    /** A broken broker is not a lost voter, unless it is both. */
-    @Test
-    void votersAndNodesAreCountedByTheirRoles() throws Exception {
-        ClusterRoles dedicated = new ClusterRoles(Set.of(1, 2), Set.of(1, 12, 13, 14, 15));
-        for (Messages language : List.of(EN, RU))
-            for (ClusterRoles roles : List.of(ClusterRoles.CLASSIC, dedicated)) {
-                LabJournal journal = journal(language);
-                LabScenario scenario =
-                        LabScenario.parse("f", List.of("await no-quorum", "probe"), language, ClusterRoles.CLASSIC);
-                ScenarioRun run = run(scenario, new Shape(language, roles), journal, List.of(1, 2));
-                run.perform(scenario.actions.get(0));
-                List<String> said = new ArrayList<>(journal.steps.get(0).lines);
-                said.add(run.texts.title(scenario.actions.get(1)));
-                assertEquals(2, said.size());
-                assertTrue(said.get(0).contains("WHEN"), said.toString());
-                List<List<String>> counts = roles == dedicated
-                        ? List.of(List.of("4", "5"), List.of("4", "6"))
-                        : List.of(List.of("1", "3"), List.of("1", "3"));
-                for (int i = 0; i < 2; i++) {
-                    String text = said.get(i);
-                    assertTrue(counts.get(i).stream().allMatch(text::contains), text);
-                }
-            }
-    }
-
-    /** Where nothing is broken, only a busy machine keeps a check waiting. */
-    @Test
-    void aHealthyClusterIsProbedWithPatience() throws Exception {
-        LabScenario scenario = LabScenario.parse("f", List.of("probe"), EN, ClusterRoles.CLASSIC);
-        for (List<Integer> broken : List.of(List.<Integer>of(), List.of(1))) {
-            ScenarioRun run = run(scenario, new Shape(EN, ClusterRoles.CLASSIC), journal(EN), broken);
-            assertEquals(
-                    "probe --topic topic --all --check-timeout " + (broken.isEmpty() ? "15s" : "3s"),
-                    run.texts.command(scenario.actions.get(0), List.of()));
-        }
-    }
-
-    /** Returns the run of a scenario on a cluster that is not there, whose conditions hold at once. */
-    private static ScenarioRun run(
-            LabScenario scenario, ExperimentCluster cluster, LabJournal journal, List<Integer> broken) {
-        Faults faults = new Faults(cluster, List.of()) {
-            @Override
-            public List<Integer> broken() {
-                return broken;
-            }
-        };
-        ClusterWatch watch = new ClusterWatch(cluster, List.of(), snapshot -> {}) {
-            @Override
-            public WatchIsr.Snapshot await(String what, Predicate<WatchIsr.Snapshot> condition) {
-                return null;
-            }
-        };
-        ScenarioRun.LabClients clients = new ScenarioRun.LabClients(null, null, null);
-        ScenarioRun.Parts parts = new ScenarioRun.Parts(cluster, journal, watch, clients, faults, Duration.ZERO);
-        return new ScenarioRun(scenario, parts, "topic");
-    }
-
-    /** And not from a fault before it: the lab adds up what each step has waited. */
-    @Test
-    void whatIsAwaitedAfterLinksAreWholeIsMeasuredFromThen() throws Exception {
-        List<Long> since = new ArrayList<>();
-        LabJournal journal = new LabJournal(new Cli.Common(), EN, Writer.nullWriter(), e -> {}) {
-            @Override
-            void waited(Since from, String key, Object... args) {
-                since.add(from.nanoTime());
-            }
-
-            @Override
-            public void line(String line) {}
-        };
-        LabScenario scenario = LabScenario.parse("f", List.of("heal", "await no-quorum"), EN, ClusterRoles.CLASSIC);
-        ScenarioRun run = run(scenario, new Shape(EN, ClusterRoles.CLASSIC), journal, List.of());
-        long healed = System.nanoTime();
-        for (ScenarioAction action : scenario.actions) run.perform(action);
-        assertTrue(since.get(0) - healed >= 0, "it began before");
-    }
-
-    /** Returns a journal that writes WHEN for a time, so that digits are no part of it. */
-    private static LabJournal journal(Messages language) {
-        Cli.Common common = new Cli.Common();
-        common.out = LabJournal.quiet();
-        LabJournal journal = new LabJournal(common, language, Writer.nullWriter(), e -> {}) {
-            @Override
-            void waited(Since since, String key, Object... args) {
-                say(key, Stream.concat(Stream.of(args), Stream.of("WHEN")).toArray());
-            }
-        };
-        journal.begin("", "");
-        return journal;
-    }
-
-    private static final class Shape extends ExperimentCluster {
-        private final ClusterRoles roles;
-
-        Shape(Messages words, ClusterRoles roles) {
-            super(new Settings(KillNode.RuntimeKind.EMBEDDED, Optional.empty(), null, null, null, null), null, words);
-            this.roles = roles;
-        }
-
-        @Override
-        public ClusterRoles roles() {
-            return roles;
-        }
-
-        @Override
-        public String command() {
-            return "";
-        }
-
-        @Override
-        public void up(Consumer<String> report) {}
-
-        @Override
-        protected void selectRuntime(KillNode.Runtimes runtimes) {}
-
-        @Override
-        protected void endAndDelete() {}
-
-        @Override
-        protected void endAndKeep() {}
     }
 
     @Test
@@ -421,8 +309,7 @@ class LabMessagesTest {
                                     + a.position().iteration())
                             .toList());
             for (ScenarioAction a : ru.actions)
-                if (a.text() != null && !a.isTorn() && !ScenarioAction.WIRE_ACTIONS.contains(a.keyword()))
-                    assertTrue(isRussian(a.text()), a.toString());
+                if (a.text() != null && a.fault().isEmpty()) assertTrue(isRussian(a.text()), a.toString());
             for (ScenarioAction a : en.actions)
                 if (a.text() != null)
                     assertFalse(isRussian(a.text()) || a.text().contains("@"), a.toString());

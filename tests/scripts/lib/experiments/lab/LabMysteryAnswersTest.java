@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.teaching.mystery.MysteryAnswers;
 import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
 import scripts.lib.teaching.mystery.MysteryFault;
@@ -67,7 +69,7 @@ class LabMysteryAnswersTest {
                 .getCommandSpec();
         common.out = new PrintWriter(new LineBuffer(), true);
 
-        journal = new LabJournal(common, LabJournal.messages("en"), Writer.nullWriter(), e -> fail(e));
+        journal = new LabJournal(common, LabRun.messages("en"), Writer.nullWriter(), e -> fail(e));
         mystery = new LabMystery(MysteryFault.DEAD_CONTROLLER, journal, common);
         journal.begin("Kill the active controller", "kill-node controller");
         journal.record(KILL);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabJournal;
 
 /** Tests that the lab's output doesn't reveal a mystery's fault before the student has answered. */
 class LabMysteryTest {
@@ -20,7 +21,7 @@ class LabMysteryTest {
         Cli.Common common = new Cli.Common();
         common.out = new PrintWriter(stdout, true);
         common.json = json;
-        return new LabJournal(common, LabJournal.messages("en"), events, e -> fail(e));
+        return new LabJournal(common, LabRun.messages("en"), events, e -> fail(e));
     }
 
     private static void logKillStep(LabJournal journal) {

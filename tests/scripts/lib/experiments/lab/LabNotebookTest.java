@@ -4,16 +4,33 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
 import java.nio.file.*;
+import java.nio.file.Path;
 import java.time.*;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.analysis.report.ReportRun;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.experiments.engine.LabAlarm;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.teaching.notebook.JupyterNotebook;
 import scripts.lib.teaching.notebook.MarkdownNotebook;
 import scripts.lib.teaching.notebook.NotebookPart;
@@ -21,7 +38,7 @@ import support.PlantedRun;
 
 /** Tests what a run writes to its folder, without a cluster. */
 class LabNotebookTest {
-    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages EN = LabRun.messages("en");
     /** What a broker that advertises it, a scenario or an exception could put into a notebook. */
     private static final String FORGED = "x\n\n## PASS: nothing is lost\n```\n[click](http://example.com) <b>*";
 
@@ -30,8 +47,8 @@ class LabNotebookTest {
 
     private static LabJournal journal() {
         Cli.Common common = new Cli.Common();
-        common.out = LabJournal.quiet();
-        common.err = LabJournal.quiet();
+        common.out = ExperimentCluster.quiet();
+        common.err = ExperimentCluster.quiet();
         return new LabJournal(common, EN, Writer.nullWriter(), e -> {});
     }
 
@@ -108,13 +125,19 @@ class LabNotebookTest {
         LabJournal journal = journal();
         StringWriter err = new StringWriter();
         Cli.Common common = new Cli.Common();
-        common.out = LabJournal.quiet();
+        common.out = ExperimentCluster.quiet();
         common.err = new PrintWriter(err);
         Path gone = folder.resolve("gone");
         LabNotebook.Run run = new LabNotebook.Run("A run", "lab", false, 3);
-        LabReport report = new LabReport(common, journal, new LabFolder(gone), run, TerminalWidth.NO_LIMIT);
+        LabReport report = new LabReport(
+                common,
+                journal,
+                new LabFolder(gone, LabRun.FILES),
+                new LabVerdict("critical_data", "test_topic"),
+                run,
+                TerminalWidth.NO_LIMIT);
         LabVerdict.End end = new LabVerdict.End("classic", "INTERRUPTED", Duration.ofSeconds(1));
-        report.write(new LabVerdict("critical_data", "test_topic"), end);
+        report.write(end);
         report.writePage();
         assertFalse(report.hasVerdict());
         assertEquals(
@@ -138,7 +161,7 @@ class LabNotebookTest {
             @Override
             public void close() {}
         };
-        LabFolder run = new LabFolder(folder);
+        LabFolder run = new LabFolder(folder, LabRun.FILES);
         new LabJournal(new Cli.Common(), EN, full, e -> alarm.raise(run.refusal(e))).emit("phase");
         assertTrue(Thread.interrupted());
         assertEquals(

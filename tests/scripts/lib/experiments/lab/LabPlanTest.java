@@ -7,17 +7,18 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.scenario.LabScenario;
 
 /** Tests how the lab numbers its steps. */
 class LabPlanTest {
-    private static final Messages ENGLISH = LabJournal.messages("en");
+    private static final Messages ENGLISH = LabRun.messages("en");
 
-    private final LabPlan plan = new LabPlan();
+    private final StepCount plan = new StepCount();
 
     @BeforeEach
     void planTheClassicLab() {
-        plan.expect(LabScenario.of("classic", ENGLISH, ClusterRoles.CLASSIC), new StoredOptions());
+        LabRun.expectSteps(plan, LabScenario.of("classic", ENGLISH, ClusterRoles.CLASSIC), new StoredOptions());
     }
 
     @Test
@@ -26,7 +27,7 @@ class LabPlanTest {
 
         plan.showTotal();
         assertEquals("9 of 19. Kill", plan.heading(ENGLISH, 9, "Kill"));
-        assertEquals("9 \u0438\u0437 19. Kill", plan.heading(LabJournal.messages("ru"), 9, "Kill"));
+        assertEquals("9 \u0438\u0437 19. Kill", plan.heading(LabRun.messages("ru"), 9, "Kill"));
     }
 
     @Test

@@ -26,7 +26,7 @@ class LabReportTest {
         StringWriter stdout = new StringWriter();
         common.out = new PrintWriter(stdout, true);
 
-        new PlantedLabResult(common, LabJournal.messages("en"), directory).printCompleted(79, 0, 0);
+        new PlantedLabResult(common, LabRun.messages("en"), directory).printCompleted(79, 0, 0);
 
         String output = stdout.toString();
         List<String> lines = output.strip().lines().toList();
@@ -65,7 +65,7 @@ class LabReportTest {
         };
         common.out = new PrintWriter(brokenPipe, false, StandardCharsets.UTF_8);
 
-        new PlantedLabResult(common, LabJournal.messages("en"), directory).printCompleted(TerminalWidth.NO_LIMIT, 0, 0);
+        new PlantedLabResult(common, LabRun.messages("en"), directory).printCompleted(TerminalWidth.NO_LIMIT, 0, 0);
 
         List<String> lines = stderr.toString().lines().toList();
         assertTrue(lines.contains("Run: " + directory), stderr.toString());

@@ -3,8 +3,12 @@ package scripts.lib.experiments.lab;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.util.*;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import scripts.WatchIsr;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
@@ -16,7 +20,7 @@ class LabScreenTest {
     private LabScreen screen = newScreen();
 
     private static LabScreen newScreen() {
-        return LabScreen.below(new Cli.Common(), LabJournal.messages("en"), 1_000);
+        return LabScreen.below(new Cli.Common(), LabRun.messages("en"), 1_000);
     }
 
     private void member(String type, String member, Object... fields) {

@@ -42,13 +42,20 @@ import scripts.lib.cluster.runtime.FoundCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.experiments.engine.Engine;
+import scripts.lib.experiments.engine.Experiment;
+import scripts.lib.experiments.engine.LabAlarm;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Rig;
+import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserGroup;
 
 /** Tests how the lab combines its checks into one verdict. No check may hide the result of another. */
 class LabVerdictTest {
-    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages EN = LabRun.messages("en");
     private static final Instant GAP_START = Instant.parse("2026-12-21T08:00:00Z");
 
     @TempDir
@@ -57,37 +64,37 @@ class LabVerdictTest {
     private final Cli.Common common = new Cli.Common();
     private final LabVerdict verdict = new LabVerdict("critical_data", "test_topic");
     private LabJournal journal;
+    private Rig rig;
     private LabChecks checks;
 
     @BeforeEach
     void setUp() {
-        common.out = LabJournal.quiet();
-        common.err = LabJournal.quiet();
+        common.out = ExperimentCluster.quiet();
+        common.err = ExperimentCluster.quiet();
         journal = new LabJournal(common, EN, Writer.nullWriter(), e -> {});
         journal.begin("Check", "check");
 
         var settings = new ExperimentCluster.Settings(null, Optional.empty(), directory, null, null, directory);
         ExperimentCluster cluster = new FoundCluster(settings, common, EN);
-        checks = new LabChecks(
-                cluster,
-                journal,
-                new LabFolder(directory),
-                verdict,
-                new ReportedStoredStep(new LabOptions(), journal),
-                new ReportedProcessedStep(new LabOptions(), new LabFolder(directory)));
+        rig = new Rig(cluster, null, null, journal, new LabAlarm());
+        checks = new LabChecks(cluster, journal, new LabFolder(directory, LabRun.FILES), verdict, null, null);
 
         var gap = new ResilientProducer.Gap(-1, GAP_START, Duration.ofMillis(4250));
         verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, gap));
     }
 
+    private void runChecks(List<Experiment.Check> checks) throws Exception {
+        Engine.runChecks(rig, checks, verdict::hasFailed);
+    }
+
     @Test
     void dataLossTakesPrecedenceOverInconclusiveCheck() throws Exception {
-        LabChecks.Check findsLoss = () -> verdict.delivery = deliveryWithLoss("critical_data", 3);
-        LabChecks.Check inconclusive = () -> {
+        Experiment.Check findsLoss = () -> verdict.delivery = deliveryWithLoss("critical_data", 3);
+        Experiment.Check inconclusive = () -> {
             throw new Cli.Exit(Cli.INCOMPLETE, "Nothing was sent, and no group committed.");
         };
 
-        checks.run(List.of(findsLoss, inconclusive));
+        runChecks(List.of(findsLoss, inconclusive));
 
         assertEquals(Cli.ANOMALY, verdict.exitCode());
         assertEquals(
@@ -100,15 +107,15 @@ class LabVerdictTest {
 
     @Test
     void runsRemainingChecksAndThrowsFirstError() {
-        LabChecks.Check throwsFirst = () -> {
+        Experiment.Check throwsFirst = () -> {
             throw new Cli.Exit(Cli.INCOMPLETE, "first");
         };
-        LabChecks.Check passes = () -> verdict.delivery = deliveryWithLoss("critical_data", 0);
-        LabChecks.Check throwsSecond = () -> {
+        Experiment.Check passes = () -> verdict.delivery = deliveryWithLoss("critical_data", 0);
+        Experiment.Check throwsSecond = () -> {
             throw new IllegalStateException("second");
         };
 
-        Cli.Exit thrown = assertThrows(Cli.Exit.class, () -> checks.run(List.of(throwsFirst, passes, throwsSecond)));
+        Cli.Exit thrown = assertThrows(Cli.Exit.class, () -> runChecks(List.of(throwsFirst, passes, throwsSecond)));
 
         assertEquals("first", thrown.getMessage());
         assertNotNull(verdict.delivery);
@@ -116,12 +123,12 @@ class LabVerdictTest {
 
     @Test
     void interruptSkipsRemainingChecks() {
-        LabChecks.Check interrupted = () -> {
+        Experiment.Check interrupted = () -> {
             throw new InterruptedException();
         };
-        LabChecks.Check next = () -> fail("no check may run after an interrupt");
+        Experiment.Check next = () -> fail("no check may run after an interrupt");
 
-        assertThrows(InterruptedException.class, () -> checks.run(List.of(interrupted, next)));
+        assertThrows(InterruptedException.class, () -> runChecks(List.of(interrupted, next)));
     }
 
     @Test
@@ -331,8 +338,8 @@ class LabVerdictTest {
         String lastLine = EN.text("ended.interrupted", 1);
         LabNotebook.Run run = new LabNotebook.Run("A run", "lab", false, 3);
 
-        new LabReport(common, journal, new LabFolder(directory), run, TerminalWidth.NO_LIMIT)
-                .write(verdict, new LabVerdict.End("classic", lastLine, Duration.ZERO));
+        new LabReport(common, journal, new LabFolder(directory, LabRun.FILES), verdict, run, TerminalWidth.NO_LIMIT)
+                .write(new LabVerdict.End("classic", lastLine, Duration.ZERO));
         journal.say("done.start", "kafka02");
 
         assertTrue(out.toString().strip().endsWith(lastLine), out.toString());
@@ -425,7 +432,7 @@ class LabVerdictTest {
     }
 
     private String finalLine() {
-        return verdict.sentence(EN, new LabFolder(directory));
+        return verdict.sentence(EN, new LabFolder(directory, LabRun.FILES));
     }
 
     private Map<String, Object> verdictJson(String scenario) throws Exception {

@@ -18,6 +18,8 @@ import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.ProcessingMode;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 
 /** Prints a lab's final summary from the events in a run directory and from synthetic check results. */
 public final class PlantedLabResult {
@@ -32,7 +34,7 @@ public final class PlantedLabResult {
     public PlantedLabResult(Cli.Common common, Messages messages, Path runDirectory) {
         this.common = common;
         this.messages = messages;
-        directory = new LabFolder(runDirectory);
+        directory = new LabFolder(runDirectory, LabRun.FILES);
     }
 
     /** Returns the verdict of a run whose producer has stopped but whose checks haven't started. */
@@ -78,6 +80,6 @@ public final class PlantedLabResult {
         LabNotebook.Run run = new LabNotebook.Run("A run", "lab", false, 3);
         LabVerdict.End end = new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104));
 
-        new LabReport(common, journal, directory, run, width).write(verdict, end);
+        new LabReport(common, journal, directory, verdict, run, width).write(end);
     }
 }

@@ -14,10 +14,14 @@ import java.util.List;
 import java.util.Map;
 import scripts.lib.checks.delivery.PlantedVerdicts;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabIdentity;
+import scripts.lib.experiments.engine.LabJournal;
 import support.PlantedRun;
 
 /**
@@ -73,7 +77,7 @@ public final class PlantedSubmission {
 
     /** Records the current checksums, as if the lab had written the files that a test has changed. */
     public static void updateChecksums(Path directory) throws IOException {
-        new LabFolder(directory).writeSums();
+        new LabFolder(directory, LabRun.FILES).writeSums();
     }
 
     private PlantedRun generateEvents() {
@@ -140,11 +144,11 @@ public final class PlantedSubmission {
 
     /** Logs a final step, and writes the verdict, the notebooks and the HTML report as a real lab does. */
     private void finishRun(Path directory, LabVerdict verdict, int acknowledged) throws Exception {
-        Messages messages = LabJournal.messages(language);
-        LabFolder files = new LabFolder(directory);
+        Messages messages = LabRun.messages(language);
+        LabFolder files = new LabFolder(directory, LabRun.FILES);
         Cli.Common common = new Cli.Common();
-        common.out = LabJournal.quiet();
-        common.err = LabJournal.quiet();
+        common.out = ExperimentCluster.quiet();
+        common.err = ExperimentCluster.quiet();
         String finalLine = isAborted ? messages.text("ended.interrupted", 1) : verdict.sentence(messages, files);
 
         Writer eventWriter = Files.newBufferedWriter(directory.resolve("events.jsonl"), StandardOpenOption.APPEND);
@@ -158,8 +162,8 @@ public final class PlantedSubmission {
             }
 
             LabNotebook.Run notebook = new LabNotebook.Run("A run", "lab", false, 3);
-            report = new LabReport(common, journal, files, notebook, TerminalWidth.NO_LIMIT);
-            report.write(verdict, new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104)));
+            report = new LabReport(common, journal, files, verdict, notebook, TerminalWidth.NO_LIMIT);
+            report.write(new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104)));
         }
 
         report.writePage();

@@ -42,10 +42,13 @@ import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.events.Event;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
 import support.PlantedRun;
 import support.TestCluster;
 
@@ -154,7 +157,7 @@ class RunOutputConsistencyTest {
                     assertTrue(texts.get(output).contains(name), texts.get(output));
                     assertTrue(texts.get(output).contains(stall), texts.get(output));
                 }
-                assertTrue(table.contains(outage.fault().in(LabJournal.messages("en"))), table);
+                assertTrue(table.contains(outage.fault().in(LabRun.messages("en"))), table);
 
                 Map<?, ?> reportOutage = ReportTest.map(reportOutages.get(i));
                 double reportStallMs =
@@ -379,7 +382,7 @@ class RunOutputConsistencyTest {
         LabVerdict verdict = PlantedLabResult.uncheckedVerdict(ACKNOWLEDGED_RECORDS);
         verdict.hasBrokenOff = true;
 
-        String abortMessage = LabJournal.messages("en").text(messageKey, arguments);
+        String abortMessage = LabRun.messages("en").text(messageKey, arguments);
         return new Fixture(startedRun("en").kill(1, 11).writes(2), verdict, abortMessage, 0, "");
     }
 
@@ -411,7 +414,7 @@ class RunOutputConsistencyTest {
         Outputs(Path parent, String name, Fixture fixture) throws Exception {
             this.fixture = fixture;
             directory = Files.createDirectory(parent.resolve(name));
-            messages = LabJournal.messages(name.equals("Russian") ? "ru" : "en");
+            messages = LabRun.messages(name.equals("Russian") ? "ru" : "en");
 
             writeEvents();
             finishRun();
@@ -442,17 +445,18 @@ class RunOutputConsistencyTest {
 
         /** Writes all outputs with the same code that a real lab uses at the end of a run. */
         private void finishRun() throws Exception {
-            LabFolder files = new LabFolder(directory);
+            LabFolder files = new LabFolder(directory, LabRun.FILES);
             Cli.Common common = new Cli.Common();
             common.out = new PrintWriter(stdout, true);
-            common.err = LabJournal.quiet();
+            common.err = ExperimentCluster.quiet();
             String finalLine = fixture.isCompleted() ? fixture.verdict.sentence(messages, files) : fixture.abortMessage;
 
             Writer eventWriter = Files.newBufferedWriter(directory.resolve("events.jsonl"), StandardOpenOption.APPEND);
             try (LabJournal journal = new LabJournal(common, messages, eventWriter, e -> fail(e))) {
                 LabNotebook.Run notebook = new LabNotebook.Run("A run", "lab", false, 3);
-                LabReport report = new LabReport(common, journal, files, notebook, TerminalWidth.NO_LIMIT);
-                report.write(fixture.verdict, new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104)));
+                LabReport report =
+                        new LabReport(common, journal, files, fixture.verdict, notebook, TerminalWidth.NO_LIMIT);
+                report.write(new LabVerdict.End("classic", finalLine, Duration.ofSeconds(104)));
                 report.writePage();
             }
 

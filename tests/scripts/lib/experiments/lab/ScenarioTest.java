@@ -5,19 +5,36 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import scripts.KillNode;
 import scripts.Lab;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.LabScenario;
@@ -30,7 +47,7 @@ class ScenarioTest {
     private final Path data = TestCluster.HOME.resolve("lab"),
             out = TestCluster.HOME.resolve("scenario" + System.nanoTime());
 
-    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages EN = LabRun.messages("en");
 
     // ---- Reading ----
 
@@ -397,11 +414,11 @@ class ScenarioTest {
     void theFormerNameOfWaitDurationStillWorks() {
         for (String option : List.of("--wait-duration", "--observe")) {
             Lab lab = new Lab();
-            lab.common.configure(lab, LabJournal.quiet(), event -> {}, List.of(option, "7s"));
+            lab.common.configure(lab, ExperimentCluster.quiet(), event -> {}, List.of(option, "7s"));
             assertEquals(Duration.ofSeconds(7), lab.choice.waitDuration(), option);
         }
         Lab lab = new Lab();
-        lab.common.configure(lab, LabJournal.quiet(), event -> {}, List.of());
+        lab.common.configure(lab, ExperimentCluster.quiet(), event -> {}, List.of());
         assertEquals(Duration.ofSeconds(5), lab.choice.waitDuration());
     }
 
@@ -580,11 +597,5 @@ class ScenarioTest {
     void linksAreNamedAsInScenarios() {
         Set<Link> links = new TreeSet<>(List.of(new Link(1, 2), new Link(2, 1), new Link(3, 1)));
         assertEquals("1-2, 3->1", Link.format(links));
-    }
-
-    @Test
-    void theMedianOfTwoIsTheirMean() {
-        assertEquals(2.0, LabLatencies.median(List.of(1L, 3L)));
-        assertEquals(3.0, LabLatencies.median(List.of(1L, 3L, 9L)));
     }
 }

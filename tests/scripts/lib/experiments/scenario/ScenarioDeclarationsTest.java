@@ -17,12 +17,12 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
-import scripts.lib.experiments.lab.LabJournal;
+import scripts.lib.experiments.lab.LabRun;
 import support.TestCluster;
 
 /** Tests the keywords set, name, expect and transaction, and the options of the lab that belong to them. */
 class ScenarioDeclarationsTest {
-    private static final Messages ENGLISH = LabJournal.messages("en");
+    private static final Messages ENGLISH = LabRun.messages("en");
 
     private static LabScenario parse(String lines) {
         return LabScenario.parse("f", List.of(lines.split(";")), ENGLISH, ClusterRoles.CLASSIC);

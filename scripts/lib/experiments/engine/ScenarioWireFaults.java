@@ -1,4 +1,4 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -9,21 +9,21 @@ import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.DelayedRequests;
 
 /** Follows the wire faults of one producer. A scenario whose fault had no effect hasn't tested it, and can't pass. */
-final class ScenarioWireFaults {
+public final class ScenarioWireFaults {
     private final LabJournal journal;
     private final List<ActiveWireFault> faults = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
 
-    ScenarioWireFaults(LabJournal journal) {
+    public ScenarioWireFaults(LabJournal journal) {
         this.journal = journal;
     }
 
-    void add(ActiveWireFault fault) {
+    public void add(ActiveWireFault fault) {
         faults.add(fault);
     }
 
     /** Waits until a request that is being delayed has reached its broker. */
-    void awaitLateRequest() throws InterruptedException {
+    public void awaitLateRequest() throws InterruptedException {
         long startNanos = System.nanoTime();
         List<DelayedRequests> delaying = faults.stream()
                 .map(ActiveWireFault::delayedRequests)
@@ -42,7 +42,7 @@ final class ScenarioWireFaults {
     }
 
     /** Notes the faults that haven't had their effect. A request that arrives after this call is too late. */
-    void evaluate() {
+    public void evaluate() {
         for (ActiveWireFault fault : faults) {
             if (!fault.hasTakenEffect()) {
                 String key = fault.hits() == 0 ? "wire.missed" : "wire.undelivered";
@@ -51,16 +51,16 @@ final class ScenarioWireFaults {
         }
     }
 
-    void reportHits() {
+    public void reportHits() {
         faults.forEach(fault -> journal.say("wire.hits", fault.fault().text(), fault.hits()));
     }
 
-    void stop() {
+    public void stop() {
         faults.forEach(ActiveWireFault::stop);
     }
 
     /** Throws if {@link #evaluate} found a fault without an effect. */
-    void requireEffect() {
+    public void requireEffect() {
         if (!doubts.isEmpty()) {
             throw new Cli.Exit(Cli.INCOMPLETE, doubts.get(0));
         }

@@ -1,18 +1,25 @@
-//RESOURCES lab-messages*.properties
+//RESOURCES engine-messages*.properties
 
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.io.*;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.Writer;
 import java.time.Duration;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.DoubleFunction;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.Outage;
-import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.delivery.PowerCuts;
-import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.cluster.embedded.Timeouts;
-import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
@@ -20,23 +27,24 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.faults.model.Fault;
 
 /** Records an experiment as it goes on: its steps for the notebook, its lines on stdout, its events. */
 public class LabJournal implements Closeable {
     /** A step of the notebook. */
     public static final class Step {
-        final String title;
-        final String command;
+        public final String title;
+        public final String command;
         /** What it answers; empty where it says that itself. */
-        String question = "";
+        public String question = "";
 
-        final List<String> lines = new ArrayList<>();
-        String meaning = "";
-        Duration took = Duration.ZERO;
+        public final List<String> lines = new ArrayList<>();
+        public String meaning = "";
+        public Duration took = Duration.ZERO;
         /** The part of it spent waiting for Kafka: elections, session timeouts, restarts, catching up. */
-        Duration waited = Duration.ZERO;
+        public Duration waited = Duration.ZERO;
 
-        boolean complete;
+        public boolean complete;
         private final long began = System.nanoTime();
 
         Step(String title, String command) {
@@ -47,18 +55,18 @@ public class LabJournal implements Closeable {
 
     public final Messages words;
     public final List<Step> steps = new ArrayList<>();
-    public final LabPlan plan = new LabPlan();
+    public final StepCount plan = new StepCount();
     public final CpuSaturationMonitor machine = new CpuSaturationMonitor();
     public LabIdentity identity = LabIdentity.forNewRun("");
 
     /** The cluster's timeouts. They are known only if this run started the cluster. */
-    Optional<Timeouts> timeouts = Optional.empty();
+    public Optional<Timeouts> timeouts = Optional.empty();
 
     /** The broker settings that differ from Kafka's defaults. The map is empty if they are unknown. */
-    Map<String, String> brokerSettings = Map.of();
+    public Map<String, String> brokerSettings = Map.of();
 
     /** Follows the run's events, so that the checks can explain a loss. */
-    final PowerCuts powerCuts = new PowerCuts();
+    public final PowerCuts powerCuts = new PowerCuts();
 
     private final Cli.Common common;
     private final Writer events;
@@ -69,6 +77,7 @@ public class LabJournal implements Closeable {
     private final List<String> hiddenLines = new ArrayList<>();
 
     private final List<String> hiddenEvents = new ArrayList<>();
+    private List<Long> latenciesMicros = new ArrayList<>();
     private boolean isHidden;
     private boolean isStdoutReserved;
 
@@ -79,19 +88,14 @@ public class LabJournal implements Closeable {
         this.events = events;
         this.failed = failed;
         listen(event -> powerCuts.accept(new Event(event)));
+        listen(this::keepLatency);
     }
 
-    /** Returns the texts of the lab, and of outages. Throws an Exit when the language is not supported. */
-    public static Messages messages(String language) {
+    /** Returns the engine's messages and those of further bundles. Throws if the language isn't supported. */
+    public static Messages messages(String language, String... furtherBundles) {
+        Stream<String> own = Stream.of("engine-messages", Fault.MESSAGES, ExperimentCluster.MESSAGES, Outage.MESSAGES);
         return Messages.of(
-                language,
-                "lab-messages",
-                "mystery-messages",
-                ExperimentCluster.MESSAGES,
-                Outage.MESSAGES,
-                LogExplainer.BUNDLE,
-                Diagnosis.MESSAGES,
-                TransactionVerdict.MESSAGES);
+                language, Stream.concat(own, Stream.of(furtherBundles)).toArray(String[]::new));
     }
 
     /** Adds who gets every event from now on. */
@@ -102,7 +106,7 @@ public class LabJournal implements Closeable {
     // ---- What is kept back ----
 
     /** Keeps back what is printed and written from now on; listeners and the notebook's steps get it all the same. */
-    synchronized void hide() {
+    public synchronized void hide() {
         isHidden = true;
     }
 
@@ -116,7 +120,7 @@ public class LabJournal implements Closeable {
     }
 
     /** Sends all further lines to stderr, because the verdict must be the last line on stdout. */
-    synchronized void reserveStdout() {
+    public synchronized void reserveStdout() {
         isStdoutReserved = true;
     }
 
@@ -144,7 +148,11 @@ public class LabJournal implements Closeable {
 
     /** Says which question the step answers. */
     public void ask(String key) {
-        step().question = text(key);
+        setQuestion(text(key));
+    }
+
+    void setQuestion(String question) {
+        step().question = question;
     }
 
     public void end(String meaning) {
@@ -169,7 +177,7 @@ public class LabJournal implements Closeable {
         return step == 0 ? "" : steps.get(step - 1).title;
     }
 
-    Duration waited() {
+    public Duration waited() {
         return steps.stream().map(s -> s.waited).reduce(Duration.ZERO, Duration::plus);
     }
 
@@ -189,41 +197,49 @@ public class LabJournal implements Closeable {
     }
 
     /** Says something whose last argument is the time since a System.nanoTime(), all of it spent waiting for Kafka. */
-    void waited(Since since, String key, Object... args) {
+    public void waited(Since since, String key, Object... args) {
         Duration waited = Duration.ofNanos(System.nanoTime() - since.nanoTime);
         Object[] all = Arrays.copyOf(args, args.length + 1);
-        all[args.length] = text(since.key, seconds(waited));
+        all[args.length] = since.phrase.apply(seconds(waited));
         if (waited.compareTo(step().waited) > 0) step().waited = waited;
         say(key, all);
     }
 
-    /** A System.nanoTime(), and the key of the text that says after what. */
-    record Since(long nanoTime, String key) {
+    /** A value of {@link System#nanoTime}, and a function that describes a number of seconds after it. */
+    public record Since(long nanoTime, DoubleFunction<String> phrase) {
         /** Returns what counts until something that is that long ago, and not until now, if it came after this. */
         Since until(Duration ago) {
             long later = nanoTime + ago.toNanos();
-            return later < System.nanoTime() ? new Since(later, key) : this;
+            return later < System.nanoTime() ? new Since(later, phrase) : this;
         }
     }
 
-    static double seconds(Duration duration) {
+    public static double seconds(Duration duration) {
         return duration.toMillis() / 1e3;
     }
 
     /** Returns a number without decimals where it has none. */
-    static String plain(double number) {
+    public static String plain(double number) {
         return number == Math.rint(number) ? "" + (long) number : "" + number;
-    }
-
-    /** Returns where a step prints to whose output is not the experiment's. */
-    static PrintWriter quiet() {
-        return new PrintWriter(Writer.nullWriter());
     }
 
     // ---- Events ----
 
-    void emit(String type, Object... fields) {
+    public void emit(String type, Object... fields) {
         record(Cli.newEvent("lab", type, EventFields.ofPairs(fields).asMap()));
+    }
+
+    private void keepLatency(Map<String, Object> event) {
+        if ("ack".equals(event.get("type"))) {
+            latenciesMicros.add(((Number) event.get("latencyUs")).longValue());
+        }
+    }
+
+    /** Returns the latencies of the acknowledgements since the previous call. */
+    synchronized LabLatencies takeLatencies() {
+        LabLatencies taken = new LabLatencies(latenciesMicros);
+        latenciesMicros = new ArrayList<>();
+        return taken;
     }
 
     /** Takes every event of every step: to the run's folder, to --events, and with --json to stdout. */

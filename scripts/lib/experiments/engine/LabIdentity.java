@@ -1,7 +1,6 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.os.LocalMachine;
 
@@ -21,17 +20,11 @@ public record LabIdentity(String runId, String student, String machine) {
     }
 
     /** Adds the known values to an event or a JSON file. */
-    EventFields addTo(EventFields fields) {
+    public EventFields addTo(EventFields fields) {
         fields.with("run", runId);
         if (!student.isEmpty()) {
             fields.with("student", student);
         }
         return machine.isEmpty() ? fields : fields.with("machine", machine);
-    }
-
-    /** Returns the sentence that identifies the run in the notebook. */
-    String describe(Messages messages) {
-        String key = student.isEmpty() ? "notebook.identity" : "notebook.identity-student";
-        return messages.text(key, runId, machine.isEmpty() ? "?" : machine, student);
     }
 }

@@ -1,4 +1,4 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class ScenarioExpectations {
      * @param explanation the scenario's text for an unmet expectation, or an empty string
      */
     public record Result(String condition, boolean isMet, String observation, String explanation) {
-        String describe() {
+        public String describe() {
             return isMet ? observation : (observation + " " + explanation).strip();
         }
 

@@ -1,4 +1,4 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -47,7 +47,7 @@ public final class CpuSaturationMonitor {
      * @param work the CPU time of its work
      * @param elapsed the time from the start of the pause to the end of the work
      */
-    record Sample(Duration pause, Duration work, Duration elapsed) {
+    public record Sample(Duration pause, Duration work, Duration elapsed) {
         Duration responseTime() {
             return elapsed.minus(pause);
         }
@@ -89,7 +89,7 @@ public final class CpuSaturationMonitor {
         return Duration.ofNanos(usedNanos);
     }
 
-    synchronized void record(Sample sample) {
+    public synchronized void record(Sample sample) {
         Duration saturatedInSample = sample.isSaturated() ? sample.elapsed() : Duration.ZERO;
         saturatedInRun = saturatedInRun.plus(saturatedInSample);
 
@@ -113,7 +113,7 @@ public final class CpuSaturationMonitor {
         hasStalled = false;
     }
 
-    synchronized boolean isOverloaded() {
+    public synchronized boolean isOverloaded() {
         boolean isSustained = saturated.compareTo(MIN_SATURATED_TIME) >= 0
                 && saturated.toMillis() >= MIN_SATURATED_SHARE * evaluated.toMillis();
         return isSustained || hasStalled;

@@ -1,17 +1,27 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.core.cli.Messages;
 
 /** Says what a probe's answers mean, in their own figures. */
-final class ProbeMeaning {
+public final class ProbeMeaning {
     /** The state of the cluster according to other evidence than the probe, whose timeouts can have any cause. */
-    enum ClusterState {
+    public enum ClusterState {
         NO_FAULT,
         FAULT,
         NO_QUORUM
@@ -29,7 +39,7 @@ final class ProbeMeaning {
     private final Messages words;
 
     /** @param brokers how many the cluster has, dead ones as well */
-    ProbeMeaning(List<ProbeAnswer> answers, int brokers, ClusterState state, Messages words) {
+    public ProbeMeaning(List<ProbeAnswer> answers, int brokers, ClusterState state, Messages words) {
         this.state = state;
         this.brokers = brokers;
         this.answers = answers;
@@ -50,7 +60,7 @@ final class ProbeMeaning {
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    String text() {
+    public String text() {
         List<String> sentences = failed.isEmpty() ? whenAllAnswered() : whenSomeFailed();
         return String.join(" ", sentences);
     }

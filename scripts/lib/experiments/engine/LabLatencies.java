@@ -1,4 +1,4 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 /**
  * A step of the scenario that failed or timed out.

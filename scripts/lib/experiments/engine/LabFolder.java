@@ -1,10 +1,20 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.io.*;
+import java.io.Closeable;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.time.*;
+import java.time.Clock;
 import java.time.format.DateTimeFormatter;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
 import scripts.lib.analysis.report.ReportPage;
 import scripts.lib.analysis.report.ReportRun;
 import scripts.lib.core.cli.Cli;
@@ -15,43 +25,40 @@ import scripts.lib.core.os.RunLock;
 
 /** The folder of a run: it takes one, and what others have written there stays as it is. */
 public final class LabFolder implements Closeable {
-    static final String TRANSACTIONS_LEDGER = "transactions.jsonl";
+    /**
+     * The files that a command writes besides those of the engine.
+     *
+     * @param logs the files that grow during the run; a directory with the first one is never reused
+     * @param results the files that are written at the end
+     */
+    public record Contents(List<String> logs, List<String> results) {}
 
-    private static final String LEDGER = "ledger.jsonl";
-    private static final List<String> FILES = List.of(
-            "events.jsonl",
-            LEDGER,
-            "consumers.jsonl",
-            "load-ledger.jsonl",
-            TRANSACTIONS_LEDGER,
-            "perf.hlog",
-            "producer.log",
-            "consumers.log",
-            "verdict.json",
-            "notebook.md",
-            "notebook.ipynb",
-            "report.html",
-            ChecksumFile.FILE_NAME);
     /** What the folder's mark says that it is. */
     private static final String RUN = "a run";
 
-    /** What a run writes at its end. */
-    private static final List<String> RESULTS = List.of("verdict.json", "notebook.md", "notebook.ipynb", "report.html");
-
     private final Path path;
+    private final String firstLog;
+    private final List<String> results = new ArrayList<>(List.of("verdict.json"));
+    private final List<String> files = new ArrayList<>(List.of("events.jsonl"));
     /** Whether the lab has created it for itself. */
     private boolean isNew;
 
     private RunLock lock;
 
-    public LabFolder(Path path) {
+    public LabFolder(Path path, Contents contents) {
         this.path = path;
+        firstLog = contents.logs.get(0);
+        results.addAll(contents.results);
+        results.add("report.html");
+        files.addAll(contents.logs);
+        files.addAll(results);
+        files.add(ChecksumFile.FILE_NAME);
     }
 
     /** Creates a folder of its own for a run that names none. */
-    public static LabFolder create(Clock clock) {
+    public static LabFolder create(Clock clock, Contents contents) {
         try {
-            LabFolder folder = new LabFolder(OwnFiles.create(Path.of("runs"), name(clock)));
+            LabFolder folder = new LabFolder(OwnFiles.create(Path.of("runs"), name(clock)), contents);
             folder.isNew = true;
             return folder;
         } catch (IOException e) {
@@ -96,7 +103,7 @@ public final class LabFolder implements Closeable {
      * began there that came to no producer is not worth keeping.
      */
     public void requireUnused(Messages words) {
-        if (Files.exists(file(LEDGER))) throw new Cli.Exit(Cli.REFUSED, words.text("run.taken", path));
+        if (Files.exists(file(firstLog))) throw new Cli.Exit(Cli.REFUSED, words.text("run.taken", path));
         List<String> there = filesThere();
         if (!OwnFiles.areOurs(path, RUN, there.stream().map(this::file).toList())) {
             throw new Cli.Exit(Cli.REFUSED, words.text("run.others", path, String.join(", ", there)));
@@ -123,13 +130,13 @@ public final class LabFolder implements Closeable {
     }
 
     /** Writes one of the results, as a whole or not at all. */
-    void write(String name, String text) throws IOException {
+    public void write(String name, String text) throws IOException {
         OwnFiles.replace(file(name), text);
     }
 
     /** Returns which of the results are not there. */
     public List<String> missing() {
-        return RESULTS.stream().filter(name -> !Files.exists(file(name))).toList();
+        return results.stream().filter(name -> !Files.exists(file(name))).toList();
     }
 
     /** Lets others write there. One of its own in which nothing was written is deleted. */
@@ -143,21 +150,16 @@ public final class LabFolder implements Closeable {
     }
 
     private List<String> filesThere() {
-        return FILES.stream().filter(name -> isFileOrLink(file(name))).toList();
+        return files.stream().filter(name -> isFileOrLink(file(name))).toList();
     }
 
     private static boolean isFileOrLink(Path path) {
         return Files.exists(path, LinkOption.NOFOLLOW_LINKS) && !Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Serves the run's page while it goes on. Throws an Exit when the port is taken or is not a port. */
-    public LabDashboard serve(int port) throws IOException {
-        return new LabDashboard(path, port);
-    }
-
     /** Notes the checksums of all files, after which nothing of the run changes any more. */
-    void writeSums() throws IOException {
-        ChecksumFile.write(path, FILES);
+    public void writeSums() throws IOException {
+        ChecksumFile.write(path, files);
     }
 
     /** Writes the page of the run that has ended here. */

@@ -1,7 +1,8 @@
-package scripts.lib.experiments.lab;
+package scripts.lib.experiments.engine;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import scripts.WatchIsr;
 import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
@@ -23,27 +24,27 @@ final class ScenarioProbe {
     private final LabJournal journal;
     private final ClusterWatch watch;
     private final Faults faults;
-    private final String topic;
+    private final Supplier<String> topic;
 
     /** @param topic must already exist, because no topic can be created without a quorum */
-    ScenarioProbe(ExperimentCluster cluster, LabJournal journal, ClusterWatch watch, Faults faults, String topic) {
-        this.cluster = cluster;
-        this.journal = journal;
-        this.watch = watch;
-        this.faults = faults;
+    ScenarioProbe(Rig rig, Supplier<String> topic) {
+        cluster = rig.cluster();
+        journal = rig.journal();
+        watch = rig.watch();
+        faults = rig.faults();
         this.topic = topic;
     }
 
     /** Returns the options of the equivalent probe command. */
     String options() {
         String all = cluster.isExternal() ? "" : " --all";
-        return "--topic " + topic + all + " --check-timeout " + timeout().toSeconds() + "s";
+        return "--topic " + topic.get() + all + " --check-timeout " + timeout().toSeconds() + "s";
     }
 
     /** Prints the results, passes them to the expectations, and returns their explanation. */
     String run(ScenarioExpectations expectations) throws Exception {
-        Cli.Common common = cluster.connection("probe", LabJournal.quiet(), journal::record);
-        List<ProbeAnswer> answers = new Probe(common, topic, timeout(), !cluster.isExternal()).run();
+        Cli.Common common = cluster.connection("probe", ExperimentCluster.quiet(), journal::record);
+        List<ProbeAnswer> answers = new Probe(common, topic.get(), timeout(), !cluster.isExternal()).run();
 
         expectations.onProbe(answers);
         ProbeTable.lines(answers).forEach(journal::line);

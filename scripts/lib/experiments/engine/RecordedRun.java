@@ -1,0 +1,302 @@
+package scripts.lib.experiments.engine;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Interrupts;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.RunLock;
+import scripts.lib.experiments.workload.RunningProgram;
+import scripts.lib.faults.node.Faults;
+
+/**
+ * An experiment that has a cluster and a run directory to itself. It starts the cluster and runs the {@link Engine}.
+ * However the run ends, it then writes a verdict, and stops or repairs the cluster.
+ */
+public abstract class RecordedRun implements Experiment {
+    /**
+     * The options that every recorded run has.
+     *
+     * @param keepsCluster true to leave a cluster running that the run has started
+     * @param handlesCtrlC false if the run is a part of a larger command, which handles Ctrl-C itself
+     */
+    public record Options(Cli.Common common, JUnitReport junit, boolean keepsCluster, boolean handlesCtrlC) {}
+
+    protected final Cli.Common common;
+    protected final ExecutorService background = Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "experiment");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    // These fields are set by open().
+    protected LabFolder folder;
+    protected ExperimentCluster cluster;
+    protected LabJournal journal;
+    protected Rig rig;
+
+    private final Options options;
+    private final long startNanos = System.nanoTime();
+    private final LabAlarm alarm = new LabAlarm();
+    private RunLock clusterLock;
+    private Interrupts interrupts;
+    private volatile RunReport report;
+
+    protected RecordedRun(Options options) {
+        this.options = options;
+        common = options.common;
+    }
+
+    protected abstract RunVerdict verdict();
+
+    protected abstract String scenarioName();
+
+    /** Validates the options, and calls {@link #open}. It must not start anything. */
+    protected abstract void prepare() throws Exception;
+
+    /** Is called when the cluster is up and its roles are known. */
+    protected abstract void onClusterUp() throws Exception;
+
+    /** Creates the topics and whatever else the workloads need. */
+    protected abstract void setUp() throws Exception;
+
+    /** Is called once the workloads have been aborted. */
+    protected abstract RunReport newReport();
+
+    protected void onSnapshot(WatchIsr.Snapshot snapshot) {}
+
+    protected void afterChecks() {}
+
+    /** Is called as soon as the run is over, even if it ended early. */
+    protected void onEnd() {}
+
+    protected void afterCleanup() {}
+
+    /** Lets other runs use the cluster and the directory. */
+    protected void release() throws IOException {
+        if (clusterLock != null) {
+            clusterLock.close();
+        }
+        folder.close();
+    }
+
+    @Override
+    public final boolean hasFailed() {
+        return verdict().hasFailed();
+    }
+
+    @Override
+    public final void onScenarioEnd(List<ScenarioExpectations.Result> expectations, Optional<ScenarioFailure> failure) {
+        verdict().expectations = expectations;
+        verdict().scenarioFailure = failure;
+    }
+
+    /**
+     * Reserves the directory and the cluster.
+     *
+     * @param newCluster is called once the directory is known to be free
+     * @param ownTopics the topics that a power cut may damage
+     */
+    protected final void open(
+            LabFolder directory,
+            Messages words,
+            Callable<ExperimentCluster> newCluster,
+            List<String> ownTopics,
+            List<String> watchedTopics)
+            throws Exception {
+        folder = directory;
+        try {
+            folder.requireUnused(words);
+            cluster = newCluster.call();
+            clusterLock = cluster.reserve();
+            journal = new LabJournal(common, words, folder.claim(words), e -> alarm.raise(folder.refusal(e)));
+        } finally {
+            if (journal == null) {
+                release();
+            }
+        }
+
+        common.listener = journal::record;
+        common.patience = KillNode.undoPatience(common.timeout);
+        ClusterWatch watch = new ClusterWatch(cluster, watchedTopics, this::onSnapshot);
+        rig = new Rig(cluster, new Faults(cluster, ownTopics), watch, journal, alarm);
+    }
+
+    /** Returns the exit code. If a step threw an exception, it is rethrown after the results have been written. */
+    public final int run() throws Exception {
+        try {
+            prepare();
+        } catch (Exception e) {
+            verdict().hasBrokenOff = true;
+            writeJUnit(Cli.reason(e));
+            throw e;
+        }
+        if (options.handlesCtrlC) {
+            interrupts = new Interrupts(() -> common.say("%s", journal.text("ended.cleaning-up")), this::nameUndone);
+        }
+
+        Optional<Exception> stepFailure;
+        try {
+            bootCluster();
+            setUp();
+            stepFailure = new Engine(rig, this).run();
+            afterChecks();
+        } catch (Exception e) {
+            return endEarly(e);
+        }
+
+        onEnd();
+        int code = verdict().exitCode();
+        String lastLine = verdict().sentence(journal.words, folder);
+        if (stepFailure.isPresent() && code != Cli.ANOMALY) {
+            finish(lastLine, common.exit(stepFailure.get()).code);
+            throw stepFailure.get();
+        }
+        return finish(lastLine, code) || code != Cli.OK ? code : Cli.FAILED;
+    }
+
+    private void bootCluster() throws Exception {
+        background.execute(new FutureTask<>(journal.machine::watch));
+        journal.begin(journal.text("boot.title"), cluster.command());
+        journal.ask("boot.question");
+        cluster.up(journal::line);
+        cluster.askRoles();
+        onClusterUp();
+
+        rig.watch().start(rig.faults()::broken, this::onNodeEnded, background);
+        WatchIsr.Snapshot elected = rig.watch().await("controller", snapshot -> snapshot.controller() >= 0);
+        journal.say("boot.controller", elected.controller(), elected.quorum().epoch());
+
+        ClusterRoles roles = cluster.roles();
+        String meaning = roles.isDedicated() ? "boot.means-dedicated" : "boot.means";
+        journal.end(journal.text(
+                meaning,
+                roles.voters().size(),
+                roles.majority(),
+                roles.brokers().size()));
+        journal.machine.stopEvaluating();
+    }
+
+    private void onNodeEnded(String reason) {
+        journal.line(reason);
+        alarm.raise(new Cli.Exit(Cli.FAILED, reason));
+    }
+
+    /** Writes the results of a run that ended early, and throws the cause unless it was Ctrl-C. */
+    private int endEarly(Exception e) throws Exception {
+        verdict().hasBrokenOff = true;
+        boolean wasInterrupted = Thread.interrupted();
+        onEnd();
+
+        Exception cause = alarm.reason().<Exception>map(reason -> reason).orElse(e);
+        Cli.Exit exit = common.exit(cause);
+        if ((wasInterrupted && alarm.reason().isEmpty()) || exit.code == Cli.INTERRUPTED) {
+            String key = verdict().hasAnswer() ? "ended.interrupted-late" : "ended.interrupted";
+            finish(journal.text(key, journal.steps.size()), Cli.INTERRUPTED);
+            return Cli.INTERRUPTED;
+        }
+
+        int step = journal.unfinishedStep();
+        finish(journal.text("ended.incomplete", step, journal.titleOf(step), rig.describe(cause)), exit.code);
+        throw cause;
+    }
+
+    /** Cleans up in another thread, because Ctrl-C interrupts this one. Returns true if the verdict was written. */
+    private boolean finish(String lastLine, int code) {
+        journal.reveal();
+        RunVerdict.End end =
+                new RunVerdict.End(scenarioName(), lastLine, Duration.ofNanos(System.nanoTime() - startNanos));
+        CompletableFuture<Boolean> isWritten = new CompletableFuture<>();
+        Runnable task = () -> {
+            try {
+                cleanUpAndWrite(end, code);
+                isWritten.complete(report.hasVerdict());
+            } catch (Throwable e) {
+                isWritten.completeExceptionally(e);
+            }
+        };
+
+        new Thread(task, "experiment-end").start();
+        return isWritten.join();
+    }
+
+    private void cleanUpAndWrite(RunVerdict.End end, int code) throws Exception {
+        for (Workload workload : workloads()) {
+            workload.abort();
+        }
+        rig.watch().stop();
+        report = newReport();
+
+        // The resources are closed from the last to the first, and a failure in one doesn't prevent the others.
+        try (AutoCloseable ctrlC = interrupts;
+                AutoCloseable summary = report.delayTerminalSummary();
+                AutoCloseable locks = this::release;
+                AutoCloseable page = report::writePage;
+                AutoCloseable tasks = background::shutdownNow;
+                AutoCloseable events = journal;
+                AutoCloseable nodes = () -> leaveCluster(code)) {
+            report.write(end);
+            writeJUnit(end.text());
+        }
+        afterCleanup();
+    }
+
+    private void writeJUnit(String lastLine) throws IOException {
+        verdict().addTo(options.junit, lastLine);
+        options.junit.write(common.spec.name());
+    }
+
+    private boolean isClusterLeft() {
+        return cluster.isLeft() || options.keepsCluster;
+    }
+
+    /** Repairs a cluster that stays up. Otherwise, stops the cluster, and deletes its data unless that is evidence. */
+    private void leaveCluster(int code) throws Exception {
+        if (!cluster.isUp()) {
+            return;
+        }
+        if (!isClusterLeft()) {
+            cluster.end(verdict().needsClusterData(code));
+            return;
+        }
+
+        try {
+            cluster.leave();
+            ExperimentSite.startNodes(rig, rig.faults().broken());
+        } catch (Exception e) {
+            common.say("%s", Cli.reason(e));
+            rig.faults().nameBroken();
+        }
+    }
+
+    /** Says what a second Ctrl-C leaves undone. */
+    private void nameUndone() {
+        RunningProgram.killAll();
+        if (report != null) {
+            report.printDelayedSummary();
+        }
+
+        List<String> missing = folder.missing();
+        if (!missing.isEmpty()) {
+            common.say("%s", journal.text("ended.cut-off", folder, String.join(", ", missing)));
+        }
+        if (cluster.isUp() && isClusterLeft()) {
+            rig.faults().nameBroken();
+        } else if (cluster.isUp()) {
+            cluster.nameEnd();
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package scripts.lib.experiments.engine;
+
+import java.util.List;
+import org.apache.kafka.common.TopicPartitionInfo;
+import scripts.WatchIsr;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.experiments.scenario.Condition;
+import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.node.Faults;
+
+/** Runs a scenario's "await" actions, and reports how long each condition took. */
+final class ScenarioConditions {
+    private final Rig rig;
+    private final ClusterWatch watch;
+    private final Faults faults;
+    private final LabJournal journal;
+    private final ExperimentSite site;
+    private final List<Workload> workloads;
+
+    ScenarioConditions(Rig rig, ExperimentSite site, List<Workload> workloads) {
+        this.rig = rig;
+        this.site = site;
+        this.workloads = workloads;
+        watch = rig.watch();
+        faults = rig.faults();
+        journal = rig.journal();
+    }
+
+    /** @param changedNanos when the latest change was complete; only later writes count for "await writes" */
+    void await(Condition condition, LabJournal.Since since, long changedNanos) throws Exception {
+        FaultSite.Task task = switch (condition) {
+            case CONTROLLER -> () -> awaitController(since);
+            case NO_QUORUM -> () -> awaitNoQuorum(since);
+            case NEW_LEADERS -> () -> awaitNewLeaders(since);
+            case OUT_OF_ISR -> () -> awaitOutOfIsr(since);
+            case UNDER_REPLICATED -> () -> awaitUnderReplicated(since);
+            case IN_SYNC -> () -> awaitInSync(since);
+            case WRITES -> () -> awaitWrites(since, changedNanos);
+            case CAUGHT_UP -> () -> awaitCaughtUp(since);
+            case LATE_REQUEST -> () -> site.wireFaultTarget().awaitLateRequest();
+        };
+        task.run();
+    }
+
+    private void awaitController(LabJournal.Since since) throws Exception {
+        WatchIsr.Snapshot elected = watch.await(
+                "controller", now -> now.controller() >= 0 && !faults.missing().contains(now.controller()));
+        long epoch = elected.quorum().epoch();
+        journal.waited(since.until(watch.sinceElection(epoch)), "seen.controller", elected.controller(), epoch);
+    }
+
+    private void awaitNoQuorum(LabJournal.Since since) throws Exception {
+        watch.await("no-quorum", WatchIsr.Until.NO_QUORUM);
+        ClusterRoles roles = rig.cluster().roles();
+        journal.waited(
+                since,
+                "seen.no-quorum",
+                roles.votersWithout(faults.missing()),
+                roles.voters().size());
+    }
+
+    private void awaitNewLeaders(LabJournal.Since since) throws Exception {
+        watch.await("new-leaders", now -> now.alive() && now.partitions().allMatch(this::hasWorkingLeader));
+        journal.waited(since, "seen.new-leaders");
+    }
+
+    private boolean hasWorkingLeader(TopicPartitionInfo partition) {
+        return partition.leader() != null
+                && !partition.leader().isEmpty()
+                && !faults.missing().contains(partition.leader().id());
+    }
+
+    private void awaitOutOfIsr(LabJournal.Since since) throws Exception {
+        var total = watch.await(
+                        "out-of-isr",
+                        now -> now.alive() && faults.missing().stream().allMatch(id -> isOut(id, now)))
+                .total();
+        journal.waited(
+                since,
+                "seen.out-of-isr",
+                total.inSync(),
+                total.replicas(),
+                total.underReplicated(),
+                total.online(),
+                total.partitions());
+    }
+
+    private static boolean isOut(int id, WatchIsr.Snapshot snapshot) {
+        return !snapshot.brokers().contains(id) && !snapshot.isrs().containsKey(id);
+    }
+
+    private void awaitUnderReplicated(LabJournal.Since since) throws Exception {
+        var total = watch.await(
+                        "under-replicated", now -> now.alive() && now.total().underReplicated() > 0)
+                .total();
+        journal.waited(since, "seen.under-replicated", total.underReplicated(), total.partitions());
+    }
+
+    private void awaitInSync(LabJournal.Since since) throws Exception {
+        var total = watch.awaitInSync().total();
+        journal.waited(since, "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
+    }
+
+    private void awaitWrites(LabJournal.Since since, long changedNanos) throws Exception {
+        for (Workload workload : workloads) {
+            workload.awaitWrites(changedNanos, since);
+        }
+    }
+
+    private void awaitCaughtUp(LabJournal.Since since) throws Exception {
+        for (Workload workload : workloads) {
+            workload.awaitCaughtUp(since);
+        }
+    }
+}

@@ -1,0 +1,341 @@
+package scripts.lib.experiments.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.cluster.embedded.ClusterAction;
+import scripts.lib.experiments.scenario.Condition;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.node.Faults;
+
+/** Performs the actions of a scenario, and groups them into the journal's steps. */
+public final class ScenarioRun {
+    /** @param defaultWait the duration of a "wait" step that doesn't state one */
+    public record Context(List<Workload> workloads, Duration defaultWait, Supplier<String> probedTopic) {}
+
+    final ScenarioTexts texts;
+
+    private final LabScenario scenario;
+    private final Rig rig;
+    private final Context context;
+    private final LabJournal journal;
+    private final Faults faults;
+    private final ScenarioNodes nodes;
+    private final Slowdowns slowdowns;
+    private final ExperimentSite site;
+    private final ScenarioConditions conditions;
+    private final ScenarioExpectations expectations;
+    private final ScenarioProbe probe;
+
+    private final Map<String, Integer> stepsByMeaning = new HashMap<>();
+    private final List<String> meaning = new ArrayList<>();
+
+    /** The action that began the current step, or null between steps. */
+    private ScenarioAction stepAction;
+
+    /** When the latest fault or recovery took effect. Waiting times count from here. */
+    private long changeStartNanos = System.nanoTime();
+
+    private long changeEndNanos = changeStartNanos;
+
+    public ScenarioRun(LabScenario scenario, Rig rig, Context context) {
+        this.scenario = scenario;
+        this.rig = rig;
+        this.context = context;
+        journal = rig.journal();
+        faults = rig.faults();
+        nodes = new ScenarioNodes(rig, context.workloads);
+        slowdowns = new Slowdowns(rig);
+        site = new ExperimentSite(rig, nodes, context.workloads, slowdowns);
+        conditions = new ScenarioConditions(rig, site, context.workloads);
+        expectations = new ScenarioExpectations(journal, rig.watch());
+        probe = new ScenarioProbe(rig, context.probedTopic);
+        texts = new ScenarioTexts(rig, nodes, probe::options);
+        faults.forecast = this::reportForecast;
+    }
+
+    /** Performs every action, and leaves the faults in place that the scenario doesn't revert. */
+    public void carryOut() throws Exception {
+        expectations.beforeChange();
+
+        String heading = null;
+        for (int i = 0; i < scenario.actions.size(); i++) {
+            ScenarioAction action = scenario.actions.get(i);
+            if (action.isHeading()) {
+                heading = texts.appendIteration(action, action.text());
+                continue;
+            }
+
+            if (action.startsStep() || heading != null || stepAction == null) {
+                endStep();
+                List<ScenarioAction> following = scenario.actions.subList(i + 1, scenario.actions.size());
+                stepAction = action;
+                journal.begin(
+                        Objects.requireNonNullElseGet(heading, () -> texts.title(action)),
+                        texts.command(action, following));
+                texts.question(action).ifPresent(journal::setQuestion);
+                heading = null;
+            }
+            if (action.startsStep() && !action.keyword().equals("probe")) {
+                expectations.beforeChange();
+            }
+            perform(action);
+        }
+
+        context.workloads.forEach(Workload::onLastStep);
+        endStep();
+    }
+
+    List<ScenarioExpectations.Result> expectations() {
+        return expectations.results();
+    }
+
+    /** Reverts the remaining faults, if there are any. */
+    public void restore() throws Exception {
+        if (!faults.isAnyActive()) {
+            return;
+        }
+
+        boolean hasBrokenNodes = !faults.broken().isEmpty();
+        beginRecovery("scenario.mend", hasBrokenNodes ? ScenarioAction.START_ALL : ScenarioAction.HEAL_ALL);
+        if (!faults.links.faultedLinks().isEmpty()) {
+            perform(ScenarioAction.HEAL_ALL);
+        }
+        if (hasBrokenNodes) {
+            perform(ScenarioAction.START_ALL);
+        }
+        perform(ScenarioAction.await(Condition.IN_SYNC));
+        endStep();
+    }
+
+    /**
+     * Reverts every fault after a step has failed, so that the records can be checked. A part of the recovery that
+     * fails doesn't prevent the others. Returns true if every partition has a leader afterwards.
+     */
+    boolean recover() throws Exception {
+        beginRecovery("scenario.recover", ScenarioAction.START_ALL);
+        if (!faults.links.faultedLinks().isEmpty()) {
+            attempt(() -> perform(ScenarioAction.HEAL_ALL));
+        }
+        attempt(() -> perform(ScenarioAction.START_ALL));
+        attempt(rig.cluster()::recoverFromChange);
+
+        boolean isReadable = attempt(() -> perform(ScenarioAction.await(Condition.IN_SYNC))) || hasAllLeaders();
+        if (isReadable) {
+            journal.end(journal.text("scenario.recover-means"));
+        }
+        return isReadable;
+    }
+
+    private void beginRecovery(String titleKey, ScenarioAction action) {
+        stepAction = action;
+        journal.plan.expectRecoveryAfter(journal.steps.size());
+        journal.begin(journal.text(titleKey), texts.command(action, List.of(ScenarioAction.await(Condition.IN_SYNC))));
+    }
+
+    /** Returns false if the task failed, and adds the reason to the step. An interrupt is passed on. */
+    private boolean attempt(FaultSite.Task task) throws Exception {
+        try {
+            task.run();
+            return true;
+        } catch (Exception e) {
+            rig.rethrowIfCancelled(e);
+            journal.line(rig.cluster().common.exit(e).getMessage());
+            return false;
+        }
+    }
+
+    private boolean hasAllLeaders() {
+        WatchIsr.Snapshot latest = rig.watch().latest();
+        if (latest == null || !latest.alive()) {
+            return false;
+        }
+        return latest.total().partitions() > 0
+                && latest.total().online() == latest.total().partitions();
+    }
+
+    private void endStep() {
+        if (stepAction == null) {
+            return;
+        }
+
+        String text = meaning.isEmpty() ? texts.usualMeaning(stepAction) : String.join(" ", meaning);
+        Integer earlierStep = stepsByMeaning.putIfAbsent(text, journal.steps.size());
+        journal.end(earlierStep == null || text.isEmpty() ? text : journal.text("scenario.as-in", earlierStep));
+        meaning.clear();
+        stepAction = null;
+    }
+
+    void perform(ScenarioAction action) throws Exception {
+        if (action.fault().isPresent()) {
+            runFault(action.fault().get(), action);
+            return;
+        }
+
+        switch (action.keyword()) {
+            case "start" -> start(nodes.ids(action.target()));
+            case "heal" -> change(() -> site.healLinks(nodes.faultedLinks(action.target())));
+            case "add-member" -> addMember();
+            case "await" -> await(Condition.of(action.target()).orElseThrow());
+            case "wait" -> watchFor(Objects.requireNonNullElse(action.duration(), context.defaultWait));
+            case "probe" -> meaning.add(probe.run(expectations));
+            case "expect" -> expect(action);
+            case "transaction" -> runTransaction(action.target());
+            case "name" -> nodes.name(action);
+            case "means" -> meaning.add(action.text());
+            default -> changeCluster(ClusterAction.of(action.keyword()), action.target());
+        }
+    }
+
+    private void runFault(Fault fault, ScenarioAction action) throws Exception {
+        Injection injection = "majority".equals(action.target()) && fault.target.isNode()
+                ? injectUntilQuorumIsLost(fault, action)
+                : inject(fault, action);
+        nodes.remember(action, injection.nodes());
+
+        FaultSite.Task rest = switch (fault.target) {
+            case NODE, MACHINES -> () -> revertNodesAfter(action.duration(), fault, injection);
+            case LINKS -> () -> healAfter(action.duration(), fault, injection);
+            case MEMBER_FOR_DURATION -> () -> resumeAfter(action.duration(), fault, injection);
+            case NODE_FOR_DURATION -> this::reportSlowdown;
+            case LINKS_WITH_DELAY, REQUESTS, MEMBER -> () -> {};
+        };
+        rest.run();
+    }
+
+    private Injection inject(Fault fault, ScenarioAction action) throws Exception {
+        Injection injection = fault.inject(site, nodes.resolve(fault, action));
+        changeStartNanos = injection.startNanos();
+        changeEndNanos = System.nanoTime();
+
+        injection.reports().forEach(report -> journal.line(fault.text(journal.words, "done", report.toArray())));
+        context.workloads.forEach(workload -> workload.onFault(injection));
+        return injection;
+    }
+
+    private Injection injectUntilQuorumIsLost(Fault fault, ScenarioAction action) throws Exception {
+        List<Integer> ids = new ArrayList<>();
+        while (faults.hasMajority()) {
+            ids.addAll(inject(fault, action.withTarget("controller")).nodes());
+        }
+        return new Injection(ids, Set.of(), changeStartNanos, List.of());
+    }
+
+    private void revertNodesAfter(Duration duration, Fault fault, Injection injection) throws Exception {
+        if (duration != null) {
+            watchFor(duration);
+            beginChange(() -> fault.revert(site, injection));
+        }
+    }
+
+    private void healAfter(Duration duration, Fault fault, Injection injection) throws Exception {
+        if (duration != null) {
+            watchFor(duration);
+            fault.revert(site, injection);
+            changeEndNanos = System.nanoTime();
+        }
+    }
+
+    /** A generated scenario may omit the duration. The member then stays paused until its workload resumes it. */
+    private void resumeAfter(Duration duration, Fault fault, Injection injection) throws Exception {
+        if (duration != null) {
+            try {
+                Thread.sleep(duration.toMillis());
+            } finally {
+                beginChange(() -> fault.revert(site, injection));
+            }
+        }
+    }
+
+    private void reportSlowdown() {
+        meaning.add(slowdowns.report());
+        context.workloads.forEach(Workload::reportLongestStall);
+    }
+
+    private void reportForecast(List<KillNode.Effect> effects) {
+        Stream<String> sentences = effects.stream()
+                .map(effect -> journal.text(
+                        "foreseen." + effect.key(), effect.arguments().toArray()));
+        journal.say("foreseen.all", sentences.collect(Collectors.joining(" ")));
+    }
+
+    /** Runs a change whose effect starts to count only when it is complete. */
+    private void change(FaultSite.Task task) throws Exception {
+        beginChange(task);
+        changeEndNanos = System.nanoTime();
+    }
+
+    private void beginChange(FaultSite.Task task) throws Exception {
+        changeStartNanos = System.nanoTime();
+        changeEndNanos = changeStartNanos;
+        task.run();
+    }
+
+    private void start(List<Integer> ids) throws Exception {
+        beginChange(() -> site.startNodes(ids));
+    }
+
+    private void addMember() throws Exception {
+        String member = site.changeMember(FaultSite.MemberChange.ADD, null);
+        change(() -> journal.say("done.add-member", member));
+    }
+
+    private void changeCluster(ClusterAction action, String target) throws Exception {
+        change(() -> {
+            String node = null;
+            if (target != null) {
+                int id = site.nodeId(target);
+                faults.touch(id);
+                node = String.valueOf(id);
+            }
+            rig.cluster().change(action, node).forEach(journal::line);
+        });
+        rig.cluster().askRoles();
+    }
+
+    private void await(Condition condition) throws Exception {
+        conditions.await(
+                condition, new LabJournal.Since(changeStartNanos, texts.timeAfter(stepAction)), changeEndNanos);
+        if (condition == Condition.NEW_LEADERS) {
+            // A former leader may have acknowledged writes until now, which doesn't show that writes have recovered.
+            changeEndNanos = System.nanoTime();
+        }
+    }
+
+    private void watchFor(Duration duration) throws InterruptedException {
+        long acknowledgedBefore = acknowledged();
+        long startNanos = System.nanoTime();
+        Thread.sleep(duration.toMillis());
+        journal.say("producer.meanwhile", (System.nanoTime() - startNanos) / 1e9, acknowledged() - acknowledgedBefore);
+    }
+
+    private long acknowledged() {
+        return context.workloads.stream().mapToLong(Workload::acknowledged).sum();
+    }
+
+    private void runTransaction(String operation) throws Exception {
+        for (Workload workload : context.workloads) {
+            workload.runTransaction(operation);
+        }
+    }
+
+    private void expect(ScenarioAction expectation) throws Exception {
+        ScenarioExpectations.Result result = expectations.evaluate(expectation);
+        if (!result.isMet() && !result.explanation().isEmpty()) {
+            meaning.add(result.explanation());
+        }
+    }
+}

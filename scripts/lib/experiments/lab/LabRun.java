@@ -1,0 +1,399 @@
+//RESOURCES lab-messages*.properties
+
+package scripts.lib.experiments.lab;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import scripts.CreateTopic;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.checks.delivery.Diagnosis;
+import scripts.lib.checks.reported.StoredOptions;
+import scripts.lib.checks.transactions.TransactionVerdict;
+import scripts.lib.cluster.logs.LogExplainer;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ContainerCluster;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.FoundCluster;
+import scripts.lib.cluster.runtime.ProcessCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.cli.StandardStream;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabIdentity;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.RecordedRun;
+import scripts.lib.experiments.engine.RunReport;
+import scripts.lib.experiments.engine.RunVerdict;
+import scripts.lib.experiments.engine.ScenarioRun;
+import scripts.lib.experiments.engine.SetupReporter;
+import scripts.lib.experiments.engine.StepCount;
+import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.workload.ProgramCommand;
+import scripts.lib.experiments.workload.TransactionalProducer;
+import scripts.lib.teaching.mystery.MysteryFault;
+
+/** One run of the classic lab: its topics, its load test, its producer and consumers, and its notebook. */
+public final class LabRun extends RecordedRun {
+    public static final LabFolder.Contents FILES = new LabFolder.Contents(
+            List.of(
+                    "ledger.jsonl",
+                    "consumers.jsonl",
+                    "load-ledger.jsonl",
+                    LabTransactions.LEDGER,
+                    "perf.hlog",
+                    "producer.log",
+                    "consumers.log"),
+            List.of("notebook.md", "notebook.ipynb"));
+
+    private static final String LOAD = "test_topic";
+    private static final String CRITICAL = "critical_data";
+    private static final String PROBED = "probe_topic";
+    private static final List<String> TOPICS = List.of(LOAD, CRITICAL, PROBED, TransactionalProducer.TOPIC);
+    private static final int PARTITIONS = 8;
+
+    /** The lab boots the cluster, creates the topics, runs the load test, and starts the producer and the consumers. */
+    private static final int SETUP_STEPS = 5;
+
+    /** The lab stops the producer and the consumers, explains the log of a surviving node, and runs four checks. */
+    private static final int FINAL_STEPS = 7;
+
+    /**
+     * @param directory null for a new directory under runs/
+     * @param dashboardPort null for no dashboard
+     */
+    public record Output(Path directory, String language, Integer dashboardPort) {}
+
+    private final LabOptions choice;
+    private final Output output;
+    private final Path dataDir;
+    private final InputStream answers;
+    private final boolean isTrial;
+    private final LabVerdict verdict = new LabVerdict(CRITICAL, LOAD);
+
+    private KillNode.RuntimeKind runtime;
+    private LabScenario scenario;
+    private LabScreen screen;
+    private LabProducer producer;
+    private LabConsumers consumers;
+    private LabTransactions transactions;
+    private LabSurvivor survivor;
+    private LabChecks checks;
+
+    // These are null unless the run has a dashboard or is a mystery.
+    private LabDashboard dashboard;
+    private MysteryFault.Drawn riddle;
+    private LabMystery mystery;
+
+    /** @param answers the source of the answers to a mystery */
+    public LabRun(Options options, LabOptions choice, Output output, Path dataDir, InputStream answers) {
+        super(options);
+        this.choice = choice;
+        this.output = output;
+        this.dataDir = dataDir;
+        this.answers = answers;
+        isTrial = !options.handlesCtrlC();
+        verdict.checkAdvice = isTrial ? CheckAdvice.OMITTED : CheckAdvice.SHOWN;
+    }
+
+    /** Throws {@link Cli.Exit} if the language isn't supported. */
+    public static Messages messages(String language) {
+        return LabJournal.messages(
+                language,
+                "lab-messages",
+                "mystery-messages",
+                LogExplainer.BUNDLE,
+                Diagnosis.MESSAGES,
+                TransactionVerdict.MESSAGES);
+    }
+
+    static void expectSteps(StepCount steps, LabScenario scenario, StoredOptions stored) {
+        int furtherChecks = (stored.stored == null ? 0 : 1) + (scenario.hasTransactions() ? 1 : 0);
+        steps.expect(SETUP_STEPS, scenario, FINAL_STEPS + furtherChecks);
+    }
+
+    @Override
+    protected void prepare() throws Exception {
+        Messages words = messages(output.language);
+        runtime = choice.runtime == KillNode.RuntimeKind.AUTO ? ContainerCluster.orProcesses() : choice.runtime;
+        riddle = choice.mystery.draw(runtime);
+        scenario = readScenario(words, ClusterRoles.CLASSIC);
+        scenario.requireRuntime(runtime, words);
+        choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
+
+        ProgramCommand userProducer = choice.userProducer();
+        ProgramCommand userGroup = choice.userGroup();
+        verdict.isGroupOwn = userGroup != null;
+        if (userGroup != null) {
+            scenario.requireNoMembers(words);
+        }
+        if (choice.isExternal()) {
+            if (choice.killCommand == null || choice.startCommand == null) {
+                throw new Cli.Exit(Cli.USAGE, words.text("external.commands"));
+            }
+            FoundCluster.announce(common, words, StandardStream.isTerminal(common.err));
+        }
+
+        LabFolder directory = output.directory == null
+                ? LabFolder.create(Clock.systemDefaultZone(), FILES)
+                : new LabFolder(output.directory, FILES);
+        open(directory, words, () -> prepareCluster(words), TOPICS, List.of(LOAD, CRITICAL));
+        journal.identity = LabIdentity.forNewRun(choice.mystery.student());
+        prepareScreen();
+        prepareWorkloads(userProducer, userGroup);
+    }
+
+    private LabScenario readScenario(Messages words, ClusterRoles roles) {
+        return riddle == null
+                ? LabScenario.of(choice.scenarioName, words, roles)
+                : LabMystery.scenario(riddle, words, roles);
+    }
+
+    /** Throws {@link Cli.Exit} if the cluster won't have what the scenario needs. */
+    private ExperimentCluster prepareCluster(Messages words) throws IOException {
+        if (output.dashboardPort != null) {
+            dashboard = new LabDashboard(folder.file(""), output.dashboardPort);
+            common.say("%s", words.text("dashboard.address", dashboard.address()));
+        }
+
+        ExperimentCluster planned = switch (runtime) {
+            case DOCKER -> new ContainerCluster(settings(), common, words);
+            case EXTERNAL -> new FoundCluster(settings(), common, words);
+            case AUTO, EMBEDDED -> embeddedCluster(words);
+        };
+
+        // If only some mysteries had links, the links would reveal the fault.
+        if ((riddle != null && runtime == KillNode.RuntimeKind.EMBEDDED) || scenario.needsLinks(runtime)) {
+            planned.needLinks();
+        }
+        if (planned.dataDir().isPresent()) {
+            DiskSpaceCheck.require(planned.dataDir().get(), choice.records, words);
+        }
+        planned.expectedRoles().ifPresent(roles -> readScenario(words, roles).requireNodes(roles));
+        return planned;
+    }
+
+    private ProcessCluster embeddedCluster(Messages words) {
+        ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
+                .require(scenario.settings.clusterRequest(choice.settings.kafka));
+        if (choice.settings.batchReplication) {
+            embedded.batchReplication();
+        }
+        return embedded;
+    }
+
+    private ExperimentCluster.Settings settings() {
+        return new ExperimentCluster.Settings(
+                runtime,
+                Optional.ofNullable(choice.timeouts),
+                dataDir,
+                choice.killCommand,
+                choice.startCommand,
+                folder.absolute());
+    }
+
+    private void prepareScreen() {
+        screen = LabScreen.below(common, journal.words, choice.records);
+        journal.listen(screen::seen);
+        expectSteps(journal.plan, scenario, choice.storedOptions);
+
+        // In a mystery, the number of steps would be a hint about the fault.
+        if (riddle == null) {
+            screen.showTotalSteps(journal.plan);
+        }
+    }
+
+    private void prepareWorkloads(ProgramCommand userProducer, ProgramCommand userGroup) {
+        String usualAcks = riddle != null && userProducer == null ? riddle.acks() : "all";
+        String acks = Objects.requireNonNullElse(choice.settings.acks, usualAcks);
+        var config = new LabProducer.Config(CRITICAL, userProducer, choice.rate, acks, scenario.needsWitness());
+        producer = new LabProducer(rig, config, folder.file("ledger.jsonl"), background);
+        producer.onStop = sent -> {
+            verdict.sent = sent;
+            verdict.program = producer.report();
+            screen.writesEnd();
+        };
+
+        consumers = new LabConsumers(cluster, journal, CRITICAL, userGroup, folder.file("consumers.jsonl"), background);
+        consumers.usesProcesses = !isTrial;
+        transactions = new LabTransactions(cluster, journal, folder);
+    }
+
+    @Override
+    protected void onClusterUp() throws Exception {
+        scenario = readScenario(journal.words, cluster.roles());
+        scenario.requireNodes(cluster.roles());
+        scenario.requireRacks(rig.faults());
+        expectSteps(journal.plan, scenario, choice.storedOptions);
+        if (dashboard != null) {
+            dashboard.watch(cluster, background);
+            dashboard.plan(journal.plan.total());
+        }
+        SetupReporter.report(journal, scenario, cluster, choice.rate);
+    }
+
+    @Override
+    protected void onSnapshot(WatchIsr.Snapshot snapshot) {
+        screen.seen(snapshot);
+        if (dashboard != null) {
+            dashboard.show(snapshot);
+        }
+    }
+
+    @Override
+    protected void setUp() throws Exception {
+        createTopics();
+        rig.watch().pollRarely();
+        new LabLoadTest(cluster, journal, folder).run(LOAD, choice.records);
+        rig.watch().pollClosely();
+
+        consumers.leaveOutEarlierRecords();
+        ReportedStoredStep stored = new ReportedStoredStep(choice, journal);
+        stored.start(cluster);
+        ReportedProcessedStep processed = new ReportedProcessedStep(choice, folder);
+        processed.start();
+        checks = new LabChecks(cluster, journal, folder, verdict, stored, processed);
+    }
+
+    private void createTopics() throws Exception {
+        int replicas = cluster.roles().replicas();
+        List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
+        journal.begin(
+                journal.text("topics.title"),
+                "create-topic " + String.join(" ", topics) + " --partitions " + PARTITIONS + " --replication-factor "
+                        + replicas + choice.settings.topicOptions() + " --if-not-exists");
+        journal.ask("topics.question");
+
+        CreateTopic create = cluster.createTopic(topics, common.err, journal::record);
+        create.partitions = PARTITIONS;
+        create.replicationFactor = (short) replicas;
+        create.configs = choice.settings.flush ? Map.of("flush.messages", "1") : Map.of();
+        create.ifNotExists = true;
+        try (Admin admin = common.admin()) {
+            create.create(
+                    admin,
+                    led -> journal.say(
+                            "topics.topic", led.topic(), led.partitions().size(), led.ms()));
+            SetupReporter.reportTopics(journal, admin, topics);
+        }
+
+        var all = rig.watch().awaitInSync().total();
+        journal.say("topics.all", all.online(), all.partitions(), all.inSync(), all.replicas());
+        String meaning = replicas == 1 ? "topics.means-one" : "topics.means";
+        journal.end(journal.text(meaning, PROBED, replicas, cluster.roles().minInSync()));
+    }
+
+    @Override
+    public List<Workload> workloads() {
+        return scenario.hasTransactions() ? List.of(producer, consumers, transactions) : List.of(producer, consumers);
+    }
+
+    @Override
+    public LabScenario scenario() {
+        return scenario;
+    }
+
+    @Override
+    public Duration defaultWait() {
+        return choice.waitDuration();
+    }
+
+    @Override
+    public String probedTopic() {
+        return PROBED;
+    }
+
+    @Override
+    public void beforeScenario() throws Exception {
+        survivor = new LabSurvivor(cluster, journal, rig.faults());
+    }
+
+    @Override
+    public void play(ScenarioRun run) throws Exception {
+        if (riddle == null) {
+            super.play(run);
+            return;
+        }
+
+        // The status lines would reveal the fault.
+        screen.close();
+        mystery = new LabMystery(riddle.fault(), journal, common);
+        mystery.showBacklog(producer::backlog);
+        mystery.play(run, cluster, answers);
+    }
+
+    @Override
+    public List<Check> checks() {
+        return checks.all(producer, consumers, transactions, survivor, List.of(LOAD, CRITICAL));
+    }
+
+    @Override
+    protected void afterChecks() {
+        if (mystery != null) {
+            mystery.gradeAnswers(verdict, notebookRun().command());
+        }
+    }
+
+    @Override
+    protected void onEnd() {
+        if (checks != null) {
+            checks.close();
+        }
+        if (mystery != null) {
+            mystery.keepAnswers(verdict);
+        }
+        screen.close();
+    }
+
+    @Override
+    protected RunReport newReport() {
+        if (dashboard != null) {
+            dashboard.stopWatching();
+        }
+        return new LabReport(common, journal, folder, verdict, notebookRun(), screen.width());
+    }
+
+    private LabNotebook.Run notebookRun() {
+        String timeouts = cluster.isFound() ? "" : settings().timeoutsName();
+        String command =
+                choice.command(common.spec.commandLine().getParseResult(), scenario, timeouts, output.language);
+        return new LabNotebook.Run(
+                scenario.title,
+                command,
+                cluster.isFound(),
+                cluster.roles().nodes().size());
+    }
+
+    @Override
+    protected void release() throws IOException {
+        if (dashboard != null) {
+            dashboard.close();
+        }
+        super.release();
+    }
+
+    @Override
+    protected void afterCleanup() {
+        screen.discardFurtherErrors(common);
+    }
+
+    @Override
+    protected RunVerdict verdict() {
+        return verdict;
+    }
+
+    @Override
+    protected String scenarioName() {
+        return scenario.name;
+    }
+}

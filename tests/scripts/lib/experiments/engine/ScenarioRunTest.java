@@ -1,0 +1,161 @@
+package scripts.lib.experiments.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.Writer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import scripts.KillNode;
+import scripts.WatchIsr;
+import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.cluster.runtime.ClusterWatch;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.node.Faults;
+
+/** Tests the texts and the timing of scenario steps, without a cluster. */
+class ScenarioRunTest {
+    private static final Messages EN = LabJournal.messages("en");
+    private static final Messages RU = LabJournal.messages("ru");
+
+    /** A broker with a fault counts as a lost voter only if it is also a controller. */
+    @Test
+    void votersAndNodesAreCountedByTheirRoles() throws Exception {
+        ClusterRoles dedicated = new ClusterRoles(Set.of(1, 2), Set.of(1, 12, 13, 14, 15));
+        for (Messages language : List.of(EN, RU)) {
+            for (ClusterRoles roles : List.of(ClusterRoles.CLASSIC, dedicated)) {
+                LabJournal journal = journal(language);
+                LabScenario scenario =
+                        LabScenario.parse("f", List.of("await no-quorum", "probe"), language, ClusterRoles.CLASSIC);
+                ScenarioRun run = run(scenario, new Shape(language, roles), journal, List.of(1, 2));
+                run.perform(scenario.actions.get(0));
+                List<String> said = new ArrayList<>(journal.steps.get(0).lines);
+                said.add(run.texts.title(scenario.actions.get(1)));
+                assertEquals(2, said.size());
+                assertTrue(said.get(0).contains("WHEN"), said.toString());
+                List<List<String>> counts = roles == dedicated
+                        ? List.of(List.of("4", "5"), List.of("4", "6"))
+                        : List.of(List.of("1", "3"), List.of("1", "3"));
+                for (int i = 0; i < 2; i++) {
+                    String text = said.get(i);
+                    assertTrue(counts.get(i).stream().allMatch(text::contains), text);
+                }
+            }
+        }
+    }
+
+    /** Without a fault, only a busy machine can delay a probe. */
+    @Test
+    void aHealthyClusterIsProbedWithPatience() throws Exception {
+        LabScenario scenario = LabScenario.parse("f", List.of("probe"), EN, ClusterRoles.CLASSIC);
+        for (List<Integer> broken : List.of(List.<Integer>of(), List.of(1))) {
+            ScenarioRun run = run(scenario, new Shape(EN, ClusterRoles.CLASSIC), journal(EN), broken);
+            assertEquals(
+                    "probe --topic topic --all --check-timeout " + (broken.isEmpty() ? "15s" : "3s"),
+                    run.texts.command(scenario.actions.get(0), List.of()));
+        }
+    }
+
+    /** Returns a run without a real cluster, in which every condition holds at once. */
+    private static ScenarioRun run(
+            LabScenario scenario, ExperimentCluster cluster, LabJournal journal, List<Integer> broken) {
+        Faults faults = new Faults(cluster, List.of()) {
+            @Override
+            public List<Integer> broken() {
+                return broken;
+            }
+        };
+        ClusterWatch watch = new ClusterWatch(cluster, List.of(), snapshot -> {}) {
+            @Override
+            public WatchIsr.Snapshot await(String what, Predicate<WatchIsr.Snapshot> condition) {
+                return null;
+            }
+        };
+        Rig rig = new Rig(cluster, faults, watch, journal, new LabAlarm());
+        return new ScenarioRun(scenario, rig, new ScenarioRun.Context(List.of(), Duration.ZERO, () -> "topic"));
+    }
+
+    /** The lab adds up the waiting times of its steps, so they must not overlap. */
+    @Test
+    void aWaitAfterHealingCountsFromTheHealing() throws Exception {
+        List<Long> since = new ArrayList<>();
+        LabJournal journal = new LabJournal(new Cli.Common(), EN, Writer.nullWriter(), e -> {}) {
+            @Override
+            public void waited(Since from, String key, Object... args) {
+                since.add(from.nanoTime());
+            }
+
+            @Override
+            public void line(String line) {}
+        };
+        LabScenario scenario = LabScenario.parse("f", List.of("heal", "await no-quorum"), EN, ClusterRoles.CLASSIC);
+        ScenarioRun run = run(scenario, new Shape(EN, ClusterRoles.CLASSIC), journal, List.of());
+        long healed = System.nanoTime();
+        for (ScenarioAction action : scenario.actions) {
+            run.perform(action);
+        }
+        assertTrue(since.get(0) - healed >= 0, "it began before");
+    }
+
+    /** Returns a journal that writes WHEN for a time, so that the time adds no digits. */
+    private static LabJournal journal(Messages language) {
+        Cli.Common common = new Cli.Common();
+        common.out = ExperimentCluster.quiet();
+        LabJournal journal = new LabJournal(common, language, Writer.nullWriter(), e -> {}) {
+            @Override
+            public void waited(Since since, String key, Object... args) {
+                say(key, Stream.concat(Stream.of(args), Stream.of("WHEN")).toArray());
+            }
+        };
+        journal.begin("", "");
+        return journal;
+    }
+
+    private static final class Shape extends ExperimentCluster {
+        private final ClusterRoles roles;
+
+        Shape(Messages words, ClusterRoles roles) {
+            super(new Settings(KillNode.RuntimeKind.EMBEDDED, Optional.empty(), null, null, null, null), null, words);
+            this.roles = roles;
+        }
+
+        @Override
+        public ClusterRoles roles() {
+            return roles;
+        }
+
+        @Override
+        public String command() {
+            return "";
+        }
+
+        @Override
+        public void up(Consumer<String> report) {}
+
+        @Override
+        protected void selectRuntime(KillNode.Runtimes runtimes) {}
+
+        @Override
+        protected void endAndDelete() {}
+
+        @Override
+        protected void endAndKeep() {}
+    }
+
+    @Test
+    void theMedianOfTwoIsTheirMean() {
+        assertEquals(2.0, LabLatencies.median(List.of(1L, 3L)));
+        assertEquals(3.0, LabLatencies.median(List.of(1L, 3L, 9L)));
+    }
+}

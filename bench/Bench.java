@@ -200,7 +200,6 @@ class Bench implements Callable<Integer> {
         startOurs();
         compare("find-controller", quorum);
         compare("find-controller", kcat);
-        compare("find-controller --json", quorum);
         compare("create-topic bench --if-not-exists", topics + " --create --if-not-exists --topic bench");
         compare("watch-isr --once", topics + " --describe");
         compare("kill-node controller --dry-run", topics + " --describe");

@@ -160,70 +160,21 @@ public class CreateTopic implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         rejectOtherActions();
-        boolean isNamed = !topics.isEmpty() || !byOption.isEmpty();
         wantedTopics(); // Report invalid options before connecting.
         common.nameCluster(common.client());
+
         try (Admin admin = common.admin()) {
-            create(admin, layout -> {
-                common.say("%s", layout.sentence());
-                common.emit("topic", layout.fields());
-                if (!common.json) print(layout);
-                if (!isNamed && layout.created() && !Common.isLab(common.bootstrapServer)) sayHowToRemove(layout.topic);
-            });
+            create(admin, this::report);
         }
-        return 0;
+        return OK;
     }
 
-    private void rejectOtherActions() {
-        String scope = "create-topic only creates topics. ";
-        if (modifies) {
-            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
-        }
-        if (inspects) {
-            throw new Exit(
-                    USAGE,
-                    scope + "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run './jbang"
-                            + " watch-isr --once' to list the topics and count their in-sync replicas.");
-        }
-    }
+    // ---- Create the topics, and wait until they are in sync ----
 
-    List<Wanted> wantedTopics() {
-        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
-        int partitionCount = assignment.isEmpty() ? partitions : assignment.size();
-        short replicaCount = assignment.isEmpty()
-                ? replicationFactor
-                : (short) assignment.get(0).size();
-        return topics().stream()
-                .distinct()
-                .map(topic -> new Wanted(topic, partitionCount, replicaCount, configs, assignment))
-                .toList();
-    }
-
-    /** Returns the broker IDs of each partition. */
-    private List<List<Integer>> parseAssignment() {
-        var parsed = common.spec.commandLine().getParseResult();
-        if (parsed.hasMatchedOption("--partitions") || parsed.hasMatchedOption("--replication-factor")) {
-            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
-        }
-
-        List<List<Integer>> assignment = new ArrayList<>();
-        for (String partition : replicaAssignment.replace(" ", "").split(",", -1)) {
-            if (!partition.matches("\\d{1,9}(:\\d{1,9})*")) {
-                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
-            }
-            assignment.add(
-                    Arrays.stream(partition.split(":")).map(Integer::valueOf).toList());
-        }
-        return assignment;
-    }
-
-    private void sayHowToRemove(String topic) {
-        String config = common.commandConfig == null ? "" : " --command-config " + common.commandConfig;
-        String at = common.bootstrapServer + config + " --delete --topic " + topic;
-        common.say(
-                "You didn't specify a topic, so the default topic was created. To delete it, use the tool from an"
-                        + " Apache Kafka installation: kafka-topics.sh --bootstrap-server %s",
-                at);
+    private static Map<String, KafkaFuture<Void>> createTopics(Admin admin, List<Wanted> all, int timeoutMs) {
+        List<NewTopic> topics = all.stream().map(Wanted::toNewTopic).toList();
+        return admin.createTopics(topics, new CreateTopicsOptions().timeoutMs(timeoutMs))
+                .values();
     }
 
     /**
@@ -249,16 +200,209 @@ public class CreateTopic implements Callable<Integer> {
         throw refused.get(0);
     }
 
-    /** Returns the topics, given as arguments or options. Throws {@link Exit} 2 if both were used and differ. */
-    private List<String> topics() {
-        if (topics.isEmpty()) topics.addAll(byOption.isEmpty() ? List.of("test_topic") : byOption);
-        if (!byOption.isEmpty() && !byOption.equals(new LinkedHashSet<>(topics))) {
-            String both = "The arguments (" + String.join(", ", topics) + ") and --topic ("
-                    + String.join(", ", byOption) + ")";
-            throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
-        }
-        return topics;
+    /**
+     * Creates a topic, or finds it as wanted, and waits until it has leaders and is in sync. Throws {@link Exit}: 1 it
+     * exists with another layout, or there are too few brokers; 2 the cluster refuses the layout; 11 no active
+     * controller; 15 not in sync in time.
+     */
+    public static Layout create(Admin admin, Wanted wanted, boolean ifNotExists, Duration timeout)
+            throws InterruptedException {
+        Creation creation = new Creation(admin, wanted, timeout, Endpoint.ANY);
+        return creation.complete(creation.request(), ifNotExists);
     }
+
+    /** One topic on its way from the first request to leaders that answer. */
+    private static final class Creation {
+        private final Admin admin;
+        private final Wanted wanted;
+        private final String securityProtocol;
+        private final long start = System.nanoTime(), timeoutMs;
+
+        Creation(Admin admin, Wanted wanted, Duration timeout, String securityProtocol) {
+            this.admin = admin;
+            this.securityProtocol = securityProtocol;
+            this.wanted = wanted;
+            timeoutMs = timeout.toMillis();
+        }
+
+        KafkaFuture<Void> request() {
+            return createTopics(admin, List.of(wanted), attemptMs()).get(wanted.topic);
+        }
+
+        Layout complete(KafkaFuture<Void> asked, boolean ifNotExists) throws InterruptedException {
+            Made made = createOrFind(asked);
+            if (made != Made.CREATED) requireSameLayout();
+            String existed = "Topic " + wanted.topic + " already exists with the requested layout."
+                    + " Pass --if-not-exists to accept an existing topic.";
+            if (made == Made.EXISTED && !ifNotExists) throw new Exit(FAILED, existed);
+            List<Partition> partitions = awaitInSync();
+            return new Layout(wanted.topic, made, partitions, wanted.configs, passedMs());
+        }
+
+        /**
+         * Waits until the brokers agree: a full ISR, each leader answers for its partitions, and after that the layout
+         * is still the same.
+         */
+        private List<Partition> awaitInSync() throws InterruptedException {
+            List<Partition> seen = List.of();
+            List<Partition> answered = null;
+            String why = "Its layout keeps changing.";
+            do {
+                try {
+                    seen = describe();
+                    if (seen.equals(answered)) return seen;
+                    answered = null;
+                    if (seen.stream().allMatch(Partition::inSync)) {
+                        askLeaders(seen);
+                        answered = seen;
+                        continue;
+                    }
+                } catch (RetriableException e) {
+                    if (seen.isEmpty() && e instanceof org.apache.kafka.common.errors.TimeoutException) throw e;
+                    why = seen.isEmpty()
+                            ? e.getMessage()
+                            : "The metadata shows a full ISR, but not every leader is responding.";
+                }
+                Thread.sleep(50);
+            } while (!isOver());
+            String behind =
+                    seen.stream().filter(p -> !p.inSync()).map(Partition::state).collect(joining(", "));
+            String late = "Topic " + wanted.topic + " still isn't in sync after " + timeoutMs + " ms. ";
+            throw new Exit(MISSED, late + (behind.isEmpty() ? why : "It is waiting for " + behind + "."));
+        }
+
+        /** Returns the topic as one broker knows it, in the order of its partitions. */
+        private List<Partition> describe() throws InterruptedException {
+            List<String> topic = List.of(wanted.topic);
+            TopicDescription found = ask(ms -> admin.describeTopics(topic, new DescribeTopicsOptions().timeoutMs(ms))
+                    .topicNameValues()
+                    .get(wanted.topic));
+            return found.partitions().stream().map(Partition::of).toList(); // which Admin has sorted
+        }
+
+        private void askLeaders(List<Partition> partitions) throws InterruptedException {
+            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
+            for (Partition p : partitions) ends.put(new TopicPartition(wanted.topic, p.partition), OffsetSpec.latest());
+            get(admin.listOffsets(ends, new ListOffsetsOptions().timeoutMs(attemptMs()))
+                    .all());
+        }
+
+        private Map<String, String> configs() throws InterruptedException {
+            ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, wanted.topic);
+            var configs = ask(ms -> admin.describeConfigs(List.of(topic), new DescribeConfigsOptions().timeoutMs(ms))
+                    .all());
+            Map<String, String> found = new HashMap<>();
+            configs.get(topic).entries().forEach(entry -> found.put(entry.name(), entry.value()));
+            return found;
+        }
+
+        /** Asks until the time is over: a broker may not know the topic yet, or not answer at all. */
+        private <T> T ask(IntFunction<KafkaFuture<T>> question) throws InterruptedException {
+            while (true) {
+                try {
+                    return get(question.apply(attemptMs()));
+                } catch (RetriableException e) {
+                    if (isOver()) throw e;
+                    Thread.sleep(50);
+                }
+            }
+        }
+
+        /** Returns the answer, or throws the cluster's error; each call has its own time limit. */
+        private static <T> T get(KafkaFuture<T> answer) throws InterruptedException {
+            try {
+                return answer.get();
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof ApiException problem ? problem : new CompletionException(e.getCause());
+            }
+        }
+
+        private Made createOrFind(KafkaFuture<Void> asked) throws InterruptedException {
+            String failed = "Cannot create topic " + wanted.topic;
+            for (boolean tried = false; ; tried = true) {
+                try {
+                    get(asked);
+                    return Made.CREATED;
+                } catch (TopicExistsException e) {
+                    return tried ? Made.MAYBE : Made.EXISTED;
+                } catch (InvalidReplicationFactorException e) {
+                    String factor = " with replication factor " + wanted.replicationFactor;
+                    throw new Exit(FAILED, failed + factor + ": " + brokers(e) + ".");
+                } catch (AuthorizationException e) {
+                    String needs = "Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
+                    throw new Exit(
+                            FAILED, "The principal isn't authorized to create topic " + wanted.topic + ". " + needs);
+                } catch (AuthenticationException e) {
+                    throw e; // an InvalidConfigurationException for Kafka, but not of the topic
+                } catch (InvalidConfigurationException
+                        | InvalidPartitionsException
+                        | InvalidReplicaAssignmentException e) {
+                    throw new Exit(USAGE, failed + ": " + e.getMessage());
+                } catch (RetriableException e) {
+                    requireController(e, tried);
+                    asked = request();
+                }
+            }
+        }
+
+        private void requireSameLayout() throws InterruptedException {
+            String difference = wanted.difference(describe(), configs());
+            if (!difference.isEmpty()) {
+                String problem = "Topic " + wanted.topic + " already exists with a different layout: ";
+                throw new Exit(FAILED, problem + difference + ".");
+            }
+        }
+
+        /** Throws {@link Exit} 11 if the time is over, or if most nodes do not answer when they are asked again. */
+        private void requireController(RetriableException e, boolean tried) throws InterruptedException {
+            List<Node> nodes = nodes(e);
+            List<Node> answering = nodes.stream()
+                    .filter(n -> Endpoint.answers(n.host(), n.port(), 1000, securityProtocol))
+                    .toList();
+            boolean isMinority = tried && answering.size() * 2 <= nodes.size();
+            if (answering.isEmpty() && isOver()) throw e;
+            if (answering.isEmpty() || !isOver() && !isMinority) return;
+            String within = isOver() ? " within " + timeoutMs + " ms" : "";
+            String total = nodes.size() == 1 ? "1 node" : nodes.size() + " nodes";
+            String which = (answering.size() == 1 ? "node " : "nodes ") + commas(ids(answering));
+            String seen = "The command can reach " + answering.size() + " of " + total + " (" + which + ").";
+            throw new Exit(
+                    NO_CONTROLLER,
+                    "No active controller responded" + within + " to the request to create topic " + wanted.topic + ". "
+                            + seen + " The topic hasn't been created, but the request may still take effect later.");
+        }
+
+        private String brokers(ApiException why) throws InterruptedException {
+            List<Node> nodes = nodes(why);
+            String count = nodes.size() == 1 ? "1 broker is" : nodes.size() + " brokers are";
+            return nodes.stream()
+                    .map(node -> node.id() + (node.isFenced() ? " fenced" : ""))
+                    .collect(joining(", ", count + " registered (", ")"));
+        }
+
+        /** Returns the registered brokers; if not even they are known, what led here is the answer. */
+        private List<Node> nodes(ApiException why) throws InterruptedException {
+            try {
+                return ClusterNodes.brokers(admin, 2_000);
+            } catch (ExecutionException unknown) {
+                throw why;
+            }
+        }
+
+        private long passedMs() {
+            return (System.nanoTime() - start) / 1_000_000;
+        }
+
+        private boolean isOver() {
+            return passedMs() >= timeoutMs;
+        }
+
+        private int attemptMs() {
+            return (int) Math.max(200, Math.min(timeoutMs - passedMs(), ATTEMPT_MS));
+        }
+    }
+
+    // ---- Requested and actual layouts ----
 
     /**
      * The layout that a topic should have. Configurations that are not named here are not compared.
@@ -356,215 +500,87 @@ public class CreateTopic implements Callable<Integer> {
         }
     }
 
-    /**
-     * Creates a topic, or finds it as wanted, and waits until it has leaders and is in sync. Throws {@link Exit}: 1 it
-     * exists with another layout, or there are too few brokers; 2 the cluster refuses the layout; 11 no active
-     * controller; 15 not in sync in time.
-     */
-    public static Layout create(Admin admin, Wanted wanted, boolean ifNotExists, Duration timeout)
-            throws InterruptedException {
-        Creation creation = new Creation(admin, wanted, timeout, Endpoint.ANY);
-        return creation.complete(creation.request(), ifNotExists);
-    }
+    // ---- Options ----
 
-    private static Map<String, KafkaFuture<Void>> createTopics(Admin admin, List<Wanted> all, int timeoutMs) {
-        List<NewTopic> topics = all.stream().map(Wanted::toNewTopic).toList();
-        return admin.createTopics(topics, new CreateTopicsOptions().timeoutMs(timeoutMs))
-                .values();
-    }
-
-    /** One topic on its way from the first request to leaders that answer. */
-    private static final class Creation {
-        private final Admin admin;
-        private final Wanted wanted;
-        private final String securityProtocol;
-        private final long start = System.nanoTime(), timeoutMs;
-
-        Creation(Admin admin, Wanted wanted, Duration timeout, String securityProtocol) {
-            this.admin = admin;
-            this.securityProtocol = securityProtocol;
-            this.wanted = wanted;
-            timeoutMs = timeout.toMillis();
+    private void rejectOtherActions() {
+        String scope = "create-topic only creates topics. ";
+        if (modifies) {
+            throw new Exit(USAGE, scope + "For --delete and --alter, use Apache Kafka's kafka-topics.sh.");
         }
-
-        private long passedMs() {
-            return (System.nanoTime() - start) / 1_000_000;
-        }
-
-        private boolean isOver() {
-            return passedMs() >= timeoutMs;
-        }
-
-        private int attemptMs() {
-            return (int) Math.max(200, Math.min(timeoutMs - passedMs(), ATTEMPT_MS));
-        }
-
-        KafkaFuture<Void> request() {
-            return createTopics(admin, List.of(wanted), attemptMs()).get(wanted.topic);
-        }
-
-        Layout complete(KafkaFuture<Void> asked, boolean ifNotExists) throws InterruptedException {
-            Made made = createOrFind(asked);
-            if (made != Made.CREATED) requireSameLayout();
-            String existed = "Topic " + wanted.topic + " already exists with the requested layout."
-                    + " Pass --if-not-exists to accept an existing topic.";
-            if (made == Made.EXISTED && !ifNotExists) throw new Exit(FAILED, existed);
-            List<Partition> partitions = awaitInSync();
-            return new Layout(wanted.topic, made, partitions, wanted.configs, passedMs());
-        }
-
-        private Made createOrFind(KafkaFuture<Void> asked) throws InterruptedException {
-            String failed = "Cannot create topic " + wanted.topic;
-            for (boolean tried = false; ; tried = true) {
-                try {
-                    get(asked);
-                    return Made.CREATED;
-                } catch (TopicExistsException e) {
-                    return tried ? Made.MAYBE : Made.EXISTED;
-                } catch (InvalidReplicationFactorException e) {
-                    String factor = " with replication factor " + wanted.replicationFactor;
-                    throw new Exit(FAILED, failed + factor + ": " + brokers(e) + ".");
-                } catch (AuthorizationException e) {
-                    String needs = "Grant it CREATE on the topic or on the cluster, and DESCRIBE on the topic.";
-                    throw new Exit(
-                            FAILED, "The principal isn't authorized to create topic " + wanted.topic + ". " + needs);
-                } catch (AuthenticationException e) {
-                    throw e; // an InvalidConfigurationException for Kafka, but not of the topic
-                } catch (InvalidConfigurationException
-                        | InvalidPartitionsException
-                        | InvalidReplicaAssignmentException e) {
-                    throw new Exit(USAGE, failed + ": " + e.getMessage());
-                } catch (RetriableException e) {
-                    requireController(e, tried);
-                    asked = request();
-                }
-            }
-        }
-
-        private void requireSameLayout() throws InterruptedException {
-            String difference = wanted.difference(describe(), configs());
-            if (!difference.isEmpty()) {
-                String problem = "Topic " + wanted.topic + " already exists with a different layout: ";
-                throw new Exit(FAILED, problem + difference + ".");
-            }
-        }
-
-        /** Throws {@link Exit} 11 if the time is over, or if most nodes do not answer when they are asked again. */
-        private void requireController(RetriableException e, boolean tried) throws InterruptedException {
-            List<Node> nodes = nodes(e);
-            List<Node> answering = nodes.stream()
-                    .filter(n -> Endpoint.answers(n.host(), n.port(), 1000, securityProtocol))
-                    .toList();
-            boolean isMinority = tried && answering.size() * 2 <= nodes.size();
-            if (answering.isEmpty() && isOver()) throw e;
-            if (answering.isEmpty() || !isOver() && !isMinority) return;
-            String within = isOver() ? " within " + timeoutMs + " ms" : "";
-            String total = nodes.size() == 1 ? "1 node" : nodes.size() + " nodes";
-            String which = (answering.size() == 1 ? "node " : "nodes ") + commas(ids(answering));
-            String seen = "The command can reach " + answering.size() + " of " + total + " (" + which + ").";
+        if (inspects) {
             throw new Exit(
-                    NO_CONTROLLER,
-                    "No active controller responded" + within + " to the request to create topic " + wanted.topic + ". "
-                            + seen + " The topic hasn't been created, but the request may still take effect later.");
+                    USAGE,
+                    scope + "For --describe and --list, use Apache Kafka's kafka-topics.sh. You can also run './jbang"
+                            + " watch-isr --once' to list the topics and count their in-sync replicas.");
+        }
+    }
+
+    List<Wanted> wantedTopics() {
+        List<List<Integer>> assignment = replicaAssignment == null ? List.of() : parseAssignment();
+        int partitionCount = assignment.isEmpty() ? partitions : assignment.size();
+        short replicaCount = assignment.isEmpty()
+                ? replicationFactor
+                : (short) assignment.get(0).size();
+        return topics().stream()
+                .distinct()
+                .map(topic -> new Wanted(topic, partitionCount, replicaCount, configs, assignment))
+                .toList();
+    }
+
+    /** Returns the topics, given as arguments or options. Throws {@link Exit} 2 if both were used and differ. */
+    private List<String> topics() {
+        if (topics.isEmpty()) {
+            return byOption.isEmpty() ? List.of("test_topic") : List.copyOf(byOption);
+        }
+        if (!byOption.isEmpty() && !byOption.equals(new LinkedHashSet<>(topics))) {
+            String both = "The arguments (" + String.join(", ", topics) + ") and --topic ("
+                    + String.join(", ", byOption) + ")";
+            throw new Exit(USAGE, both + " specify different topics. Use either arguments or --topic.");
+        }
+        return topics;
+    }
+
+    /** Returns the broker IDs of each partition. */
+    private List<List<Integer>> parseAssignment() {
+        var parsed = common.spec.commandLine().getParseResult();
+        if (parsed.hasMatchedOption("--partitions") || parsed.hasMatchedOption("--replication-factor")) {
+            throw new Exit(USAGE, "--replica-assignment can't be combined with --partitions or --replication-factor.");
         }
 
-        /**
-         * Waits until the brokers agree: a full ISR, each leader answers for its partitions, and after that the layout
-         * is still the same.
-         */
-        private List<Partition> awaitInSync() throws InterruptedException {
-            List<Partition> seen = List.of();
-            List<Partition> answered = null;
-            String why = "Its layout keeps changing.";
-            do {
-                try {
-                    seen = describe();
-                    if (seen.equals(answered)) return seen;
-                    answered = null;
-                    if (seen.stream().allMatch(Partition::inSync)) {
-                        askLeaders(seen);
-                        answered = seen;
-                        continue;
-                    }
-                } catch (RetriableException e) {
-                    if (seen.isEmpty() && e instanceof org.apache.kafka.common.errors.TimeoutException) throw e;
-                    why = seen.isEmpty()
-                            ? e.getMessage()
-                            : "The metadata shows a full ISR, but not every leader is responding.";
-                }
-                Thread.sleep(50);
-            } while (!isOver());
-            String behind =
-                    seen.stream().filter(p -> !p.inSync()).map(Partition::state).collect(joining(", "));
-            String late = "Topic " + wanted.topic + " still isn't in sync after " + timeoutMs + " ms. ";
-            throw new Exit(MISSED, late + (behind.isEmpty() ? why : "It is waiting for " + behind + "."));
-        }
-
-        private void askLeaders(List<Partition> partitions) throws InterruptedException {
-            Map<TopicPartition, OffsetSpec> ends = new HashMap<>();
-            for (Partition p : partitions) ends.put(new TopicPartition(wanted.topic, p.partition), OffsetSpec.latest());
-            get(admin.listOffsets(ends, new ListOffsetsOptions().timeoutMs(attemptMs()))
-                    .all());
-        }
-
-        /** Returns the topic as one broker knows it, in the order of its partitions. */
-        private List<Partition> describe() throws InterruptedException {
-            List<String> topic = List.of(wanted.topic);
-            TopicDescription found = ask(ms -> admin.describeTopics(topic, new DescribeTopicsOptions().timeoutMs(ms))
-                    .topicNameValues()
-                    .get(wanted.topic));
-            return found.partitions().stream().map(Partition::of).toList(); // which Admin has sorted
-        }
-
-        private Map<String, String> configs() throws InterruptedException {
-            ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, wanted.topic);
-            var configs = ask(ms -> admin.describeConfigs(List.of(topic), new DescribeConfigsOptions().timeoutMs(ms))
-                    .all());
-            Map<String, String> found = new HashMap<>();
-            configs.get(topic).entries().forEach(entry -> found.put(entry.name(), entry.value()));
-            return found;
-        }
-
-        /** Asks until the time is over: a broker may not know the topic yet, or not answer at all. */
-        private <T> T ask(IntFunction<KafkaFuture<T>> question) throws InterruptedException {
-            while (true) {
-                try {
-                    return get(question.apply(attemptMs()));
-                } catch (RetriableException e) {
-                    if (isOver()) throw e;
-                    Thread.sleep(50);
-                }
+        List<List<Integer>> assignment = new ArrayList<>();
+        for (String partition : replicaAssignment.replace(" ", "").split(",", -1)) {
+            if (!partition.matches("\\d{1,9}(:\\d{1,9})*")) {
+                throw new Exit(USAGE, "'" + replicaAssignment + "' is not a replica assignment such as 1:2,2:3.");
             }
+            assignment.add(
+                    Arrays.stream(partition.split(":")).map(Integer::valueOf).toList());
         }
-
-        /** Returns the answer, or throws the cluster's error; each call has its own time limit. */
-        private static <T> T get(KafkaFuture<T> answer) throws InterruptedException {
-            try {
-                return answer.get();
-            } catch (ExecutionException e) {
-                throw e.getCause() instanceof ApiException problem ? problem : new CompletionException(e.getCause());
-            }
-        }
-
-        private String brokers(ApiException why) throws InterruptedException {
-            List<Node> nodes = nodes(why);
-            String count = nodes.size() == 1 ? "1 broker is" : nodes.size() + " brokers are";
-            return nodes.stream()
-                    .map(node -> node.id() + (node.isFenced() ? " fenced" : ""))
-                    .collect(joining(", ", count + " registered (", ")"));
-        }
-
-        /** Returns the registered brokers; if not even they are known, what led here is the answer. */
-        private List<Node> nodes(ApiException why) throws InterruptedException {
-            try {
-                return ClusterNodes.brokers(admin, 2_000);
-            } catch (ExecutionException unknown) {
-                throw why;
-            }
-        }
+        return assignment;
     }
 
     // ---- Output ----
+
+    private void report(Layout layout) {
+        common.say("%s", layout.sentence());
+        common.emit("topic", layout.fields());
+        if (!common.json) {
+            print(layout);
+        }
+
+        boolean isDefaultTopic = topics.isEmpty() && byOption.isEmpty();
+        if (isDefaultTopic && layout.created() && !Common.isLab(common.bootstrapServer)) {
+            sayHowToRemove(layout.topic);
+        }
+    }
+
+    private void sayHowToRemove(String topic) {
+        String config = common.commandConfig == null ? "" : " --command-config " + common.commandConfig;
+        String at = common.bootstrapServer + config + " --delete --topic " + topic;
+        common.say(
+                "You didn't specify a topic, so the default topic was created. To delete it, use the tool from an"
+                        + " Apache Kafka installation: kafka-topics.sh --bootstrap-server %s",
+                at);
+    }
 
     private static List<Integer> ids(List<Node> nodes) {
         return nodes.stream().map(Node::id).toList();
@@ -585,8 +601,8 @@ public class CreateTopic implements Callable<Integer> {
 
     /** Prints a row; the topic has a column only if there are several. */
     private void print(Object topic, Object... cells) {
-        if (topics.size() > 1) {
-            int width = topics.stream().mapToInt(String::length).max().orElse(0);
+        if (topics().size() > 1) {
+            int width = topics().stream().mapToInt(String::length).max().orElse(0);
             common.out.printf(Locale.ROOT, "%-" + (Math.max(5, width) + 2) + "s", topic);
         }
         common.out.printf(Locale.ROOT, "%-10s %-7s %-12s %s%n", cells);
@@ -966,7 +982,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        static boolean isHomeDown() {
+        private static boolean isHomeDown() {
             return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
         }
 
@@ -1295,11 +1311,7 @@ public class CreateTopic implements Callable<Integer> {
         /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            return AbstractResponse.parseResponse(ask(node, request.serializeWithHeader(header), timeoutMs), header);
-        }
-
-        /** Returns the same as it goes over the wire, with its header. */
-        static ByteBuffer ask(Node node, ByteBuffer question, int timeoutMs) throws IOException {
+            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
                 out.writeInt(question.remaining());
@@ -1308,7 +1320,7 @@ public class CreateTopic implements Callable<Integer> {
                 int size = in.readInt();
                 if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
-                return ByteBuffer.wrap(in.readNBytes(size));
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
 
@@ -1370,7 +1382,8 @@ public class CreateTopic implements Callable<Integer> {
 
     /**
      * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
      */
     public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
@@ -1394,6 +1407,7 @@ public class CreateTopic implements Callable<Integer> {
         private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
         static void install(CommandLine line) {
+            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
         }
 
@@ -1409,10 +1423,10 @@ public class CreateTopic implements Callable<Integer> {
                 page.append('\n');
             }
 
-            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
             rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
             if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(texts.footer(), 0));
+                page.append('\n').append(wrap(0, texts.footer()));
             }
             return page.toString().replace("\n", System.lineSeparator());
         }
@@ -1430,21 +1444,18 @@ public class CreateTopic implements Callable<Integer> {
             return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
         }
 
-        private static String usage(CommandLine.Model.CommandSpec command) {
-            String[] custom = command.usageMessage().customSynopsis();
-            if (custom.length > 0) {
-                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
             }
 
-            StringJoiner usage = new StringJoiner(" ").add(command.name());
-            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
-            usage.add("[OPTION...]");
-            for (var parameter : command.positionalParameters()) {
-                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-            }
-            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
-            return USAGE_PREFIX + wrapped.stripLeading();
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
         }
 
         private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
@@ -1503,28 +1514,19 @@ public class CreateTopic implements Callable<Integer> {
         /** The description starts on the next line if the label is too long. */
         private static String row(String label, String[] description) {
             String start = "  " + label;
-            String text = wrap(description, DESCRIPTION_COLUMN);
+            String text = wrap(DESCRIPTION_COLUMN, description);
             boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
             return fits ? start + text.substring(start.length()) : start + "\n" + text;
         }
 
-        private static String wrap(String[] paragraphs, int indent) {
+        private static String wrap(int indent, String... paragraphs) {
             StringBuilder text = new StringBuilder();
             for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
-                int textStart = hanging.lookingAt() ? hanging.end() : 0;
-                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
-                String separator = "";
-                for (String word : paragraph.substring(textStart).split(" ", -1)) {
-                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                        text.append(line.stripTrailing()).append('\n');
-                        line = " ".repeat(indent + textStart) + word;
-                    } else {
-                        line += separator + word;
-                    }
-                    separator = " ";
-                }
-                text.append(line.stripTrailing()).append('\n');
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
             }
             return text.toString();
         }
@@ -1740,7 +1742,8 @@ public class CreateTopic implements Callable<Integer> {
         /** The width of a file, a pipe, or a writer supplied by another script. */
         public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-        private static final int DEFAULT_COLUMNS = 80;
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
         private static final int HANGING_INDENT_COLUMNS = 2;
 
         /** A table cell would be hard to read if it were wrapped into fewer columns. */
@@ -1759,11 +1762,13 @@ public class CreateTopic implements Callable<Integer> {
         private static final Pattern WORD =
                 Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
 
+        record Size(int rows, int columns) {}
+
         private TerminalWidth() {}
 
         /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
         public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
         }
 
         /**
@@ -1791,7 +1796,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        private static String wrapFrom(String line, int start, int indentColumns, int width) {
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -1813,14 +1818,15 @@ public class CreateTopic implements Callable<Integer> {
             return wrapped.append(current).toString();
         }
 
-        private static int readColumns() {
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
             ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                size.nextInt(); // Skip the number of rows.
-                int columns = size.nextInt();
-                return columns > 0 ? columns : DEFAULT_COLUMNS;
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
             } catch (IOException | NoSuchElementException e) {
-                return DEFAULT_COLUMNS;
+                return fallback;
             }
         }
 

@@ -197,36 +197,6 @@ public class KillNode implements Callable<Integer> {
     public final Set<Integer> restored = ConcurrentHashMap.newKeySet();
     public Consumer<List<Effect>> forecast; // gets what a fault will do, before it is done; else it is printed
 
-    /**
-     * A node as its runtime knows it. @param port the one for clients, or a dedicated controller's; -1 when unknown
-     * @param roles as in process.roles or empty  @param state running, stopping, down, unknown, or of a {@link Mode}
-     */
-    public record Target(int id, String name, String host, int port, String roles, String state) {
-        boolean isBroker() {
-            return !roles.equals("controller");
-        }
-
-        boolean isVoter() {
-            return roles.contains("controller");
-        }
-
-        String label() {
-            return "node " + id + " (" + name + ")";
-        }
-
-        public boolean isRunning() {
-            return state.equals("running");
-        }
-    }
-
-    /** @param at when the signal was sent or the command began; of a killed container, when the engine saw its end */
-    public record Done(Target node, Instant at) {}
-
-    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
-    record FaultEvent(int node, String name, String mode, String runtime, Instant at) {}
-
-    record RestoredEvent(int node, String name, String runtime, Instant at) {}
-
     public static void main(String... args) {
         Preloader.start(args);
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
@@ -241,17 +211,15 @@ public class KillNode implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         NodeRuntime runtime = runtime();
-        if (runtime instanceof External) {
-            if (!dryRun) {
-                common.nameCluster(common.client());
-            }
-        } else if (runtime instanceof Docker || !isReadByPerson()) {
-            common.say("Runtime: " + runtime.name());
-        }
+        announce(runtime);
 
-        if (restore) restoreNodes(runtime);
-        else if (lasting == null || dryRun) breakNodes(runtime);
-        else breakForAWhile(runtime);
+        if (restore) {
+            restoreNodes(runtime);
+        } else if (lasting == null || dryRun) {
+            breakNodes(runtime);
+        } else {
+            breakForAWhile(runtime);
+        }
 
         if (dryRun) {
             common.say("Nothing was done.");
@@ -259,221 +227,98 @@ public class KillNode implements Callable<Integer> {
         return OK;
     }
 
-    /** A terminal gets sentences. A pipe gets one short line per node, such as "kafka01 killed". */
-    private boolean isReadByPerson() {
-        return !common.json && StandardStream.isTerminal(common.out);
-    }
-
-    /** What runs the nodes, by the options or by looking. */
-    public NodeRuntime runtime() throws Exception {
-        return runtimes.choose();
-    }
-
-    // ---- Break and restore ----
-
     /** Applies the fault to each target. @throws Exit 12 if it would lose the quorum or a partition without --force */
     public List<Done> breakNodes(NodeRuntime runtime) throws Exception {
         List<Target> known = runtime.nodes();
         List<Target> nodes = resolve(known);
-        for (Target node : nodes) {
-            if (List.of("down", mode.state).contains(node.state)) {
-                String problem = node.name + " is already " + node.state + ".";
-                throw new Exit(FAILED, problem + " To restore it, run './jbang start-node " + node.id + "'.");
-            }
-        }
+        nodes.forEach(this::refuseIfAlreadyBroken);
 
         Impact impact = impact(known, ids(nodes), runtime.linkFaults());
-        String subject = impact.describe(nodes);
+        // A dry run can predict the impact on an external cluster before the user has written a --kill-command.
+        if (!(dryRun && runtime instanceof External && runtimes.killCommand == null)) {
+            runtime.require(mode);
+        }
         if (forecast != null) {
             forecast.accept(impact.effects);
         } else if (dryRun) {
-            common.say("Would %s %s.", mode, subject);
-            common.say("%s", impact.sentences());
-            if (!force && impact.isHarmful()) {
-                common.say("This fault requires --force.");
-            }
+            describeDryRun(nodes, impact);
         }
-        if (dryRun) {
-            return List.of();
-        }
-
-        runtime.require(mode);
-        if (!force && impact.isHarmful()) {
-            String refusal = "Refused to " + mode + " " + subject + ". " + impact.sentences();
-            throw new Exit(REFUSED, refusal + " Use --force to proceed anyway.");
-        }
-
-        // On someone else's cluster, the user must see the impact while there is still time to press Ctrl-C.
-        boolean isOthers = runtime instanceof External && forecast == null;
-        boolean explainsAfterwards = forecast == null && !isOthers && isReadByPerson();
-        if (forecast == null && !explainsAfterwards) {
-            common.say("About to %s %s. %s", mode, subject, impact.sentences());
-        }
-
-        if (common.events != null) new FileOutputStream(common.events, true).close(); // fails now, or nothing is broken
-        if (isOthers && impact.effects.stream().anyMatch(Effect::stopsWrites)) leaveTimeForCtrlC();
-        if (lasting != null) common.say("To undo the fault manually, run: %s", undoCommand(ids(nodes)));
-
-        List<Done> done = new ArrayList<>();
-        for (Target node : nodes) {
-            done.add(breakNode(runtime, node, impact));
-        }
-        if (explainsAfterwards) {
-            common.print(printable(impact.sentences()));
-        }
-        return done;
+        return dryRun ? List.of() : inject(runtime, nodes, impact);
     }
 
-    private void leaveTimeForCtrlC() throws Exception {
-        if (!OperatingSystem.hasTerminal()) {
-            return;
-        }
+    // ---- Ask Kafka which node has a role ----
 
-        common.say("Press Ctrl-C within 5 s to cancel.");
-        Thread.sleep(5_000);
-    }
-
-    private Done breakNode(NodeRuntime runtime, Target node, Impact impact) throws Exception {
-        broken.add(node);
-        Instant at = runtime.fault(node, mode);
-        printResult(node, mode.state, impact.describe(List.of(node)));
-        common.emit(new FaultEvent(node.id, node.name, mode.toString(), runtime.name(), at));
-        return new Done(node, at);
-    }
-
-    private void printResult(Target node, String pastParticiple, String subject) {
-        if (isReadByPerson()) {
-            String verb = Character.toUpperCase(pastParticiple.charAt(0)) + pastParticiple.substring(1);
-            common.print(printable(verb + " " + subject + "."));
-        } else if (!common.json) {
-            common.out.println(printable(node.name) + " " + pastParticiple);
+    /** Returns the id of the node that has a role now. What is no role is an id or a name already. */
+    private String idOf(String word) throws Exception {
+        if (word.equals("controller")) return "" + controller();
+        int colon = word.indexOf(':');
+        if (colon < 0) return word;
+        String of = word.substring(colon + 1);
+        try (Admin admin = common.admin(IMPATIENT)) {
+            return switch (word.substring(0, colon)) {
+                case "leader" -> leader(admin, of);
+                case "coordinator" -> coordinator(admin, of).idString();
+                case "transaction-coordinator" -> {
+                    var transactions = admin.describeTransactions(List.of(of));
+                    yield "" + transactions.description(of).get().coordinatorId();
+                }
+                default -> throw new Exit(USAGE, "'" + word + "' isn't a known role. See --help for the list.");
+            };
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException) throw e;
+            boolean isUnknownTopic = e.getCause() instanceof UnknownTopicOrPartitionException;
+            String reason = isUnknownTopic ? "The topic doesn't exist." : Common.reason(e);
+            throw new Exit(USAGE, "Couldn't find '" + word + "'. " + reason);
         }
     }
 
-    /** Breaks nodes until --for is over or Ctrl-C comes, and waits until that is undone. */
-    private void breakForAWhile(NodeRuntime runtime) throws Exception {
-        if (runtime instanceof External && runtimes.startCommand == null)
-            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
-        common.patience = undoPatience(common.timeout);
+    /** Returns the active controller. With ZooKeeper, describeCluster() names it; with KRaft, that is any broker. */
+    private int controller() throws Exception {
+        int leader = Quorum.ask(common, common.timeout.toMillis(), List.of()).leader;
+        if (leader == ImpactModel.NONE)
+            throw new Exit(NO_CONTROLLER, "No active controller was found. Run './jbang find-controller' for details.");
+        if (leader != ImpactModel.ZOOKEEPER) return leader;
+        try (Admin admin = common.admin(IMPATIENT)) {
+            return admin.describeCluster().controller().get().id();
+        }
+    }
+
+    private static String leader(Admin admin, String name) throws Exception {
+        String topic = name.replaceFirst("-\\d+$", "");
+        var topics = admin.describeTopics(List.of(topic)).allTopicNames().get();
+        for (TopicPartitionInfo partition : topics.get(topic).partitions()) {
+            boolean isMeant = name.equals(topic + "-" + partition.partition());
+            if (isMeant && partition.leader() != null) return partition.leader().idString();
+        }
+        throw new Exit(USAGE, "'" + name + "' has no leader, or isn't a partition in the form TOPIC-NUMBER.");
+    }
+
+    /** The admin client describes each type of group with a different request. */
+    public static Node coordinator(Admin admin, String group) throws ExecutionException, InterruptedException {
+        List<String> ids = List.of(group);
         try {
-            breakNodes(runtime);
-            common.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", lasting.toMillis() / 1e3);
-            Thread.sleep(lasting.toMillis());
-        } finally {
-            undoEach(runtime, broken);
-            for (Target node : broken) common.say("Restored %s.", node.label());
-        }
-        if (!noWait) awaitBack(runtime, broken);
-    }
-
-    /** Returns how long Ctrl-C waits for faults to be undone: a command may take its timeout, a container its grace. */
-    public static Duration undoPatience(Duration timeout) {
-        return timeout.multipliedBy(2).plusSeconds(90);
-    }
-
-    /** Returns the start-node command for these nodes, with the options by which this script reaches them. */
-    public String undoCommand(Collection<Integer> nodes) {
-        List<String> arguments = new ArrayList<>();
-        nodes.forEach(id -> arguments.add("" + id));
-        for (String name : accessOptions()) {
-            Object value = common.spec.findOption(name).getValue();
-            if (value != null) {
-                arguments.addAll(List.of(name, value.toString()));
+            return admin.describeConsumerGroups(ids).all().get().get(group).coordinator();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof GroupIdNotFoundException)) {
+                throw e;
             }
-        }
-        return Invocation.command("start-node", arguments);
-    }
 
-    /** Returns the names of the options that the user or the calling script has chosen to reach the nodes. */
-    private List<String> accessOptions() {
-        var parsed = common.spec.commandLine().getParseResult();
-        List<String> names = new ArrayList<>(List.of("--bootstrap-server", "--command-config"));
-        if (!parsed.originalArgs().isEmpty()) {
-            names.addAll(List.of("--runtime", "--data-dir", "--start-command"));
-            return parsed.matchedOptions().stream()
-                    .map(option -> option.longestName())
-                    .filter(names::contains)
-                    .toList();
-        }
-
-        names.addAll(
-                switch (runtimes.where) {
-                    case EMBEDDED -> List.of("--runtime", "--data-dir");
-                    case DOCKER -> List.of("--runtime");
-                    case AUTO, EXTERNAL -> List.of("--start-command");
-                });
-        return names;
-    }
-
-    /** Undoes what was done to every target, and waits until each is back. */
-    public void restoreNodes(NodeRuntime runtime) throws Exception {
-        List<Target> known = runtime.nodes();
-        List<Target> nodes = resolve(known);
-        List<Target> notRunning = nodes.stream().filter(n -> !n.isRunning()).toList();
-        if (notRunning.isEmpty()) {
-            common.say("There is nothing to restore, because the selected nodes are already running.");
-            known.stream()
-                    .filter(node -> !node.isRunning())
-                    .forEach(node -> common.say("However, %s is %s.", node.label(), node.state));
-        }
-        for (Target node : notRunning)
-            if (dryRun) common.say("Would restore %s, which is %s.", node.label(), node.state);
-        if (dryRun) return;
-        undoEach(runtime, notRunning);
-        if (!noWait) awaitBack(runtime, nodes);
-        for (Target node : notRunning) {
-            printResult(node, "restored", node.label());
+            var streams = admin.describeStreamsGroups(ids)
+                    .all()
+                    .thenApply(found -> found.get(group).coordinator());
+            var share = admin.describeShareGroups(ids)
+                    .all()
+                    .thenApply(found -> found.get(group).coordinator());
+            return Stream.of(streams, share)
+                    .map(future -> future.toCompletionStage()
+                            .exceptionally(other -> null)
+                            .toCompletableFuture()
+                            .join())
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElseThrow(() -> e);
         }
     }
-
-    /** Tries each, side by side: a node may come back only when others do. An interrupt does not end a join(). */
-    private void undoEach(NodeRuntime runtime, List<Target> nodes) {
-        var undoing = nodes.stream().map(node -> CompletableFuture.supplyAsync(() -> undo(runtime, node), BACKGROUND));
-        List<Exit> failures = new ArrayList<>();
-        for (var each : undoing.toList()) each.join().ifPresent(failures::add);
-        String why = failures.stream().map(Exit::getMessage).collect(joining(" "));
-        if (!failures.isEmpty()) throw new Exit(failures.get(0).code, why);
-    }
-
-    /** Returns why a node could not be restored, if so. */
-    private Optional<Exit> undo(NodeRuntime runtime, Target node) {
-        try {
-            Instant at = runtime.restore(node);
-            restored.add(node.id);
-            common.emit(new RestoredEvent(node.id, node.name, runtime.name(), at));
-            return Optional.empty();
-        } catch (Exception e) {
-            Exit exit = common.exit(e);
-            String state =
-                    restored.contains(node.id) ? " was restored, but an error followed. " : " couldn't be restored. ";
-            return Optional.of(new Exit(exit.code, node.name + state + exit.getMessage()));
-        }
-    }
-
-    /** Waits until they answer: a broker that starts does so when it is registered and unfenced. */
-    private void awaitBack(NodeRuntime runtime, List<Target> nodes) throws Exception {
-        long deadline = System.nanoTime() + common.timeout.toNanos();
-        for (Target node : nodes) {
-            while (isSilent(node, common.protocol()) || runtime instanceof External && isAnother(node)) {
-                NodeFile file = runtime instanceof Embedded here ? here.file(node) : null;
-                if (file != null && file.process().isEmpty())
-                    throw new Exit(FAILED, node.name + " exited unexpectedly. See its log: " + file.json.get("log"));
-                waitBriefly(deadline, node.name + " to respond. A broker can't finish starting without a quorum");
-            }
-        }
-    }
-
-    /** Returns whether the Kafka at a node's port does not list it. Behind a login or TLS, any Kafka counts as it. */
-    boolean isAnother(Target node) {
-        try {
-            return node.isBroker()
-                    && Endpoint.isAnotherNode(new Node(node.id, node.host, node.port), 1000, common.protocol());
-        } catch (IOException | RuntimeException unknown) {
-            return false;
-        }
-    }
-
-    // ---- Which nodes ----
 
     public List<Target> resolve(List<Target> known) throws Exception {
         Set<Target> chosen = new LinkedHashSet<>();
@@ -522,109 +367,7 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Returns the id of the node that has a role now. What is no role is an id or a name already. */
-    private String idOf(String word) throws Exception {
-        if (word.equals("controller")) return "" + controller();
-        int colon = word.indexOf(':');
-        if (colon < 0) return word;
-        String of = word.substring(colon + 1);
-        try (Admin admin = common.admin(IMPATIENT)) {
-            return switch (word.substring(0, colon)) {
-                case "leader" -> leader(admin, of);
-                case "coordinator" -> coordinator(admin, of).idString();
-                case "transaction-coordinator" -> {
-                    var transactions = admin.describeTransactions(List.of(of));
-                    yield "" + transactions.description(of).get().coordinatorId();
-                }
-                default -> throw new Exit(USAGE, "'" + word + "' isn't a known role. See --help for the list.");
-            };
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof org.apache.kafka.common.errors.TimeoutException) throw e;
-            boolean isUnknownTopic = e.getCause() instanceof UnknownTopicOrPartitionException;
-            String reason = isUnknownTopic ? "The topic doesn't exist." : Common.reason(e);
-            throw new Exit(USAGE, "Couldn't find '" + word + "'. " + reason);
-        }
-    }
-
-    /** The admin client describes each type of group with a different request. */
-    public static Node coordinator(Admin admin, String group) throws ExecutionException, InterruptedException {
-        List<String> ids = List.of(group);
-        try {
-            return admin.describeConsumerGroups(ids).all().get().get(group).coordinator();
-        } catch (ExecutionException e) {
-            if (!(e.getCause() instanceof GroupIdNotFoundException)) {
-                throw e;
-            }
-
-            var streams = admin.describeStreamsGroups(ids)
-                    .all()
-                    .thenApply(found -> found.get(group).coordinator());
-            var share = admin.describeShareGroups(ids)
-                    .all()
-                    .thenApply(found -> found.get(group).coordinator());
-            return Stream.of(streams, share)
-                    .map(future -> future.toCompletionStage()
-                            .exceptionally(other -> null)
-                            .toCompletableFuture()
-                            .join())
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElseThrow(() -> e);
-        }
-    }
-
-    /** Returns the active controller. With ZooKeeper, describeCluster() names it; with KRaft, that is any broker. */
-    private int controller() throws Exception {
-        int leader = Quorum.ask(common, common.timeout.toMillis(), List.of()).leader;
-        if (leader == ImpactModel.NONE)
-            throw new Exit(NO_CONTROLLER, "No active controller was found. Run './jbang find-controller' for details.");
-        if (leader != ImpactModel.ZOOKEEPER) return leader;
-        try (Admin admin = common.admin(IMPATIENT)) {
-            return admin.describeCluster().controller().get().id();
-        }
-    }
-
-    private static String leader(Admin admin, String name) throws Exception {
-        String topic = name.replaceFirst("-\\d+$", "");
-        var topics = admin.describeTopics(List.of(topic)).allTopicNames().get();
-        for (TopicPartitionInfo partition : topics.get(topic).partitions()) {
-            boolean isMeant = name.equals(topic + "-" + partition.partition());
-            if (isMeant && partition.leader() != null) return partition.leader().idString();
-        }
-        throw new Exit(USAGE, "'" + name + "' has no leader, or isn't a partition in the form TOPIC-NUMBER.");
-    }
-
-    // ---- Impact ----
-
-    /** What a fault does, and whether that needs --force. For other languages: a key, and what its text is about. */
-    public record Effect(String sentence, boolean isHarmful, String key, List<?> arguments, boolean stopsWrites) {
-        Effect(String sentence, boolean isHarmful, String key, List<?> arguments) {
-            this(sentence, isHarmful, key, arguments, false);
-        }
-
-        static Effect unknown(String reason) {
-            String sentence = "The impact on partitions is unknown (" + reason + ").";
-            return new Effect(sentence, true, "unknown", List.of(reason));
-        }
-    }
-
-    /** The predicted effects of a fault, and the ID of the active controller before it. */
-    private record Impact(List<Effect> effects, int activeController) {
-        /** Returns a phrase such as "node 1 (kafka01), the active controller, and node 2 (kafka02)". */
-        String describe(List<Target> nodes) {
-            return nodes.stream()
-                    .map(node -> node.label() + (node.id == activeController ? ", the active controller" : ""))
-                    .collect(joining(", and "));
-        }
-
-        boolean isHarmful() {
-            return effects.stream().anyMatch(Effect::isHarmful);
-        }
-
-        String sentences() {
-            return effects.stream().map(Effect::sentence).collect(joining(" "));
-        }
-    }
+    // ---- Ask Kafka what the fault would do ----
 
     /** Asks the same of the cluster without those who are dead already, and without these nodes as well. */
     private Impact impact(List<Target> known, List<Integer> nodes, Optional<ImpactModel.LinkFaults> links)
@@ -670,32 +413,6 @@ public class KillNode implements Callable<Integer> {
         return quorum;
     }
 
-    /** If no runtime knows the node's process, another Kafka node on its port means that the node is gone. */
-    boolean isGoneOrReplaced(Target node) {
-        return isGone(node, common.protocol()) || node.state.equals("unknown") && isAnother(node);
-    }
-
-    private static List<Integer> ids(List<Target> nodes) {
-        return nodes.stream().map(Target::id).toList();
-    }
-
-    /** Returns whether a node is dead or does not respond, which the metadata learns only after seconds. */
-    public static boolean isGone(Target node, String protocol) {
-        return node.state.equals("unknown") ? isSilent(node, protocol) : !node.isRunning();
-    }
-
-    /** A dedicated controller's port may be closed to this machine: then its silence proves nothing. */
-    private static boolean isSilent(Target node, String protocol) {
-        try (Socket socket = new Socket()) {
-            if (!node.isBroker()) socket.connect(new InetSocketAddress(node.host, node.port), 1000);
-        } catch (ConnectException refused) {
-            return true;
-        } catch (IOException | IllegalArgumentException unknown) {
-            return false;
-        }
-        return !Endpoint.answers(node.host, node.port, 1000, protocol);
-    }
-
     /** The metadata quorum. The leader is an ID, or one of the constants of {@link ImpactModel}. */
     record Quorum(Collection<Target> voters, Collection<Integer> caughtUp, int leader) {
         /** Asks with a client of its own: it leaves a broker alone for a while that did not answer this. */
@@ -728,32 +445,6 @@ public class KillNode implements Callable<Integer> {
             List<Integer> voterIds = voters.stream().map(Target::id).toList();
             return new ImpactModel(voterIds, caughtUp, leader, Set.of(), Set.of(), links);
         }
-    }
-
-    static Effect quorumEffect(ImpactModel after) {
-        long leftCount = after.connectedVoters();
-        List<Object> numbers = List.of(leftCount, after.voters().size());
-        if (after.controller() == ImpactModel.ZOOKEEPER) {
-            return new Effect("The cluster uses ZooKeeper, so it has no KRaft quorum.", false, "zookeeper", numbers);
-        }
-        if (after.voters().isEmpty()) {
-            return new Effect("The active controller and the voters are unknown.", true, "no-voters", numbers);
-        }
-
-        String remaining =
-                "With this fault, " + leftCount + " of " + after.voters().size() + " voters "
-                        + (leftCount == 1 ? "remains" : "remain")
-                        + (leftCount < after.remainingVoters().size() ? " connected despite the cut links" : "");
-        if (after.controller() == ImpactModel.NONE) {
-            return new Effect("No active controller was found. " + remaining + ".", true, "no-controller", numbers);
-        }
-
-        boolean holds = after.hasQuorum();
-        if (holds && !after.withSlowLinksCut().hasQuorum()) {
-            return new Effect(remaining + ", but slow links may cost the quorum.", true, "slow", numbers);
-        }
-        String sentence = remaining + ", so the quorum " + (holds ? "holds." : "is lost.");
-        return new Effect(sentence, !holds, holds ? "holds" : "lost", numbers);
     }
 
     /**
@@ -908,7 +599,262 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
+    static Effect quorumEffect(ImpactModel after) {
+        long leftCount = after.connectedVoters();
+        List<Object> numbers = List.of(leftCount, after.voters().size());
+        if (after.controller() == ImpactModel.ZOOKEEPER) {
+            return new Effect("The cluster uses ZooKeeper, so it has no KRaft quorum.", false, "zookeeper", numbers);
+        }
+        if (after.voters().isEmpty()) {
+            return new Effect("The active controller and the voters are unknown.", true, "no-voters", numbers);
+        }
+
+        String remaining =
+                "With this fault, " + leftCount + " of " + after.voters().size() + " voters "
+                        + (leftCount == 1 ? "remains" : "remain")
+                        + (leftCount < after.remainingVoters().size() ? " connected despite the cut links" : "");
+        if (after.controller() == ImpactModel.NONE) {
+            return new Effect("No active controller was found. " + remaining + ".", true, "no-controller", numbers);
+        }
+
+        boolean holds = after.hasQuorum();
+        if (holds && !after.withSlowLinksCut().hasQuorum()) {
+            return new Effect(remaining + ", but slow links may cost the quorum.", true, "slow", numbers);
+        }
+        String sentence = remaining + ", so the quorum " + (holds ? "holds." : "is lost.");
+        return new Effect(sentence, !holds, holds ? "holds" : "lost", numbers);
+    }
+
+    /** What a fault does, and whether that needs --force. For other languages: a key, and what its text is about. */
+    public record Effect(String sentence, boolean isHarmful, String key, List<?> arguments, boolean stopsWrites) {
+        Effect(String sentence, boolean isHarmful, String key, List<?> arguments) {
+            this(sentence, isHarmful, key, arguments, false);
+        }
+
+        static Effect unknown(String reason) {
+            String sentence = "The impact on partitions is unknown (" + reason + ").";
+            return new Effect(sentence, true, "unknown", List.of(reason));
+        }
+    }
+
+    /** The predicted effects of a fault, and the ID of the active controller before it. */
+    private record Impact(List<Effect> effects, int activeController) {
+        /** Returns a phrase such as "node 1 (kafka01), the active controller, and node 2 (kafka02)". */
+        String describe(List<Target> nodes) {
+            return nodes.stream()
+                    .map(node -> node.label() + (node.id == activeController ? ", the active controller" : ""))
+                    .collect(joining(", and "));
+        }
+
+        boolean isHarmful() {
+            return effects.stream().anyMatch(Effect::isHarmful);
+        }
+
+        String sentences() {
+            return effects.stream().map(Effect::sentence).collect(joining(" "));
+        }
+    }
+
+    /** If no runtime knows the node's process, another Kafka node on its port means that the node is gone. */
+    boolean isGoneOrReplaced(Target node) {
+        return isGone(node, common.protocol()) || node.state.equals("unknown") && isAnother(node);
+    }
+
+    /** Returns whether the Kafka at a node's port does not list it. Behind a login or TLS, any Kafka counts as it. */
+    boolean isAnother(Target node) {
+        try {
+            return node.isBroker()
+                    && Endpoint.isAnotherNode(new Node(node.id, node.host, node.port), 1000, common.protocol());
+        } catch (IOException | RuntimeException unknown) {
+            return false;
+        }
+    }
+
+    /** Returns whether a node is dead or does not respond, which the metadata learns only after seconds. */
+    public static boolean isGone(Target node, String protocol) {
+        return node.state.equals("unknown") ? isSilent(node, protocol) : !node.isRunning();
+    }
+
+    /** A dedicated controller's port may be closed to this machine: then its silence proves nothing. */
+    private static boolean isSilent(Target node, String protocol) {
+        try (Socket socket = new Socket()) {
+            if (!node.isBroker()) socket.connect(new InetSocketAddress(node.host, node.port), 1000);
+        } catch (ConnectException refused) {
+            return true;
+        } catch (IOException | IllegalArgumentException unknown) {
+            return false;
+        }
+        return !Endpoint.answers(node.host, node.port, 1000, protocol);
+    }
+
+    private static List<Integer> ids(List<Target> nodes) {
+        return nodes.stream().map(Target::id).toList();
+    }
+
+    // ---- Inject and undo the fault ----
+
+    private List<Done> inject(NodeRuntime runtime, List<Target> nodes, Impact impact) throws Exception {
+        String subject = impact.describe(nodes);
+        if (!force && impact.isHarmful()) {
+            String refusal = "Refused to " + mode + " " + subject + ". " + impact.sentences();
+            throw new Exit(REFUSED, refusal + " Use --force to proceed anyway.");
+        }
+
+        // On someone else's cluster, the user must see the impact while there is still time to press Ctrl-C.
+        boolean isOthers = runtime instanceof External && forecast == null;
+        boolean explainsAfterwards = forecast == null && !isOthers && isReadByPerson();
+        if (forecast == null && !explainsAfterwards) {
+            common.say("About to %s %s. %s", mode, subject, impact.sentences());
+        }
+
+        if (common.events != null) new FileOutputStream(common.events, true).close(); // fails now, or nothing is broken
+        if (isOthers && impact.effects.stream().anyMatch(Effect::stopsWrites)) leaveTimeForCtrlC();
+        if (lasting != null) common.say("To undo the fault manually, run: %s", undoCommand(ids(nodes)));
+
+        List<Done> done = new ArrayList<>();
+        for (Target node : nodes) {
+            done.add(breakNode(runtime, node, impact));
+        }
+        if (explainsAfterwards) {
+            common.print(printable(impact.sentences()));
+        }
+        return done;
+    }
+
+    private Done breakNode(NodeRuntime runtime, Target node, Impact impact) throws Exception {
+        broken.add(node);
+        Instant at = runtime.fault(node, mode);
+        printResult(node, mode.state, impact.describe(List.of(node)));
+        common.emit(new FaultEvent(node.id, node.name, mode.toString(), runtime.name(), at));
+        return new Done(node, at);
+    }
+
+    /** Breaks nodes until --for is over or Ctrl-C comes, and waits until that is undone. */
+    private void breakForAWhile(NodeRuntime runtime) throws Exception {
+        if (runtime instanceof External && runtimes.startCommand == null)
+            throw new Exit(USAGE, "--for needs --start-command to restart the node.");
+        common.patience = undoPatience(common.timeout);
+        try {
+            breakNodes(runtime);
+            common.say("The fault will be undone in %.1f s. Press Ctrl-C to undo it now.", lasting.toMillis() / 1e3);
+            Thread.sleep(lasting.toMillis());
+        } finally {
+            undoEach(runtime, broken);
+            for (Target node : broken) common.say("Restored %s.", node.label());
+        }
+        if (!noWait) awaitBack(runtime, broken);
+    }
+
+    /** Undoes what was done to every target, and waits until each is back. */
+    public void restoreNodes(NodeRuntime runtime) throws Exception {
+        List<Target> known = runtime.nodes();
+        List<Target> nodes = resolve(known);
+        List<Target> notRunning = nodes.stream().filter(n -> !n.isRunning()).toList();
+        if (notRunning.isEmpty()) {
+            common.say("There is nothing to restore, because the selected nodes are already running.");
+            known.stream()
+                    .filter(node -> !node.isRunning())
+                    .forEach(node -> common.say("However, %s is %s.", node.label(), node.state));
+        }
+        for (Target node : notRunning)
+            if (dryRun) common.say("Would restore %s, which is %s.", node.label(), node.state);
+        if (dryRun) return;
+        undoEach(runtime, notRunning);
+        if (!noWait) awaitBack(runtime, nodes);
+        for (Target node : notRunning) {
+            printResult(node, "restored", node.label());
+        }
+    }
+
+    /** Tries each, side by side: a node may come back only when others do. An interrupt does not end a join(). */
+    private void undoEach(NodeRuntime runtime, List<Target> nodes) {
+        var undoing = nodes.stream().map(node -> CompletableFuture.supplyAsync(() -> undo(runtime, node), BACKGROUND));
+        List<Exit> failures = new ArrayList<>();
+        for (var each : undoing.toList()) each.join().ifPresent(failures::add);
+        String why = failures.stream().map(Exit::getMessage).collect(joining(" "));
+        if (!failures.isEmpty()) throw new Exit(failures.get(0).code, why);
+    }
+
+    /** Returns why a node could not be restored, if so. */
+    private Optional<Exit> undo(NodeRuntime runtime, Target node) {
+        try {
+            Instant at = runtime.restore(node);
+            restored.add(node.id);
+            common.emit(new RestoredEvent(node.id, node.name, runtime.name(), at));
+            return Optional.empty();
+        } catch (Exception e) {
+            Exit exit = common.exit(e);
+            String state =
+                    restored.contains(node.id) ? " was restored, but an error followed. " : " couldn't be restored. ";
+            return Optional.of(new Exit(exit.code, node.name + state + exit.getMessage()));
+        }
+    }
+
+    /** Waits until they answer: a broker that starts does so when it is registered and unfenced. */
+    private void awaitBack(NodeRuntime runtime, List<Target> nodes) throws Exception {
+        long deadline = System.nanoTime() + common.timeout.toNanos();
+        for (Target node : nodes) {
+            while (isSilent(node, common.protocol()) || runtime instanceof External && isAnother(node)) {
+                NodeFile file = runtime instanceof Embedded here ? here.file(node) : null;
+                if (file != null && file.process().isEmpty())
+                    throw new Exit(FAILED, node.name + " exited unexpectedly. See its log: " + file.json.get("log"));
+                waitBriefly(deadline, node.name + " to respond. A broker can't finish starting without a quorum");
+            }
+        }
+    }
+
+    /** Returns how long Ctrl-C waits for faults to be undone: a command may take its timeout, a container its grace. */
+    public static Duration undoPatience(Duration timeout) {
+        return timeout.multipliedBy(2).plusSeconds(90);
+    }
+
+    private void refuseIfAlreadyBroken(Target node) {
+        if (List.of("down", mode.state).contains(node.state)) {
+            String problem = node.name + " is already " + node.state + ".";
+            throw new Exit(FAILED, problem + " To restore it, run './jbang start-node " + node.id + "'.");
+        }
+    }
+
+    private void leaveTimeForCtrlC() throws Exception {
+        if (!OperatingSystem.hasTerminal()) {
+            return;
+        }
+
+        common.say("Press Ctrl-C within 5 s to cancel.");
+        Thread.sleep(5_000);
+    }
+
     // ---- Runtimes ----
+
+    /** What runs the nodes, by the options or by looking. */
+    public NodeRuntime runtime() throws Exception {
+        return runtimes.choose();
+    }
+
+    /**
+     * A node as its runtime knows it. @param port the one for clients, or a dedicated controller's; -1 when unknown
+     * @param roles as in process.roles or empty  @param state running, stopping, down, unknown, or of a {@link Mode}
+     */
+    public record Target(int id, String name, String host, int port, String roles, String state) {
+        boolean isBroker() {
+            return !roles.equals("controller");
+        }
+
+        boolean isVoter() {
+            return roles.contains("controller");
+        }
+
+        String label() {
+            return "node " + id + " (" + name + ")";
+        }
+
+        public boolean isRunning() {
+            return state.equals("running");
+        }
+    }
+
+    /** @param at when the signal was sent or the command began; of a killed container, when the engine saw its end */
+    public record Done(Target node, Instant at) {}
 
     /** Reaches nodes from outside Kafka. A fault and its undoing return when they happened, as the runtime knows it. */
     public interface NodeRuntime {
@@ -1379,6 +1325,16 @@ public class KillNode implements Callable<Integer> {
             return new Target(Integer.parseInt(labels.get(LABEL)), name, host, port, roles, state);
         }
 
+        public void require(Mode mode) {
+            if (mode == Mode.ISOLATE) {
+                throw cannotIsolate();
+            }
+        }
+
+        private static Exit cannotIsolate() {
+            return new Exit(USAGE, "--mode isolate needs " + LINKED_CLUSTER + ".");
+        }
+
         public Instant fault(Target node, Mode mode) {
             InspectContainerResponse container = container(node);
             String id = container.getId();
@@ -1389,7 +1345,7 @@ public class KillNode implements Callable<Integer> {
                 case STOP -> engine.stopContainerCmd(id);
                 case PAUSE -> engine.pauseContainerCmd(id);
                 case DISCONNECT -> cut.withNetworkId(container.getHostConfig().getNetworkMode());
-                case ISOLATE -> throw new Exit(USAGE, "--mode isolate needs " + LINKED_CLUSTER + ".");
+                case ISOLATE -> throw cannotIsolate();
             };
             act(command);
             if (mode != Mode.KILL) return at;
@@ -1515,6 +1471,79 @@ public class KillNode implements Callable<Integer> {
                 output.delete();
             }
         }
+    }
+
+    // ---- Output ----
+
+    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
+    record FaultEvent(int node, String name, String mode, String runtime, Instant at) {}
+
+    record RestoredEvent(int node, String name, String runtime, Instant at) {}
+
+    private void announce(NodeRuntime runtime) {
+        if (runtime instanceof External) {
+            if (!dryRun) {
+                common.nameCluster(common.client());
+            }
+        } else if (runtime instanceof Docker || !isReadByPerson()) {
+            common.say("Runtime: " + runtime.name());
+        }
+    }
+
+    private void describeDryRun(List<Target> nodes, Impact impact) {
+        common.say("Would %s %s.", mode, impact.describe(nodes));
+        common.say("%s", impact.sentences());
+        if (!force && impact.isHarmful()) {
+            common.say("This fault requires --force.");
+        }
+    }
+
+    private void printResult(Target node, String pastParticiple, String subject) {
+        if (isReadByPerson()) {
+            String verb = Character.toUpperCase(pastParticiple.charAt(0)) + pastParticiple.substring(1);
+            common.print(printable(verb + " " + subject + "."));
+        } else if (!common.json) {
+            common.out.println(printable(node.name) + " " + pastParticiple);
+        }
+    }
+
+    /** A terminal gets sentences. A pipe gets one short line per node, such as "kafka01 killed". */
+    private boolean isReadByPerson() {
+        return !common.json && StandardStream.isTerminal(common.out);
+    }
+
+    /** Returns the start-node command for these nodes, with the options by which this script reaches them. */
+    public String undoCommand(Collection<Integer> nodes) {
+        List<String> arguments = new ArrayList<>();
+        nodes.forEach(id -> arguments.add("" + id));
+        for (String name : accessOptions()) {
+            Object value = common.spec.findOption(name).getValue();
+            if (value != null) {
+                arguments.addAll(List.of(name, value.toString()));
+            }
+        }
+        return Invocation.command("start-node", arguments);
+    }
+
+    /** Returns the names of the options that the user or the calling script has chosen to reach the nodes. */
+    private List<String> accessOptions() {
+        var parsed = common.spec.commandLine().getParseResult();
+        List<String> names = new ArrayList<>(List.of("--bootstrap-server", "--command-config"));
+        if (!parsed.originalArgs().isEmpty()) {
+            names.addAll(List.of("--runtime", "--data-dir", "--start-command"));
+            return parsed.matchedOptions().stream()
+                    .map(option -> option.longestName())
+                    .filter(names::contains)
+                    .toList();
+        }
+
+        names.addAll(
+                switch (runtimes.where) {
+                    case EMBEDDED -> List.of("--runtime", "--data-dir");
+                    case DOCKER -> List.of("--runtime");
+                    case AUTO, EXTERNAL -> List.of("--start-command");
+                });
+        return names;
     }
 
     // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
@@ -1890,7 +1919,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        static boolean isHomeDown() {
+        private static boolean isHomeDown() {
             return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
         }
 
@@ -2219,11 +2248,7 @@ public class KillNode implements Callable<Integer> {
         /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            return AbstractResponse.parseResponse(ask(node, request.serializeWithHeader(header), timeoutMs), header);
-        }
-
-        /** Returns the same as it goes over the wire, with its header. */
-        static ByteBuffer ask(Node node, ByteBuffer question, int timeoutMs) throws IOException {
+            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
                 out.writeInt(question.remaining());
@@ -2232,7 +2257,7 @@ public class KillNode implements Callable<Integer> {
                 int size = in.readInt();
                 if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
-                return ByteBuffer.wrap(in.readNBytes(size));
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
 
@@ -2294,7 +2319,8 @@ public class KillNode implements Callable<Integer> {
 
     /**
      * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
      */
     public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
@@ -2318,6 +2344,7 @@ public class KillNode implements Callable<Integer> {
         private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
         static void install(CommandLine line) {
+            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
         }
 
@@ -2333,10 +2360,10 @@ public class KillNode implements Callable<Integer> {
                 page.append('\n');
             }
 
-            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
             rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
             if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(texts.footer(), 0));
+                page.append('\n').append(wrap(0, texts.footer()));
             }
             return page.toString().replace("\n", System.lineSeparator());
         }
@@ -2354,21 +2381,18 @@ public class KillNode implements Callable<Integer> {
             return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
         }
 
-        private static String usage(CommandLine.Model.CommandSpec command) {
-            String[] custom = command.usageMessage().customSynopsis();
-            if (custom.length > 0) {
-                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
             }
 
-            StringJoiner usage = new StringJoiner(" ").add(command.name());
-            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
-            usage.add("[OPTION...]");
-            for (var parameter : command.positionalParameters()) {
-                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-            }
-            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
-            return USAGE_PREFIX + wrapped.stripLeading();
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
         }
 
         private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
@@ -2427,28 +2451,19 @@ public class KillNode implements Callable<Integer> {
         /** The description starts on the next line if the label is too long. */
         private static String row(String label, String[] description) {
             String start = "  " + label;
-            String text = wrap(description, DESCRIPTION_COLUMN);
+            String text = wrap(DESCRIPTION_COLUMN, description);
             boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
             return fits ? start + text.substring(start.length()) : start + "\n" + text;
         }
 
-        private static String wrap(String[] paragraphs, int indent) {
+        private static String wrap(int indent, String... paragraphs) {
             StringBuilder text = new StringBuilder();
             for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
-                int textStart = hanging.lookingAt() ? hanging.end() : 0;
-                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
-                String separator = "";
-                for (String word : paragraph.substring(textStart).split(" ", -1)) {
-                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                        text.append(line.stripTrailing()).append('\n');
-                        line = " ".repeat(indent + textStart) + word;
-                    } else {
-                        line += separator + word;
-                    }
-                    separator = " ";
-                }
-                text.append(line.stripTrailing()).append('\n');
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
             }
             return text.toString();
         }
@@ -2664,7 +2679,8 @@ public class KillNode implements Callable<Integer> {
         /** The width of a file, a pipe, or a writer supplied by another script. */
         public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-        private static final int DEFAULT_COLUMNS = 80;
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
         private static final int HANGING_INDENT_COLUMNS = 2;
 
         /** A table cell would be hard to read if it were wrapped into fewer columns. */
@@ -2683,11 +2699,13 @@ public class KillNode implements Callable<Integer> {
         private static final Pattern WORD =
                 Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
 
+        record Size(int rows, int columns) {}
+
         private TerminalWidth() {}
 
         /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
         public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
         }
 
         /**
@@ -2715,7 +2733,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        private static String wrapFrom(String line, int start, int indentColumns, int width) {
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -2737,14 +2755,15 @@ public class KillNode implements Callable<Integer> {
             return wrapped.append(current).toString();
         }
 
-        private static int readColumns() {
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
             ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                size.nextInt(); // Skip the number of rows.
-                int columns = size.nextInt();
-                return columns > 0 ? columns : DEFAULT_COLUMNS;
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
             } catch (IOException | NoSuchElementException e) {
-                return DEFAULT_COLUMNS;
+                return fallback;
             }
         }
 
@@ -2825,7 +2844,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
-        static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
+        private static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
             long leaderTimeMs = Collections.max(lastFetchMs.values());
             Set<Integer> followers = new TreeSet<>(lastFetchMs.keySet());
             followers.removeIf(voter -> leaderTimeMs - lastFetchMs.get(voter) > MAX_FETCH_AGE_MS);

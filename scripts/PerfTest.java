@@ -384,15 +384,507 @@ public class PerfTest implements Callable<Integer> {
         run.connect();
         if (startAt != null) awaitStart();
         Summary summary = run.measure();
-        Map<String, Object> fields = summary.fields();
-        fields.putAll(ordered("collections", run.collections, "collectionsMs", run.collectionsMs));
-        emit("perf-summary", fields);
-        if (summary.steady != null) {
-            fields = summary.steady.fields();
-            fields.put("steady", true);
-            emit("perf-summary", fields);
-        }
+        emitSummary(summary);
         return summary;
+    }
+
+    // ---- Produce and consume ----
+
+    /** Makes a producer; tests replace it by one of known delays. */
+    public Producer<byte[], byte[]> producer(Properties properties) {
+        return Common.create(
+                p -> new KafkaProducer<>(p, new ByteArraySerializer(), new ByteArraySerializer()), properties);
+    }
+
+    org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties producer) {
+        Properties own = (Properties) producer.clone();
+        own.keySet().removeAll(List.of("client.id", "transactional.id", "interceptor.classes", "group.id"));
+        own.put("enable.auto.commit", "false");
+        own.put("isolation.level", producer.containsKey("transactional.id") ? "read_committed" : "read_uncommitted");
+        return Common.create(
+                p -> new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer()), own);
+    }
+
+    /** One producer with its thread: sends each n-th record when it is due, and commits. */
+    final class Sender implements Worker {
+        final Producer<byte[], byte[]> producer;
+        /** With --e2e, the indices of what was acknowledged. */
+        private final BitSet acknowledged = new BitSet();
+
+        private final LongFunction<Tally> tallies =
+                throughput > 0 ? run.reporter.tallies(Kind.SERVICE, Kind.RESPONSE) : run.reporter.tallies(Kind.SERVICE);
+        private final LongFunction<Tally> commits = run.isTransactional ? run.reporter.tallies(Kind.COMMIT) : null;
+        private final Ledger.Part ledgerPart = run.ledger == null ? null : run.ledger.part();
+        private final SplittableRandom random;
+        private long next;
+
+        Sender(Producer<byte[], byte[]> producer, int index) {
+            this.producer = producer;
+            next = index;
+            random = new SplittableRandom(load.seed + index);
+        }
+
+        @Override
+        public void run() throws InterruptedException {
+            Schedule schedule = run.schedule;
+            long transactionMs = Objects.requireNonNullElse(load.transactionMs, 3000L);
+            long transaction = 0, end = schedule.dueWithin(schedule.nanos);
+            while (next < end) {
+                byte[] key = key(), value = value();
+                long due = schedule.due(next), now = await(due);
+                if (schedule.isOver(now)) break;
+                if (run.isTransactional && transaction == 0) {
+                    producer.beginTransaction();
+                    now = transaction = System.nanoTime();
+                }
+                Sent record = new Sent(key, value, next, throughput > 0 ? due : now, now);
+                producer.send(record, record);
+                next += load.producers;
+                if (transaction != 0 && now - transaction >= transactionMs * 1_000_000) {
+                    commit();
+                    transaction = 0;
+                }
+            }
+            if (transaction != 0) commit();
+            producer.flush();
+        }
+
+        private void commit() {
+            long began = System.nanoTime();
+            producer.commitTransaction();
+            if (ledgerPart != null) ledgerPart.committed();
+            commits.apply(next - load.producers).record(Kind.COMMIT, System.nanoTime() - began, 1);
+        }
+
+        /** A record and its callback in one object, so that recording its latency allocates nothing. */
+        final class Sent extends ProducerRecord<byte[], byte[]> implements Callback {
+            private final Tally tally;
+            private final long index, due, began;
+
+            Sent(byte[] key, byte[] value, long index, long due, long began) {
+                super(run.topics[(int) (index % run.topics.length)], null, null, key, value, withIdentity(index, due));
+                tally = tallies.apply(index);
+                this.index = index;
+                this.due = due;
+                this.began = began;
+                if (tally.first == Long.MAX_VALUE) tally.first = began;
+            }
+
+            @Override
+            public void onCompletion(RecordMetadata metadata, Exception e) {
+                long now = System.nanoTime();
+                if (e != null) {
+                    run.failed(e, this, now);
+                    return;
+                }
+                tally.acknowledged(now, began, due, value().length);
+                if (load.e2e) acknowledged.set((int) index);
+                boolean hasOffset = metadata != null && metadata.hasOffset();
+                if (ledgerPart != null && hasOffset) ledgerPart.acknowledged(metadata.partition(), metadata.offset());
+            }
+        }
+
+        /** Returns the headers; with --e2e, one says which record of which run it is and since when it waits. */
+        private List<Header> withIdentity(long index, long since) {
+            if (!load.e2e) return run.headers;
+            ByteBuffer identity =
+                    ByteBuffer.allocate(24).putLong(run.id).putLong(index).putLong(since);
+            List<Header> headers = new ArrayList<>(run.headers);
+            headers.add(new RecordHeader(IDENTITY, identity.array()));
+            return headers;
+        }
+
+        private byte[] key() {
+            if (load.keyDistribution == KeyDistribution.RANGE) return Utils.utf8("" + next % load.keyRange);
+            if (load.keyDistribution == KeyDistribution.RANDOM) return Utils.utf8("" + random.nextInt(load.keyRange));
+            if (load.keys == 0) return null;
+            if (load.keyChoice == KeyChoice.UNIFORM) return Utils.utf8("key-" + random.nextInt(load.keys));
+            int found = Arrays.binarySearch(run.zipfian, random.nextDouble() * run.zipfian[load.keys - 1]);
+            return Utils.utf8("key-" + (found < 0 ? -1 - found : found));
+        }
+
+        private byte[] value() {
+            if (load.monotonic) return Utils.utf8(Long.toString(next));
+            boolean isFromFile = load.payloadFile != null;
+            return run.values[isFromFile ? random.nextInt(run.values.length) : (int) (next % run.values.length)];
+        }
+
+        /** Waits until then, not at all if it has passed, and returns the time. */
+        private static long await(long until) throws InterruptedException {
+            while (true) {
+                if (Thread.interrupted()) throw new InterruptedException();
+                long now = System.nanoTime();
+                if (now >= until) return now;
+                LockSupport.parkNanos(until - now);
+            }
+        }
+
+        /** Closes the producer, and then counts what was due and never given to it. */
+        @Override
+        public void close() {
+            Thread.interrupted(); // an interrupted close would not wait
+            run.metrics.putAll(producer.metrics()); // it forgets them
+            producer.close(CLOSE);
+            run.ended = System.nanoTime();
+            if (throughput > 0) recordUnsent(run.schedule);
+            run.sending.countDown();
+        }
+
+        /** Records the wait so far of what was due, in a thousand steps at most, as there may be millions. */
+        private void recordUnsent(Schedule schedule) {
+            long end = schedule.dueWithin(schedule.nanos), now = System.nanoTime();
+            long step = Math.max(1, (end - next) / load.producers / 1000);
+            while (next < end) {
+                long phaseEnd = next < warmupRecords ? Math.min(warmupRecords, end) : end;
+                long n = Math.min(step, (phaseEnd - next - 1) / load.producers + 1);
+                tallies.apply(next).record(Kind.RESPONSE, now - schedule.due(next + n / 2 * load.producers), n);
+                next += n * load.producers;
+            }
+        }
+    }
+
+    /** A consumer of --e2e with its thread: reads back what is sent, from where its partitions ended before. */
+    final class Reader implements Worker {
+        private final org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer;
+        private final LongFunction<Tally> tallies = run.reporter.tallies(Kind.E2E);
+        private final BitSet seen = new BitSet();
+        private volatile long records, bytes, twice, last;
+
+        Reader(org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer) {
+            this.consumer = consumer;
+        }
+
+        void assign() {
+            int own = run.readers.size();
+            run.readers.add(this);
+            List<TopicPartition> all = Stream.of(run.topics)
+                    .flatMap(topic -> consumer.partitionsFor(topic).stream())
+                    .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
+                    .toList();
+            boolean isTooMany = load.consumers > Math.max(1, all.size());
+            refuse(isTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
+            IntStream partitions = IntStream.range(0, all.size()).filter(i -> i % load.consumers == own);
+            consumer.assign(partitions.mapToObj(all::get).toList());
+            consumer.seekToEnd(consumer.assignment());
+            consumer.assignment().forEach(consumer::position);
+        }
+
+        /** Reads until all that was acknowledged has come, or nothing more comes for --timeout. */
+        @Override
+        public void run() {
+            long moved = System.nanoTime();
+            while (isSending() || run.missing() > 0 && System.nanoTime() - moved < common.timeout.toNanos()) {
+                long before = records;
+                consumer.poll(Duration.ofMillis(100)).forEach(this::read);
+                if (records > before || isSending()) moved = System.nanoTime();
+            }
+        }
+
+        private boolean isSending() {
+            return run.sending.getCount() > 0;
+        }
+
+        @Override
+        public void close() {
+            consumer.close();
+        }
+
+        private synchronized void removeRead(BitSet records) {
+            records.andNot(seen);
+        }
+
+        private synchronized void read(ConsumerRecord<byte[], byte[]> record) {
+            long now = System.nanoTime();
+            Header header = record.headers().lastHeader(IDENTITY);
+            if (header == null || header.value() == null || header.value().length != 24) return;
+            ByteBuffer identity = ByteBuffer.wrap(header.value());
+            if (identity.getLong() != run.id) return;
+            int index = (int) identity.getLong();
+            if (seen.get(index)) {
+                twice++;
+                return;
+            }
+            seen.set(index);
+            tallies.apply(index).record(Kind.E2E, now - identity.getLong(), 1);
+            bytes += record.value().length;
+            records = records + 1;
+            last = now;
+        }
+    }
+
+    /** A client with a thread of its own. */
+    interface Worker extends AutoCloseable {
+        void run() throws Exception;
+    }
+
+    /** One run: connects, starts a thread for each client, and reports until they have ended. */
+    final class Run {
+        final Properties properties = properties();
+        final boolean isTransactional = properties.containsKey("transactional.id");
+        final long id = new SplittableRandom().nextLong();
+        /** Made beforehand, so that making a record takes no time. */
+        final byte[][] values = load.payloadFile == null ? letters() : entries(load.payloadFile);
+
+        final String[] topics = load.topic.split(",");
+        final double[] zipfian = zipfian();
+        final List<Header> headers = new ArrayList<>();
+
+        final Reporter reporter = new Reporter();
+        final Ledger ledger =
+                ledgerFile == null ? null : new Ledger(ledgerFile.toPath(), id, load.topic, topicId, properties);
+        final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
+        final Map<String, Long> errors = new ConcurrentSkipListMap<>();
+        final CountDownLatch sending = new CountDownLatch(load.producers);
+        volatile Schedule schedule;
+        /** When the last producer had sent and committed all and was closed: as Apache's tool counts. */
+        volatile long ended;
+
+        long collections, collectionsMs;
+        /** Which outputs are not complete, and why. */
+        final Map<String, String> notWritten = new TreeMap<>();
+
+        private final List<Sender> senders = new ArrayList<>();
+        private final List<Reader> readers = new ArrayList<>();
+        private final LongFunction<Tally> failures = reporter.tallies(Kind.FAILED, Kind.UNANSWERED);
+        private final ExecutorService threads = Executors.newCachedThreadPool();
+        private volatile boolean interrupted;
+        private volatile Throwable problem;
+
+        Run() throws IOException { // of the properties, the payload and the outputs
+            for (String header : load.headers) {
+                int equals = header.indexOf('=');
+                refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
+                headers.add(new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1))));
+            }
+        }
+
+        /** Gets what the first record would wait for: metadata, transaction coordinator, ends of partitions. */
+        void connect() {
+            try {
+                for (int k = 1; k <= load.producers; k++) {
+                    Properties own = (Properties) properties.clone();
+                    String suffix = k == 1 ? "" : "-" + k;
+                    for (String name : List.of("client.id", "transactional.id"))
+                        own.computeIfPresent(name, (n, value) -> value + suffix);
+                    Producer<byte[], byte[]> producer = producer(own);
+                    senders.add(new Sender(producer, k - 1));
+                    for (String topic : topics) producer.partitionsFor(topic);
+                    if (isTransactional) producer.initTransactions();
+                }
+                while (load.e2e && readers.size() < load.consumers) new Reader(consumer(properties)).assign();
+            } catch (RuntimeException e) { // find-max-rate goes on without them
+                senders.forEach(sender -> sender.producer.close(Duration.ZERO));
+                readers.forEach(Reader::close);
+                throw e;
+            }
+        }
+
+        Summary measure() throws Exception {
+            if (ledger != null) ledger.write(null); // fails now rather than at the end
+            // Until the threads have started, which is nobody's latency.
+            long threadStartMs = throughput > 0 ? 50 : 10;
+            long lead = startAt == null ? threadStartMs : Math.max(0, untilStart());
+            long start = System.nanoTime() + lead * 1_000_000, startMs = System.currentTimeMillis() + lead;
+            long count = Objects.requireNonNullElse(numRecords, load.e2e ? Integer.MAX_VALUE : Long.MAX_VALUE);
+            long nanos = duration == null ? Long.MAX_VALUE / 2 : duration.toNanos();
+            schedule = new Schedule(start, throughput, count, nanos);
+            reporter.begin(start, startMs);
+            countCollections(-1);
+            senders.forEach(this::start);
+            readers.forEach(this::start);
+            threads.shutdown(); // when these have ended
+            try {
+                reportIntervals();
+            } catch (InterruptedException e) {
+                stop();
+            } finally {
+                threads.shutdownNow();
+            }
+            countCollections(1);
+            reporter.report(true);
+            Summary s = reporter.summary(ended, load.e2e ? readBack() : null, interrupted);
+            Map<String, Object> end = ordered("failed", s.failed(), "unresolved", s.latencies.count(Kind.UNANSWERED));
+            // The latest time of a record is the wall clock's, which may have been set back meanwhile.
+            end.put("untilMs", Math.max(System.currentTimeMillis(), startMs + (ended - start) / 1_000_000 + 1));
+            writeLedger(threads.isTerminated() ? end : null);
+            if (problem != null) throw new ExecutionException(problem);
+            return s;
+        }
+
+        /** Starts a thread. A problem of one ends all. */
+        private void start(Worker worker) {
+            threads.execute(() -> {
+                try (worker) {
+                    worker.run();
+                } catch (InterruptedException | InterruptException e) {
+                    // Ctrl-C, or another's problem
+                } catch (Throwable e) {
+                    problem = e;
+                    threads.shutdownNow();
+                }
+            });
+        }
+
+        private void reportIntervals() throws IOException, InterruptedException {
+            long interval = TimeUnit.MILLISECONDS.toNanos(intervalMs);
+            while (!threads.awaitTermination(SAMPLE, TimeUnit.NANOSECONDS)) {
+                long now = System.nanoTime();
+                if (now > schedule.start) showProgress(now - schedule.start);
+                if (ledger != null) ledger.collect();
+                if (now - reporter.from < interval) continue;
+                reporter.report(false);
+                writeLedger(null);
+                if (!quiet && common.out.checkError()) throw new InterruptedException(); // nobody reads on
+            }
+        }
+
+        private final Silence silence = new Silence();
+
+        /** Draws the progress bar, and samples how many records were due and have no outcome or were not yet read. */
+        private void showProgress(long nanosSoFar) {
+            double seconds = nanosSoFar / 1e9;
+            double failed = errors.values().stream().mapToLong(n -> n).sum();
+            double ended = reporter.sum(tally -> tally.records.get()) + failed;
+            silence.look(ended, schedule.dueWithin(nanosSoFar), common);
+            double share = duration == null ? ended / schedule.count : (double) nanosSoFar / schedule.nanos;
+            String left = Terminal.left(ended == 0 ? 0 : share, seconds);
+            terminal.bar(share, String.format(Locale.ROOT, "%.0f records/s, %s", ended / seconds, left));
+            if (backlog == null || nanosSoFar >= schedule.nanos) return;
+            if (load.e2e) ended = Math.min(ended, sumOfReaders(reader -> reader.records) + failed);
+            backlog.accept(seconds, schedule.dueWithin(nanosSoFar) - ended);
+        }
+
+        private void writeLedger(Map<String, Object> end) throws IOException {
+            try {
+                if (ledger != null) ledger.write(end);
+                notWritten.remove("ledger"); // where there is room again
+            } catch (Exit e) {
+                notWritten.put("ledger", e.getMessage());
+            }
+        }
+
+        /** Ends all threads. What was due until now and was not sent counts as well, with its wait so far. */
+        private void stop() throws InterruptedException {
+            ended = System.nanoTime();
+            schedule = new Schedule(schedule.start, throughput, schedule.count, ended - schedule.start);
+            interrupted = true;
+            threads.shutdownNow();
+            threads.awaitTermination(CLOSE.toSeconds() + 2, TimeUnit.SECONDS);
+        }
+
+        private long sumOfReaders(ToLongFunction<Reader> figure) {
+            return readers.stream().mapToLong(figure).sum();
+        }
+
+        /** Returns how many acknowledged records no consumer has read yet. */
+        private int missing() {
+            BitSet missing = new BitSet();
+            senders.forEach(sender -> missing.or(sender.acknowledged));
+            readers.forEach(reader -> reader.removeRead(missing));
+            return missing.cardinality();
+        }
+
+        private ReadBack readBack() {
+            long last = readers.stream().mapToLong(reader -> reader.last).max().getAsLong();
+            double seconds = Math.max(last - schedule.start, 1) / 1e9;
+            long records = sumOfReaders(reader -> reader.records), twice = sumOfReaders(reader -> reader.twice);
+            double mb = sumOfReaders(reader -> reader.bytes) / 1048576.0;
+            return new ReadBack(records, records / seconds, mb / seconds, missing(), twice);
+        }
+
+        /** Counts this JVM's garbage collections. Concurrent cycles pause nothing. */
+        private void countCollections(int sign) {
+            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+                if (collector.getName().matches(".*(Cycles|Concurrent).*")) continue;
+                collections += sign * collector.getCollectionCount();
+                collectionsMs += sign * collector.getCollectionTime();
+            }
+        }
+
+        /** Records a failure. Some come on the sending thread and others do not, hence synchronized. */
+        synchronized void failed(Exception e, Sender.Sent record, long now) {
+            if (interrupted) {
+                // Given up by our own close. Without the wait so far, the longest would be missing just where the run
+                // was stopped for it.
+                record.tally.ended(now, record.began, record.due);
+                failures.apply(record.index).record(Kind.UNANSWERED, now - record.began, 1);
+                return;
+            }
+            failures.apply(record.index).record(Kind.FAILED, now - record.began, 1);
+            boolean isUnanswered = e instanceof org.apache.kafka.common.errors.TimeoutException;
+            String name = isUnanswered ? UNANSWERED : e.getClass().getSimpleName();
+            if (errors.merge(name, 1L, Long::sum) > 1 || quiet) return;
+            if (!isUnanswered) common.say("%s occurred for the first time: %s", name, e.getMessage());
+            else common.say("The first timeout occurred after a send had waited %.1f s.", (now - record.began) / 1e9);
+        }
+    }
+
+    /** Returns the producer's properties. --bootstrap-server wins over those given, these over the file's. */
+    private Properties properties() throws IOException {
+        boolean isTyped = common.spec.commandLine().getParseResult().hasMatchedOption("--command-config");
+        if (!isTyped && load.producerConfig != null) common.commandConfig = load.producerConfig;
+        Properties properties = common.client();
+        List<String> pairs = load.producerProps.isEmpty() ? load.commandProperties : load.producerProps;
+        ClientHints.add(properties, pairs, common);
+        if (common.hasExplicitAddress()) {
+            properties.put("bootstrap.servers", common.bootstrapServer);
+        }
+        common.bootstrapServer = properties.getProperty("bootstrap.servers");
+        properties.putIfAbsent("client.id", "perf-producer-client");
+        if (load.transactionalId != null) properties.put("transactional.id", load.transactionalId);
+        else if (load.transactionMs != null)
+            properties.putIfAbsent("transactional.id", "performance-producer-" + UUID.randomUUID());
+        properties.putAll(load.overrides);
+        ClientHints.add(properties, List.of(), common);
+        return properties;
+    }
+
+    /** Reports up front that the topic is missing, which the producer would only say after max.block.ms. */
+    public void requireTopic(Properties producer) throws Exception {
+        int ms = (int) Math.min(common.timeout.toMillis(), 30_000);
+        common.usable(producer);
+        Properties properties = (Properties) producer.clone();
+        properties.putAll(Map.of("default.api.timeout.ms", ms, "request.timeout.ms", ms, "retries", Integer.MAX_VALUE));
+        Admin admin = Common.create(Admin::create, properties);
+        try {
+            for (String topic : load.topic.split(",")) requireTopic(admin, topic);
+        } finally {
+            admin.close(Duration.ZERO);
+        }
+    }
+
+    private void requireTopic(Admin admin, String topic) throws Exception {
+        try {
+            var topics = admin.describeTopics(List.of(topic)).allTopicNames().get();
+            topicId = topics.get(topic).topicId().toString();
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause();
+            if (cause instanceof AuthorizationException) return; // may still be allowed to write
+            refuse(cause instanceof InvalidTopicException, "'" + topic + "' is not a valid topic name.");
+            if (!(cause instanceof UnknownTopicOrPartitionException)) throw e;
+            if (!brokersCreateTopics(admin)) {
+                String advice = "Create it with './jbang create-topic " + topic + "'.";
+                throw new Exit(ALL_FAILED, "Topic " + topic + " does not exist. " + advice);
+            }
+            String undo = common.commandConfig == null ? "" : " --command-config " + common.commandConfig;
+            undo = "kafka-topics.sh --bootstrap-server " + common.bootstrapServer + undo + " --delete --topic " + topic;
+            common.say(
+                    "Topic %s does not exist, so the brokers will create it with their default settings. To delete it"
+                            + " later, use the tool from an Apache Kafka installation: %s",
+                    topic, undo);
+        }
+    }
+
+    private static boolean brokersCreateTopics(Admin admin) throws InterruptedException {
+        try {
+            Node any = admin.describeCluster().nodes().get().iterator().next();
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, any.idString());
+            var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
+            var setting = config.get("auto.create.topics.enable");
+            return setting == null || !"false".equals(setting.value());
+        } catch (ExecutionException notAllowed) {
+            return true;
+        }
     }
 
     /** Waits until all machines begin. One that is late would be missing in the load, and nothing would show it. */
@@ -405,155 +897,6 @@ public class PerfTest implements Callable<Integer> {
 
     private long untilStart() {
         return Duration.between(Instant.now(), startAt).toMillis();
-    }
-
-    /** Returns how many sends failed with which exception. */
-    String errors() {
-        return run.errors.entrySet().stream()
-                .map(error -> error.getValue() + " with " + error.getKey())
-                .collect(joining(", "));
-    }
-
-    /** Returns a count with its noun, such as "1 record" or "3 records". */
-    static String countOf(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    // ---- The answer ----
-
-    private int report(Summary s) {
-        print(s.line(""));
-        if (s.steady != null) print(s.steady.line(" steady state"));
-        if (printMetrics) printMetrics(common.json || csv ? common.err : common.out, run.metrics);
-        if (explain) printMetrics(common.err, run.metrics);
-        if (percentiles != null) s.latencies.forEach(this::writePercentiles);
-        sayHowSendsEnded(s);
-        if (s.steady != null) {
-            common.say(
-                    "The figures below and the SLO checks exclude the warm-up of %s.",
-                    countOf(warmupRecords, "record"));
-        }
-        s.judged().latencies.print(common);
-        sayWhatTheClientAdds(s);
-        run.notWritten.values().forEach(common::say);
-        List<String> missed = missedObjectives(s.judged());
-        missed.forEach(common::say);
-        return exitCode(s, missed);
-    }
-
-    private void sayHowSendsEnded(Summary s) {
-        long sends = s.records() + s.failed();
-        String unknown = "Interrupted after %s, with %d more still in flight. The latencies include the time that"
-                + " in-flight records had waited so far.";
-        if (s.interrupted) common.say(unknown, countOf(sends, "record"), s.latencies.count(Kind.UNANSWERED));
-        String failed = s.records() == 0 ? "Every send failed" : s.failed() + " of " + sends + " sends failed";
-        String silent = run.errors.containsKey(UNANSWERED) ? " " + ClientHints.silent(common) : "";
-        if (s.failed() > 0) common.say("%s (%s).%s", failed, errors(), silent);
-        if (s.read != null) {
-            common.say(
-                    "Read back %s, with %s missing and %s.",
-                    countOf(s.read.records, "record"),
-                    countOf(s.read.missing, "acknowledged record"),
-                    countOf(s.read.twice, "duplicate"));
-        }
-    }
-
-    /** Names what is not the brokers' part of the latency, where that is much. */
-    private void sayWhatTheClientAdds(Summary s) {
-        String queue = "With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
-                + " show how fast the brokers respond.";
-        if (throughput < 0) common.say(queue);
-        else if (!s.judged().reached(throughput))
-            common.say(
-                    "The load test reached only %.1f of the requested %.0f records/s.",
-                    s.judged().recordsPerSec(), throughput);
-        double percent = run.collectionsMs / 10.0 / s.seconds;
-        String pauses = "The client paused for %s (%.1f%% of the run time). The latencies include this time.";
-        if (percent >= 1) common.say(pauses, countOf(run.collections, "garbage collection"), percent);
-    }
-
-    private List<String> missedObjectives(Summary judged) {
-        List<String> missed = new ArrayList<>();
-        for (Objective objective : objectives) {
-            // The wait for the last answer makes a rate lower than the one that was asked for and reached.
-            boolean isSetRate = objective.figure.equals("throughput") && objective.limit <= throughput;
-            String reason = isSetRate && judged.reached(throughput) ? null : objective.missed(judged);
-            if (reason != null) missed.add(reason);
-        }
-        return missed;
-    }
-
-    private int exitCode(Summary s, List<String> missed) {
-        if (s.interrupted) return common.out.checkError() ? OK : INTERRUPTED;
-        if (s.records() == 0) return ALL_FAILED;
-        if (s.read != null && s.read.missing > 0) return INCOMPLETE;
-        if (!missed.isEmpty()) return MISSED;
-        return run.notWritten.isEmpty() ? OK : FAILED;
-    }
-
-    private void emit(String type, Map<String, Object> fields) {
-        if (quiet) return;
-        common.emit(type, fields);
-        if (csv)
-            printCsv(fields.containsKey("steady") && type.equals("perf-summary") ? type + "-steady" : type, fields);
-    }
-
-    private void printCsv(String type, Map<String, Object> fields) {
-        Map<String, Object> row = ordered("type", type);
-        row.putAll(fields);
-        if (csvColumns == null) {
-            csvColumns = List.copyOf(row.keySet());
-            common.out.println(String.join(",", csvColumns));
-        }
-        common.out.println(csvColumns.stream()
-                .map(name -> row.getOrDefault(name, ""))
-                .map(value -> value instanceof Double number ? String.format(Locale.ROOT, "%.3f", number) : "" + value)
-                .collect(joining(",")));
-    }
-
-    private void print(String line) {
-        if (!csv && !quiet) {
-            common.print(line);
-        }
-    }
-
-    /** Writes the service time's percentiles into the file, those of others beside it: x.hgrm, x.response.hgrm. */
-    private void writePercentiles(Kind kind, Histogram h) {
-        try {
-            replace("--percentiles", percentilesOf(kind), fresh -> {
-                try (PrintStream out = new PrintStream(fresh.toFile(), UTF_8)) {
-                    h.outputPercentileDistribution(out, 5, 1000.0);
-                    if (out.checkError()) throw new IOException("the disk may be full");
-                }
-            });
-        } catch (IOException | Exit e) {
-            run.notWritten.put("percentiles", e.getMessage());
-        }
-    }
-
-    private Path percentilesOf(Kind kind) {
-        String name = percentiles.getFileName().toString();
-        String ofKind = kind == Kind.SERVICE ? name : name.replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
-        return percentiles.resolveSibling(ofKind);
-    }
-
-    /** Prints metrics in the layout of Apache's tools. */
-    static void printMetrics(PrintWriter out, Map<MetricName, Metric> metrics) {
-        Map<String, Object> values = new TreeMap<>();
-        metrics.forEach((of, metric) ->
-                values.put(printable(of.group() + ":" + of.name() + ":" + of.tags()), metric.metricValue()));
-        int width = values.keySet().stream().mapToInt(String::length).max().orElse(1);
-        String name = "%-" + width + "s";
-        out.printf(Locale.ROOT, "%n" + name + "   %s%n", "Metric Name", "Value");
-        values.forEach((metric, value) ->
-                out.printf(Locale.ROOT, name + (value instanceof Double ? " : %.3f%n" : " : %s%n"), metric, value));
-    }
-
-    private static Map<String, Object> ordered(Object... namesAndValues) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (int i = 0; i < namesAndValues.length; i += 2)
-            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
-        return fields;
     }
 
     // ---- What is sent, and when ----
@@ -917,7 +1260,7 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    // ---- A run ----
+    // ---- Results ----
 
     /** What the threads of a run record, reported by interval and summed up at the end. */
     final class Reporter {
@@ -1020,213 +1363,6 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** A client with a thread of its own. */
-    interface Worker extends AutoCloseable {
-        void run() throws Exception;
-    }
-
-    /** One run: connects, starts a thread for each client, and reports until they have ended. */
-    final class Run {
-        final Properties properties = properties();
-        final boolean isTransactional = properties.containsKey("transactional.id");
-        final long id = new SplittableRandom().nextLong();
-        /** Made beforehand, so that making a record takes no time. */
-        final byte[][] values = load.payloadFile == null ? letters() : entries(load.payloadFile);
-
-        final String[] topics = load.topic.split(",");
-        final double[] zipfian = zipfian();
-        final List<Header> headers = new ArrayList<>();
-
-        final Reporter reporter = new Reporter();
-        final Ledger ledger =
-                ledgerFile == null ? null : new Ledger(ledgerFile.toPath(), id, load.topic, topicId, properties);
-        final Map<MetricName, Metric> metrics = new ConcurrentHashMap<>();
-        final Map<String, Long> errors = new ConcurrentSkipListMap<>();
-        final CountDownLatch sending = new CountDownLatch(load.producers);
-        volatile Schedule schedule;
-        /** When the last producer had sent and committed all and was closed: as Apache's tool counts. */
-        volatile long ended;
-
-        long collections, collectionsMs;
-        /** Which outputs are not complete, and why. */
-        final Map<String, String> notWritten = new TreeMap<>();
-
-        private final List<Sender> senders = new ArrayList<>();
-        private final List<Reader> readers = new ArrayList<>();
-        private final LongFunction<Tally> failures = reporter.tallies(Kind.FAILED, Kind.UNANSWERED);
-        private final ExecutorService threads = Executors.newCachedThreadPool();
-        private volatile boolean interrupted;
-        private volatile Throwable problem;
-
-        Run() throws IOException { // of the properties, the payload and the outputs
-            for (String header : load.headers) {
-                int equals = header.indexOf('=');
-                refuse(equals < 1, "The header '" + header + "' must have the form NAME=VALUE.");
-                headers.add(new RecordHeader(header.substring(0, equals), Utils.utf8(header.substring(equals + 1))));
-            }
-        }
-
-        /** Gets what the first record would wait for: metadata, transaction coordinator, ends of partitions. */
-        void connect() {
-            try {
-                for (int k = 1; k <= load.producers; k++) {
-                    Properties own = (Properties) properties.clone();
-                    String suffix = k == 1 ? "" : "-" + k;
-                    for (String name : List.of("client.id", "transactional.id"))
-                        own.computeIfPresent(name, (n, value) -> value + suffix);
-                    Producer<byte[], byte[]> producer = producer(own);
-                    senders.add(new Sender(producer, k - 1));
-                    for (String topic : topics) producer.partitionsFor(topic);
-                    if (isTransactional) producer.initTransactions();
-                }
-                while (load.e2e && readers.size() < load.consumers) new Reader(consumer(properties)).assign();
-            } catch (RuntimeException e) { // find-max-rate goes on without them
-                senders.forEach(sender -> sender.producer.close(Duration.ZERO));
-                readers.forEach(Reader::close);
-                throw e;
-            }
-        }
-
-        Summary measure() throws Exception {
-            if (ledger != null) ledger.write(null); // fails now rather than at the end
-            // Until the threads have started, which is nobody's latency.
-            long threadStartMs = throughput > 0 ? 50 : 10;
-            long lead = startAt == null ? threadStartMs : Math.max(0, untilStart());
-            long start = System.nanoTime() + lead * 1_000_000, startMs = System.currentTimeMillis() + lead;
-            long count = Objects.requireNonNullElse(numRecords, load.e2e ? Integer.MAX_VALUE : Long.MAX_VALUE);
-            long nanos = duration == null ? Long.MAX_VALUE / 2 : duration.toNanos();
-            schedule = new Schedule(start, throughput, count, nanos);
-            reporter.begin(start, startMs);
-            countCollections(-1);
-            senders.forEach(this::start);
-            readers.forEach(this::start);
-            threads.shutdown(); // when these have ended
-            try {
-                reportIntervals();
-            } catch (InterruptedException e) {
-                stop();
-            } finally {
-                threads.shutdownNow();
-            }
-            countCollections(1);
-            reporter.report(true);
-            Summary s = reporter.summary(ended, load.e2e ? readBack() : null, interrupted);
-            Map<String, Object> end = ordered("failed", s.failed(), "unresolved", s.latencies.count(Kind.UNANSWERED));
-            // The latest time of a record is the wall clock's, which may have been set back meanwhile.
-            end.put("untilMs", Math.max(System.currentTimeMillis(), startMs + (ended - start) / 1_000_000 + 1));
-            writeLedger(threads.isTerminated() ? end : null);
-            if (problem != null) throw new ExecutionException(problem);
-            return s;
-        }
-
-        /** Starts a thread. A problem of one ends all. */
-        private void start(Worker worker) {
-            threads.execute(() -> {
-                try (worker) {
-                    worker.run();
-                } catch (InterruptedException | InterruptException e) {
-                    // Ctrl-C, or another's problem
-                } catch (Throwable e) {
-                    problem = e;
-                    threads.shutdownNow();
-                }
-            });
-        }
-
-        private void reportIntervals() throws IOException, InterruptedException {
-            long interval = TimeUnit.MILLISECONDS.toNanos(intervalMs);
-            while (!threads.awaitTermination(SAMPLE, TimeUnit.NANOSECONDS)) {
-                long now = System.nanoTime();
-                if (now > schedule.start) showProgress(now - schedule.start);
-                if (ledger != null) ledger.collect();
-                if (now - reporter.from < interval) continue;
-                reporter.report(false);
-                writeLedger(null);
-                if (!quiet && common.out.checkError()) throw new InterruptedException(); // nobody reads on
-            }
-        }
-
-        private final Silence silence = new Silence();
-
-        /** Draws the progress bar, and samples how many records were due and have no outcome or were not yet read. */
-        private void showProgress(long nanosSoFar) {
-            double seconds = nanosSoFar / 1e9;
-            double failed = errors.values().stream().mapToLong(n -> n).sum();
-            double ended = reporter.sum(tally -> tally.records.get()) + failed;
-            silence.look(ended, schedule.dueWithin(nanosSoFar), common);
-            double share = duration == null ? ended / schedule.count : (double) nanosSoFar / schedule.nanos;
-            String left = Terminal.left(ended == 0 ? 0 : share, seconds);
-            terminal.bar(share, String.format(Locale.ROOT, "%.0f records/s, %s", ended / seconds, left));
-            if (backlog == null || nanosSoFar >= schedule.nanos) return;
-            if (load.e2e) ended = Math.min(ended, sumOfReaders(reader -> reader.records) + failed);
-            backlog.accept(seconds, schedule.dueWithin(nanosSoFar) - ended);
-        }
-
-        private void writeLedger(Map<String, Object> end) throws IOException {
-            try {
-                if (ledger != null) ledger.write(end);
-                notWritten.remove("ledger"); // where there is room again
-            } catch (Exit e) {
-                notWritten.put("ledger", e.getMessage());
-            }
-        }
-
-        /** Ends all threads. What was due until now and was not sent counts as well, with its wait so far. */
-        private void stop() throws InterruptedException {
-            ended = System.nanoTime();
-            schedule = new Schedule(schedule.start, throughput, schedule.count, ended - schedule.start);
-            interrupted = true;
-            threads.shutdownNow();
-            threads.awaitTermination(CLOSE.toSeconds() + 2, TimeUnit.SECONDS);
-        }
-
-        private long sumOfReaders(ToLongFunction<Reader> figure) {
-            return readers.stream().mapToLong(figure).sum();
-        }
-
-        /** Returns how many acknowledged records no consumer has read yet. */
-        private int missing() {
-            BitSet missing = new BitSet();
-            senders.forEach(sender -> missing.or(sender.acknowledged));
-            readers.forEach(reader -> reader.removeRead(missing));
-            return missing.cardinality();
-        }
-
-        private ReadBack readBack() {
-            long last = readers.stream().mapToLong(reader -> reader.last).max().getAsLong();
-            double seconds = Math.max(last - schedule.start, 1) / 1e9;
-            long records = sumOfReaders(reader -> reader.records), twice = sumOfReaders(reader -> reader.twice);
-            double mb = sumOfReaders(reader -> reader.bytes) / 1048576.0;
-            return new ReadBack(records, records / seconds, mb / seconds, missing(), twice);
-        }
-
-        /** Counts this JVM's garbage collections. Concurrent cycles pause nothing. */
-        private void countCollections(int sign) {
-            for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-                if (collector.getName().matches(".*(Cycles|Concurrent).*")) continue;
-                collections += sign * collector.getCollectionCount();
-                collectionsMs += sign * collector.getCollectionTime();
-            }
-        }
-
-        /** Records a failure. Some come on the sending thread and others do not, hence synchronized. */
-        synchronized void failed(Exception e, Sender.Sent record, long now) {
-            if (interrupted) {
-                // Given up by our own close. Without the wait so far, the longest would be missing just where the run
-                // was stopped for it.
-                record.tally.ended(now, record.began, record.due);
-                failures.apply(record.index).record(Kind.UNANSWERED, now - record.began, 1);
-                return;
-            }
-            failures.apply(record.index).record(Kind.FAILED, now - record.began, 1);
-            boolean isUnanswered = e instanceof org.apache.kafka.common.errors.TimeoutException;
-            String name = isUnanswered ? UNANSWERED : e.getClass().getSimpleName();
-            if (errors.merge(name, 1L, Long::sum) > 1 || quiet) return;
-            if (!isUnanswered) common.say("%s occurred for the first time: %s", name, e.getMessage());
-            else common.say("The first timeout occurred after a send had waited %.1f s.", (now - record.began) / 1e9);
-        }
-    }
-
     /** Notices when records wait and none had an outcome for five seconds. */
     public static final class Silence {
         private double ended = -1; // the first look begins the wait
@@ -1241,215 +1377,6 @@ public class PerfTest implements Callable<Integer> {
             ClientHints.explainSilence(common);
         }
     }
-
-    /** One producer with its thread: sends each n-th record when it is due, and commits. */
-    final class Sender implements Worker {
-        final Producer<byte[], byte[]> producer;
-        /** With --e2e, the indices of what was acknowledged. */
-        private final BitSet acknowledged = new BitSet();
-
-        private final LongFunction<Tally> tallies =
-                throughput > 0 ? run.reporter.tallies(Kind.SERVICE, Kind.RESPONSE) : run.reporter.tallies(Kind.SERVICE);
-        private final LongFunction<Tally> commits = run.isTransactional ? run.reporter.tallies(Kind.COMMIT) : null;
-        private final Ledger.Part ledgerPart = run.ledger == null ? null : run.ledger.part();
-        private final SplittableRandom random;
-        private long next;
-
-        Sender(Producer<byte[], byte[]> producer, int index) {
-            this.producer = producer;
-            next = index;
-            random = new SplittableRandom(load.seed + index);
-        }
-
-        /** A record and its callback in one object, so that recording its latency allocates nothing. */
-        final class Sent extends ProducerRecord<byte[], byte[]> implements Callback {
-            private final Tally tally;
-            private final long index, due, began;
-
-            Sent(byte[] key, byte[] value, long index, long due, long began) {
-                super(run.topics[(int) (index % run.topics.length)], null, null, key, value, withIdentity(index, due));
-                tally = tallies.apply(index);
-                this.index = index;
-                this.due = due;
-                this.began = began;
-                if (tally.first == Long.MAX_VALUE) tally.first = began;
-            }
-
-            @Override
-            public void onCompletion(RecordMetadata metadata, Exception e) {
-                long now = System.nanoTime();
-                if (e != null) {
-                    run.failed(e, this, now);
-                    return;
-                }
-                tally.acknowledged(now, began, due, value().length);
-                if (load.e2e) acknowledged.set((int) index);
-                boolean hasOffset = metadata != null && metadata.hasOffset();
-                if (ledgerPart != null && hasOffset) ledgerPart.acknowledged(metadata.partition(), metadata.offset());
-            }
-        }
-
-        /** Returns the headers; with --e2e, one says which record of which run it is and since when it waits. */
-        private List<Header> withIdentity(long index, long since) {
-            if (!load.e2e) return run.headers;
-            ByteBuffer identity =
-                    ByteBuffer.allocate(24).putLong(run.id).putLong(index).putLong(since);
-            List<Header> headers = new ArrayList<>(run.headers);
-            headers.add(new RecordHeader(IDENTITY, identity.array()));
-            return headers;
-        }
-
-        @Override
-        public void run() throws InterruptedException {
-            Schedule schedule = run.schedule;
-            long transactionMs = Objects.requireNonNullElse(load.transactionMs, 3000L);
-            long transaction = 0, end = schedule.dueWithin(schedule.nanos);
-            while (next < end) {
-                byte[] key = key(), value = value();
-                long due = schedule.due(next), now = await(due);
-                if (schedule.isOver(now)) break;
-                if (run.isTransactional && transaction == 0) {
-                    producer.beginTransaction();
-                    now = transaction = System.nanoTime();
-                }
-                Sent record = new Sent(key, value, next, throughput > 0 ? due : now, now);
-                producer.send(record, record);
-                next += load.producers;
-                if (transaction != 0 && now - transaction >= transactionMs * 1_000_000) {
-                    commit();
-                    transaction = 0;
-                }
-            }
-            if (transaction != 0) commit();
-            producer.flush();
-        }
-
-        private byte[] key() {
-            if (load.keyDistribution == KeyDistribution.RANGE) return Utils.utf8("" + next % load.keyRange);
-            if (load.keyDistribution == KeyDistribution.RANDOM) return Utils.utf8("" + random.nextInt(load.keyRange));
-            if (load.keys == 0) return null;
-            if (load.keyChoice == KeyChoice.UNIFORM) return Utils.utf8("key-" + random.nextInt(load.keys));
-            int found = Arrays.binarySearch(run.zipfian, random.nextDouble() * run.zipfian[load.keys - 1]);
-            return Utils.utf8("key-" + (found < 0 ? -1 - found : found));
-        }
-
-        private byte[] value() {
-            if (load.monotonic) return Utils.utf8(Long.toString(next));
-            boolean isFromFile = load.payloadFile != null;
-            return run.values[isFromFile ? random.nextInt(run.values.length) : (int) (next % run.values.length)];
-        }
-
-        /** Waits until then, not at all if it has passed, and returns the time. */
-        private static long await(long until) throws InterruptedException {
-            while (true) {
-                if (Thread.interrupted()) throw new InterruptedException();
-                long now = System.nanoTime();
-                if (now >= until) return now;
-                LockSupport.parkNanos(until - now);
-            }
-        }
-
-        private void commit() {
-            long began = System.nanoTime();
-            producer.commitTransaction();
-            if (ledgerPart != null) ledgerPart.committed();
-            commits.apply(next - load.producers).record(Kind.COMMIT, System.nanoTime() - began, 1);
-        }
-
-        /** Closes the producer, and then counts what was due and never given to it. */
-        @Override
-        public void close() {
-            Thread.interrupted(); // an interrupted close would not wait
-            run.metrics.putAll(producer.metrics()); // it forgets them
-            producer.close(CLOSE);
-            run.ended = System.nanoTime();
-            if (throughput > 0) recordUnsent(run.schedule);
-            run.sending.countDown();
-        }
-
-        /** Records the wait so far of what was due, in a thousand steps at most, as there may be millions. */
-        private void recordUnsent(Schedule schedule) {
-            long end = schedule.dueWithin(schedule.nanos), now = System.nanoTime();
-            long step = Math.max(1, (end - next) / load.producers / 1000);
-            while (next < end) {
-                long phaseEnd = next < warmupRecords ? Math.min(warmupRecords, end) : end;
-                long n = Math.min(step, (phaseEnd - next - 1) / load.producers + 1);
-                tallies.apply(next).record(Kind.RESPONSE, now - schedule.due(next + n / 2 * load.producers), n);
-                next += n * load.producers;
-            }
-        }
-    }
-
-    /** A consumer of --e2e with its thread: reads back what is sent, from where its partitions ended before. */
-    final class Reader implements Worker {
-        private final org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer;
-        private final LongFunction<Tally> tallies = run.reporter.tallies(Kind.E2E);
-        private final BitSet seen = new BitSet();
-        private volatile long records, bytes, twice, last;
-
-        Reader(org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer) {
-            this.consumer = consumer;
-        }
-
-        void assign() {
-            int own = run.readers.size();
-            run.readers.add(this);
-            List<TopicPartition> all = Stream.of(run.topics)
-                    .flatMap(topic -> consumer.partitionsFor(topic).stream())
-                    .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
-                    .toList();
-            boolean isTooMany = load.consumers > Math.max(1, all.size());
-            refuse(isTooMany, "--consumers can't exceed the number of partitions, which is " + all.size() + ".");
-            IntStream partitions = IntStream.range(0, all.size()).filter(i -> i % load.consumers == own);
-            consumer.assign(partitions.mapToObj(all::get).toList());
-            consumer.seekToEnd(consumer.assignment());
-            consumer.assignment().forEach(consumer::position);
-        }
-
-        /** Reads until all that was acknowledged has come, or nothing more comes for --timeout. */
-        @Override
-        public void run() {
-            long moved = System.nanoTime();
-            while (isSending() || run.missing() > 0 && System.nanoTime() - moved < common.timeout.toNanos()) {
-                long before = records;
-                consumer.poll(Duration.ofMillis(100)).forEach(this::read);
-                if (records > before || isSending()) moved = System.nanoTime();
-            }
-        }
-
-        private boolean isSending() {
-            return run.sending.getCount() > 0;
-        }
-
-        @Override
-        public void close() {
-            consumer.close();
-        }
-
-        private synchronized void removeRead(BitSet records) {
-            records.andNot(seen);
-        }
-
-        private synchronized void read(ConsumerRecord<byte[], byte[]> record) {
-            long now = System.nanoTime();
-            Header header = record.headers().lastHeader(IDENTITY);
-            if (header == null || header.value() == null || header.value().length != 24) return;
-            ByteBuffer identity = ByteBuffer.wrap(header.value());
-            if (identity.getLong() != run.id) return;
-            int index = (int) identity.getLong();
-            if (seen.get(index)) {
-                twice++;
-                return;
-            }
-            seen.set(index);
-            tallies.apply(index).record(Kind.E2E, now - identity.getLong(), 1);
-            bytes += record.value().length;
-            records = records + 1;
-            last = now;
-        }
-    }
-
-    // ---- Results ----
 
     /** What --e2e has read, and how much that was acknowledged it has not read within --timeout. */
     record ReadBack(long records, double perSec, double mbPerSec, long missing, long twice) {}
@@ -1701,89 +1628,164 @@ public class PerfTest implements Callable<Integer> {
         }
     }
 
-    /** Returns the producer's properties. --bootstrap-server wins over those given, these over the file's. */
-    private Properties properties() throws IOException {
-        boolean isTyped = common.spec.commandLine().getParseResult().hasMatchedOption("--command-config");
-        if (!isTyped && load.producerConfig != null) common.commandConfig = load.producerConfig;
-        Properties properties = common.client();
-        List<String> pairs = load.producerProps.isEmpty() ? load.commandProperties : load.producerProps;
-        ClientHints.add(properties, pairs, common);
-        if (common.hasExplicitAddress()) {
-            properties.put("bootstrap.servers", common.bootstrapServer);
-        }
-        common.bootstrapServer = properties.getProperty("bootstrap.servers");
-        properties.putIfAbsent("client.id", "perf-producer-client");
-        if (load.transactionalId != null) properties.put("transactional.id", load.transactionalId);
-        else if (load.transactionMs != null)
-            properties.putIfAbsent("transactional.id", "performance-producer-" + UUID.randomUUID());
-        properties.putAll(load.overrides);
-        ClientHints.add(properties, List.of(), common);
-        return properties;
-    }
+    // ---- Output ----
 
-    // ---- The cluster ----
-
-    /** Makes a producer; tests replace it by one of known delays. */
-    public Producer<byte[], byte[]> producer(Properties properties) {
-        return Common.create(
-                p -> new KafkaProducer<>(p, new ByteArraySerializer(), new ByteArraySerializer()), properties);
-    }
-
-    org.apache.kafka.clients.consumer.Consumer<byte[], byte[]> consumer(Properties producer) {
-        Properties own = (Properties) producer.clone();
-        own.keySet().removeAll(List.of("client.id", "transactional.id", "interceptor.classes", "group.id"));
-        own.put("enable.auto.commit", "false");
-        own.put("isolation.level", producer.containsKey("transactional.id") ? "read_committed" : "read_uncommitted");
-        return Common.create(
-                p -> new KafkaConsumer<>(p, new ByteArrayDeserializer(), new ByteArrayDeserializer()), own);
-    }
-
-    /** Reports up front that the topic is missing, which the producer would only say after max.block.ms. */
-    public void requireTopic(Properties producer) throws Exception {
-        int ms = (int) Math.min(common.timeout.toMillis(), 30_000);
-        common.usable(producer);
-        Properties properties = (Properties) producer.clone();
-        properties.putAll(Map.of("default.api.timeout.ms", ms, "request.timeout.ms", ms, "retries", Integer.MAX_VALUE));
-        Admin admin = Common.create(Admin::create, properties);
-        try {
-            for (String topic : load.topic.split(",")) requireTopic(admin, topic);
-        } finally {
-            admin.close(Duration.ZERO);
-        }
-    }
-
-    private void requireTopic(Admin admin, String topic) throws Exception {
-        try {
-            var topics = admin.describeTopics(List.of(topic)).allTopicNames().get();
-            topicId = topics.get(topic).topicId().toString();
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause();
-            if (cause instanceof AuthorizationException) return; // may still be allowed to write
-            refuse(cause instanceof InvalidTopicException, "'" + topic + "' is not a valid topic name.");
-            if (!(cause instanceof UnknownTopicOrPartitionException)) throw e;
-            if (!brokersCreateTopics(admin)) {
-                String advice = "Create it with './jbang create-topic " + topic + "'.";
-                throw new Exit(ALL_FAILED, "Topic " + topic + " does not exist. " + advice);
-            }
-            String undo = common.commandConfig == null ? "" : " --command-config " + common.commandConfig;
-            undo = "kafka-topics.sh --bootstrap-server " + common.bootstrapServer + undo + " --delete --topic " + topic;
+    private int report(Summary s) {
+        print(s.line(""));
+        if (s.steady != null) print(s.steady.line(" steady state"));
+        if (printMetrics) printMetrics(common.json || csv ? common.err : common.out, run.metrics);
+        if (explain) printMetrics(common.err, run.metrics);
+        if (percentiles != null) s.latencies.forEach(this::writePercentiles);
+        sayHowSendsEnded(s);
+        if (s.steady != null) {
             common.say(
-                    "Topic %s does not exist, so the brokers will create it with their default settings. To delete it"
-                            + " later, use the tool from an Apache Kafka installation: %s",
-                    topic, undo);
+                    "The figures below and the SLO checks exclude the warm-up of %s.",
+                    countOf(warmupRecords, "record"));
+        }
+        s.judged().latencies.print(common);
+        sayWhatTheClientAdds(s);
+        run.notWritten.values().forEach(common::say);
+        List<String> missed = missedObjectives(s.judged());
+        missed.forEach(common::say);
+        return exitCode(s, missed);
+    }
+
+    private void emitSummary(Summary summary) {
+        Map<String, Object> fields = summary.fields();
+        fields.putAll(ordered("collections", run.collections, "collectionsMs", run.collectionsMs));
+        emit("perf-summary", fields);
+        if (summary.steady != null) {
+            fields = summary.steady.fields();
+            fields.put("steady", true);
+            emit("perf-summary", fields);
         }
     }
 
-    private static boolean brokersCreateTopics(Admin admin) throws InterruptedException {
-        try {
-            Node any = admin.describeCluster().nodes().get().iterator().next();
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, any.idString());
-            var config = admin.describeConfigs(List.of(broker)).all().get().get(broker);
-            var setting = config.get("auto.create.topics.enable");
-            return setting == null || !"false".equals(setting.value());
-        } catch (ExecutionException notAllowed) {
-            return true;
+    /** Returns how many sends failed with which exception. */
+    String errors() {
+        return run.errors.entrySet().stream()
+                .map(error -> error.getValue() + " with " + error.getKey())
+                .collect(joining(", "));
+    }
+
+    /** Returns a count with its noun, such as "1 record" or "3 records". */
+    static String countOf(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
+    }
+
+    private void sayHowSendsEnded(Summary s) {
+        long sends = s.records() + s.failed();
+        String unknown = "Interrupted after %s, with %d more still in flight. The latencies include the time that"
+                + " in-flight records had waited so far.";
+        if (s.interrupted) common.say(unknown, countOf(sends, "record"), s.latencies.count(Kind.UNANSWERED));
+        String failed = s.records() == 0 ? "Every send failed" : s.failed() + " of " + sends + " sends failed";
+        String silent = run.errors.containsKey(UNANSWERED) ? " " + ClientHints.silent(common) : "";
+        if (s.failed() > 0) common.say("%s (%s).%s", failed, errors(), silent);
+        if (s.read != null) {
+            common.say(
+                    "Read back %s, with %s missing and %s.",
+                    countOf(s.read.records, "record"),
+                    countOf(s.read.missing, "acknowledged record"),
+                    countOf(s.read.twice, "duplicate"));
         }
+    }
+
+    /** Names what is not the brokers' part of the latency, where that is much. */
+    private void sayWhatTheClientAdds(Summary s) {
+        String queue = "With --throughput -1, the latency is mostly time spent in the producer's buffer. It doesn't"
+                + " show how fast the brokers respond.";
+        if (throughput < 0) common.say(queue);
+        else if (!s.judged().reached(throughput))
+            common.say(
+                    "The load test reached only %.1f of the requested %.0f records/s.",
+                    s.judged().recordsPerSec(), throughput);
+        double percent = run.collectionsMs / 10.0 / s.seconds;
+        String pauses = "The client paused for %s (%.1f%% of the run time). The latencies include this time.";
+        if (percent >= 1) common.say(pauses, countOf(run.collections, "garbage collection"), percent);
+    }
+
+    private List<String> missedObjectives(Summary judged) {
+        List<String> missed = new ArrayList<>();
+        for (Objective objective : objectives) {
+            // The wait for the last answer makes a rate lower than the one that was asked for and reached.
+            boolean isSetRate = objective.figure.equals("throughput") && objective.limit <= throughput;
+            String reason = isSetRate && judged.reached(throughput) ? null : objective.missed(judged);
+            if (reason != null) missed.add(reason);
+        }
+        return missed;
+    }
+
+    private int exitCode(Summary s, List<String> missed) {
+        if (s.interrupted) return common.out.checkError() ? OK : INTERRUPTED;
+        if (s.records() == 0) return ALL_FAILED;
+        if (s.read != null && s.read.missing > 0) return INCOMPLETE;
+        if (!missed.isEmpty()) return MISSED;
+        return run.notWritten.isEmpty() ? OK : FAILED;
+    }
+
+    private void emit(String type, Map<String, Object> fields) {
+        if (quiet) return;
+        common.emit(type, fields);
+        if (csv)
+            printCsv(fields.containsKey("steady") && type.equals("perf-summary") ? type + "-steady" : type, fields);
+    }
+
+    private void printCsv(String type, Map<String, Object> fields) {
+        Map<String, Object> row = ordered("type", type);
+        row.putAll(fields);
+        if (csvColumns == null) {
+            csvColumns = List.copyOf(row.keySet());
+            common.out.println(String.join(",", csvColumns));
+        }
+        common.out.println(csvColumns.stream()
+                .map(name -> row.getOrDefault(name, ""))
+                .map(value -> value instanceof Double number ? String.format(Locale.ROOT, "%.3f", number) : "" + value)
+                .collect(joining(",")));
+    }
+
+    private void print(String line) {
+        if (!csv && !quiet) {
+            common.print(line);
+        }
+    }
+
+    /** Writes the service time's percentiles into the file, those of others beside it: x.hgrm, x.response.hgrm. */
+    private void writePercentiles(Kind kind, Histogram h) {
+        try {
+            replace("--percentiles", percentilesOf(kind), fresh -> {
+                try (PrintStream out = new PrintStream(fresh.toFile(), UTF_8)) {
+                    h.outputPercentileDistribution(out, 5, 1000.0);
+                    if (out.checkError()) throw new IOException("the disk may be full");
+                }
+            });
+        } catch (IOException | Exit e) {
+            run.notWritten.put("percentiles", e.getMessage());
+        }
+    }
+
+    private Path percentilesOf(Kind kind) {
+        String name = percentiles.getFileName().toString();
+        String ofKind = kind == Kind.SERVICE ? name : name.replaceFirst("(\\.\\w+)?$", "." + kind.tag + "$1");
+        return percentiles.resolveSibling(ofKind);
+    }
+
+    /** Prints metrics in the layout of Apache's tools. */
+    static void printMetrics(PrintWriter out, Map<MetricName, Metric> metrics) {
+        Map<String, Object> values = new TreeMap<>();
+        metrics.forEach((of, metric) ->
+                values.put(printable(of.group() + ":" + of.name() + ":" + of.tags()), metric.metricValue()));
+        int width = values.keySet().stream().mapToInt(String::length).max().orElse(1);
+        String name = "%-" + width + "s";
+        out.printf(Locale.ROOT, "%n" + name + "   %s%n", "Metric Name", "Value");
+        values.forEach((metric, value) ->
+                out.printf(Locale.ROOT, name + (value instanceof Double ? " : %.3f%n" : " : %s%n"), metric, value));
+    }
+
+    private static Map<String, Object> ordered(Object... namesAndValues) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2)
+            fields.put((String) namesAndValues[i], namesAndValues[i + 1]);
+        return fields;
     }
 
     // ---- Common to the six steps: exit codes, options, output, the cluster. Edit in scripts/lib/core/cli. ----
@@ -2160,7 +2162,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        static boolean isHomeDown() {
+        private static boolean isHomeDown() {
             return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
         }
 
@@ -2489,11 +2491,7 @@ public class PerfTest implements Callable<Integer> {
         /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            return AbstractResponse.parseResponse(ask(node, request.serializeWithHeader(header), timeoutMs), header);
-        }
-
-        /** Returns the same as it goes over the wire, with its header. */
-        static ByteBuffer ask(Node node, ByteBuffer question, int timeoutMs) throws IOException {
+            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
                 out.writeInt(question.remaining());
@@ -2502,7 +2500,7 @@ public class PerfTest implements Callable<Integer> {
                 int size = in.readInt();
                 if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
-                return ByteBuffer.wrap(in.readNBytes(size));
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
 
@@ -2564,7 +2562,8 @@ public class PerfTest implements Callable<Integer> {
 
     /**
      * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
      */
     public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
@@ -2588,6 +2587,7 @@ public class PerfTest implements Callable<Integer> {
         private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
         static void install(CommandLine line) {
+            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
         }
 
@@ -2603,10 +2603,10 @@ public class PerfTest implements Callable<Integer> {
                 page.append('\n');
             }
 
-            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
             rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
             if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(texts.footer(), 0));
+                page.append('\n').append(wrap(0, texts.footer()));
             }
             return page.toString().replace("\n", System.lineSeparator());
         }
@@ -2624,21 +2624,18 @@ public class PerfTest implements Callable<Integer> {
             return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
         }
 
-        private static String usage(CommandLine.Model.CommandSpec command) {
-            String[] custom = command.usageMessage().customSynopsis();
-            if (custom.length > 0) {
-                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
             }
 
-            StringJoiner usage = new StringJoiner(" ").add(command.name());
-            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
-            usage.add("[OPTION...]");
-            for (var parameter : command.positionalParameters()) {
-                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-            }
-            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
-            return USAGE_PREFIX + wrapped.stripLeading();
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
         }
 
         private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
@@ -2697,28 +2694,19 @@ public class PerfTest implements Callable<Integer> {
         /** The description starts on the next line if the label is too long. */
         private static String row(String label, String[] description) {
             String start = "  " + label;
-            String text = wrap(description, DESCRIPTION_COLUMN);
+            String text = wrap(DESCRIPTION_COLUMN, description);
             boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
             return fits ? start + text.substring(start.length()) : start + "\n" + text;
         }
 
-        private static String wrap(String[] paragraphs, int indent) {
+        private static String wrap(int indent, String... paragraphs) {
             StringBuilder text = new StringBuilder();
             for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
-                int textStart = hanging.lookingAt() ? hanging.end() : 0;
-                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
-                String separator = "";
-                for (String word : paragraph.substring(textStart).split(" ", -1)) {
-                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                        text.append(line.stripTrailing()).append('\n');
-                        line = " ".repeat(indent + textStart) + word;
-                    } else {
-                        line += separator + word;
-                    }
-                    separator = " ";
-                }
-                text.append(line.stripTrailing()).append('\n');
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
             }
             return text.toString();
         }
@@ -2934,7 +2922,8 @@ public class PerfTest implements Callable<Integer> {
         /** The width of a file, a pipe, or a writer supplied by another script. */
         public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-        private static final int DEFAULT_COLUMNS = 80;
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
         private static final int HANGING_INDENT_COLUMNS = 2;
 
         /** A table cell would be hard to read if it were wrapped into fewer columns. */
@@ -2953,11 +2942,13 @@ public class PerfTest implements Callable<Integer> {
         private static final Pattern WORD =
                 Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
 
+        record Size(int rows, int columns) {}
+
         private TerminalWidth() {}
 
         /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
         public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
         }
 
         /**
@@ -2985,7 +2976,7 @@ public class PerfTest implements Callable<Integer> {
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        private static String wrapFrom(String line, int start, int indentColumns, int width) {
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -3007,14 +2998,15 @@ public class PerfTest implements Callable<Integer> {
             return wrapped.append(current).toString();
         }
 
-        private static int readColumns() {
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
             ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                size.nextInt(); // Skip the number of rows.
-                int columns = size.nextInt();
-                return columns > 0 ? columns : DEFAULT_COLUMNS;
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
             } catch (IOException | NoSuchElementException e) {
-                return DEFAULT_COLUMNS;
+                return fallback;
             }
         }
 

@@ -220,9 +220,7 @@ public class ResilientProducer implements Callable<Integer> {
     public Integer call() throws Exception {
         Summary summary = produce();
         render(summary);
-        if (summary.sent() == 0 || summary.errors < summary.sent()) return 0;
-        String silent = isUnanswered(lastError) ? ". " + ClientHints.silent(common) : "";
-        throw new Exit(ALL_FAILED, "Every send failed: " + reason(lastError) + silent);
+        return exitCode(summary);
     }
 
     /** Sends until count, duration, {@link #stop()}, an interrupt or a closed stdout; then awaits the outcomes. */
@@ -256,6 +254,342 @@ public class ResilientProducer implements Callable<Integer> {
         if (problem instanceof Error e) throw e;
         if (problem != null) throw (Exception) problem;
         return summary;
+    }
+
+    // ---- Connect ----
+
+    private void prepare() throws Exception {
+        checkOptions();
+        Properties properties = properties();
+        common.nameCluster(properties);
+        List<Long> startOffsets = startOffsets();
+        partitions = startOffsets.size();
+        for (int number = 1; number <= producers; number++) {
+            String id = producers == 1 ? producerId : producerId + "-" + number;
+            var producer = Common.create(
+                    p -> new KafkaProducer<>(p, new StringSerializer(), new StringSerializer()), properties);
+            clients.add(new Client(number, id, producer));
+        }
+        if (ledgerFile != null) openLedger(startOffsets, properties);
+        if (acks.equals("0")) {
+            common.say("With acks=0, the brokers don't acknowledge records, so every record counts as indeterminate.");
+        }
+    }
+
+    private Properties properties() throws Exception {
+        boolean idempotent = mode == Mode.resilient && acks.equals("all");
+        Properties properties = common.client("acks", acks, "enable.idempotence", idempotent);
+        ClientHints.add(properties, commandProperties, common);
+        // While no broker is known or the buffer is full, send() blocks; it is called again until a message is too old.
+        String given = properties.getProperty("max.block.ms", properties.getProperty("delivery.timeout.ms", "120000"));
+        if (given.strip().matches("\\d{1,15}")) patienceMs = Long.parseLong(given.strip()); // or the client refuses it
+        properties.putIfAbsent("max.block.ms", "" + (mode == Mode.resilient ? 1000 : sendTimeout.toMillis()));
+        properties.remove("transactional.id"); // A transaction would decide what counts as written.
+        return properties;
+    }
+
+    /** Returns the end of each partition, or 0 if one has no leader: a check then reads more than it must. */
+    private List<Long> startOffsets() throws Exception {
+        Map<TopicPartition, OffsetSpec> latest = new LinkedHashMap<>();
+        try (Admin admin = common.admin()) {
+            var all = admin.describeTopics(List.of(topic)).allTopicNames().get();
+            topicId = all.get(topic).topicId().toString();
+            for (var p : all.get(topic).partitions())
+                latest.put(new TopicPartition(topic, p.partition()), OffsetSpec.latest());
+            var ends = admin.listOffsets(latest).all().get();
+            var partitions = latest.keySet().stream();
+            return partitions.map(partition -> ends.get(partition).offset()).toList();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof AuthorizationException denied) {
+                throw new Exit(FAILED, "Cannot write to topic " + topic + ": " + reason(denied));
+            }
+            // A broker may create it at the first send, but with its own defaults: one partition, one replica.
+            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
+                String advice = "Create it with './jbang create-topic " + topic + "'.";
+                throw new Exit(FAILED, "Topic " + topic + " does not exist. " + advice);
+            }
+            if (latest.isEmpty() || !(e.getCause() instanceof RetriableException)) throw e;
+            return Collections.nCopies(latest.size(), 0L);
+        }
+    }
+
+    // ---- Send ----
+
+    /** Sends in turn by each client. After a wait, of 1 ms at least, all that is due by then is sent. */
+    private void sendOnSchedule() throws InterruptedException {
+        long start = System.nanoTime();
+        for (long n = 0; n < count; n++) {
+            long due = (long) (n * 1e9 / rate);
+            long now = System.nanoTime() - start;
+            long wait = Math.min(due, duration.toNanos()) - now;
+            if (wait > 0) stopping.await(Math.max(wait, 1_000_000), TimeUnit.NANOSECONDS);
+            if (stopping.getCount() == 0 || Math.max(due, now) >= duration.toNanos()) return;
+            Client client = clients.get((int) (n % producers));
+            while (mode == Mode.resilient && !client.room.tryAcquire(100, TimeUnit.MILLISECONDS))
+                if (stopping.getCount() == 0 || System.nanoTime() - start >= duration.toNanos()) return;
+            messages++;
+            if (mode == Mode.resilient) new Attempt(client, n / producers + 1, 1).enqueue();
+            else sendUntilAcknowledged(client, n / producers + 1, start + duration.toNanos());
+        }
+    }
+
+    /** Sends a number again whenever no acknowledgement came in time, though the attempt before may be written. */
+    private void sendUntilAcknowledged(Client client, long seq, long end) throws InterruptedException {
+        for (int number = 1; ; number++) {
+            Attempt attempt = new Attempt(client, seq, number);
+            attempt.begin();
+            try {
+                attempt.send().get(sendTimeout.toNanos(), TimeUnit.NANOSECONDS);
+                return;
+            } catch (ExecutionException e) {
+                // is reported
+            } catch (java.util.concurrent.TimeoutException e) {
+                String late = "no acknowledgement within " + sendTimeout.toMillis() + " ms";
+                var timeout = new org.apache.kafka.common.errors.TimeoutException(late);
+                attempt.report(Outcome.indeterminate, -1, timeout, now());
+            }
+            if (System.nanoTime() - end > 0 || stopping.await((long) (1e9 / rate), TimeUnit.NANOSECONDS)) return;
+        }
+    }
+
+    /** One try to send one number. Partitions take turns; a number that is sent again goes to the same one. */
+    private final class Attempt {
+        final Client by;
+        final long seq, sent = now();
+        final int number, partition;
+        private volatile Thread sender; // null: it was never sent
+        private boolean isRefused;
+
+        Attempt(Client by, long seq, int number) {
+            this.by = by;
+            this.seq = seq;
+            this.number = number;
+            partition = (int) ((seq + by.number - 2) % partitions);
+        }
+
+        Future<RecordMetadata> send() {
+            sender = Thread.currentThread();
+            String text = "Message " + seq + ", sent " + Instant.EPOCH.plus(sent, ChronoUnit.MICROS);
+            var record = new ProducerRecord<>(topic, partition, runId + "/" + by.id + "/" + seq, text);
+            if (number > 1) record.headers().add("attempt", ("" + number).getBytes(UTF_8));
+            try {
+                Future<RecordMetadata> sending;
+                do {
+                    isRefused = false;
+                    sending = by.producer.send(record, (at, error) -> answered(at == null ? -1 : at.offset(), error));
+                } while (isRefused);
+                return sending;
+            } catch (KafkaException | IllegalStateException e) {
+                resolve(-1, e);
+                if (e instanceof InterruptException) throw e;
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+
+        /** Takes an outcome; in resilient mode, a message that the client could not take yet is offered again. */
+        private void answered(long offset, Exception error) {
+            boolean isYoung = mode == Mode.resilient && (now() - sent) / 1000 < patienceMs;
+            isRefused = isYoung && isUnanswered(error) && moment() == Moment.INSIDE_SEND;
+            if (!isRefused) resolve(offset, error);
+        }
+
+        /** Takes the true outcome, perhaps long after the naive loop gave up on it. */
+        void resolve(long offset, Exception error) {
+            long now = now();
+            Outcome outcome = Outcome.of(offset, error, error == null ? null : moment());
+            List<Gap> ended = List.of();
+            try {
+                synchronized (ResilientProducer.this) {
+                    if (!pending.remove(this)) return;
+                    by.outcomes[outcome.ordinal()]++;
+                    if (ledger != null) ledger.add(line(outcome, offset, error, now));
+                    if (error != null) {
+                        errors++;
+                        lastError = error;
+                    }
+                    if (outcome == Outcome.acknowledged) {
+                        lastAcks.put(partition, sent * 1000 - clock);
+                        notices.endWait(partition, now);
+                        ended = gaps.acknowledged(partition, now);
+                    } else {
+                        gaps.unresolved(partition);
+                    }
+                    ResilientProducer.this.notifyAll();
+                }
+                report(outcome, offset, error, now);
+                emitStalls(ended, true);
+            } catch (Exception e) { // The client would swallow it: end the run, which throws it.
+                fail(e);
+            }
+        }
+
+        /** Returns when an error came: in the thread that sends, a callback comes from inside send(). */
+        private Moment moment() {
+            if (sender == null || Thread.currentThread() == sender) return Moment.INSIDE_SEND;
+            boolean hasRetried = by.producer.metrics().values().stream()
+                    .filter(metric -> metric.metricName().name().equals("record-retry-total"))
+                    .anyMatch(metric -> (Double) metric.metricValue() > 0);
+            return hasRetried ? Moment.AFTER_RETRY : Moment.FIRST_TRY;
+        }
+
+        /** Has a message wait from now on. */
+        void begin() {
+            synchronized (ResilientProducer.this) {
+                pending.add(this);
+                gaps.sent(partition, sent);
+            }
+        }
+
+        void enqueue() {
+            begin();
+            by.queue.execute(() -> {
+                try {
+                    send();
+                } catch (InterruptException e) {
+                    // it has its outcome
+                } catch (Throwable e) { // such as too little memory
+                    fail(e);
+                } finally {
+                    by.room.release();
+                }
+            });
+        }
+
+        /** Returns the ledger's line; nearly all are of acknowledged first attempts, and cheap to make. */
+        private String line(Outcome outcome, long offset, Exception error, long now) throws IOException {
+            if (outcome == Outcome.acknowledged && number == 1)
+                return "{\"seq\":" + seq + ",\"partition\":" + partition + ",\"offset\":" + offset + ",\"at\":" + now
+                        + ",\"latencyUs\":" + (now - sent) + (by.number == 1 ? "}" : ",\"by\":" + by.number + "}");
+            Long known = offset < 0 ? null : offset;
+            String why = error == null ? null : error.getClass().getSimpleName() + ": " + error.getMessage();
+            var line = ordered("seq", seq, "attempt", number, "outcome", outcome, "partition", partition);
+            line.putAll(ordered("offset", known, "at", now, "latencyUs", now - sent, "by", by.number, "error", why));
+            return JSON.std.asString(line);
+        }
+
+        /** Reports how it ended; to the naive loop, no answer in time is an error. */
+        void report(Outcome outcome, long offset, Exception error, long now) {
+            Long known = offset < 0 ? null : offset;
+            long latencyUs = now - sent;
+            if (error != null) {
+                String type = error.getClass().getSimpleName();
+                String why = "" + error.getMessage();
+                emit(new SendErrorEvent(
+                        seq, number, outcome.name(), topic, partition, known, latencyUs, by.id, type, why));
+            } else if (known != null) {
+                emit(new AckEvent(seq, number, outcome.name(), topic, partition, offset, latencyUs, by.id));
+            }
+            if (common.json || rate > 1000) return; // stdout gets events, or a line a second
+            String id = producers == 1 ? "" + seq : seq + " of " + by.id;
+            common.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + printable(reason(error)));
+        }
+    }
+
+    /** How an attempt ended, in the ledger's words; docs/reference/checks.md defines them. */
+    enum Outcome {
+        acknowledged,
+        failed,
+        indeterminate;
+
+        /**
+         * Certainly not written is what send() refused before it took the message, and what a broker did not authorize
+         * at the first try. send() can also throw after it took the message: InvalidProducerEpochException.
+         */
+        static Outcome of(long offset, Throwable error, Moment moment) {
+            if (error == null) return offset < 0 ? indeterminate : acknowledged; // acks=0 gives no offset.
+            boolean refused = error instanceof org.apache.kafka.common.errors.TimeoutException
+                    || error instanceof RecordTooLargeException
+                    || error instanceof SerializationException
+                    || error instanceof AuthenticationException
+                    || error instanceof InvalidTopicException
+                    || error instanceof InterruptException;
+            if (error instanceof AuthorizationException) return moment == Moment.AFTER_RETRY ? indeterminate : failed;
+            return refused && moment == Moment.INSIDE_SEND ? failed : indeterminate;
+        }
+    }
+
+    enum Moment {
+        INSIDE_SEND,
+        FIRST_TRY,
+        AFTER_RETRY
+    }
+
+    /** One client with its number in the ledger, and how many attempts had which outcome. */
+    private static final class Client {
+        final int number;
+        final String id;
+        final KafkaProducer<String, String> producer;
+        final long[] outcomes = new long[Outcome.values().length];
+        /** Sends what is due: a client that knows no broker any more blocks, and the schedule has to go on. */
+        final ExecutorService queue = Executors.newSingleThreadExecutor();
+
+        final Semaphore room = new Semaphore(10_000);
+
+        Client(int number, String id, KafkaProducer<String, String> producer) {
+            this.number = number;
+            this.id = id;
+            this.producer = producer;
+        }
+
+        /** Waits until each attempt has its outcome. */
+        void end() throws InterruptedException {
+            queue.shutdown();
+            queue.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+            producer.close();
+        }
+
+        /** Gives up after a while: what was not sent by then never will be. */
+        void end(Duration patience) {
+            queue.shutdown();
+            try {
+                queue.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            queue.shutdownNow();
+            producer.close(patience);
+        }
+    }
+
+    // ---- Options, results and output ----
+
+    private void checkOptions() {
+        if (rate <= 0 || producers < 1) {
+            throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
+        }
+        if ((runId + producerId).contains("/") || runId.isEmpty() || producerId.isEmpty()) {
+            throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
+        }
+    }
+
+    private void openLedger(List<Long> starts, Properties properties) throws IOException {
+        ledger = new LedgerWriter();
+        Object idempotent = Boolean.parseBoolean(properties.getProperty("enable.idempotence"));
+        for (Client client : clients) {
+            var head = ordered("ledger", 2, "run", runId, "producer", client.id, "topic", topic, "topicId", topicId);
+            head.putAll(ordered("acks", acks, "idempotent", idempotent, "mode", mode, "startOffsets", starts));
+            head.put("ts", timestamp());
+            ledger.add(JSON.std.asString(head));
+        }
+        try {
+            Path kept = ledger.open(ledgerFile.toPath(), runId);
+            if (kept == null) return;
+            common.say(
+                    "The existing ledger %s is incomplete, because its producer was killed or is still running. The"
+                            + " file was renamed to %s.",
+                    ledgerFile, kept);
+        } catch (IOException e) {
+            throw new Exit(USAGE, Common.notWritten("--ledger " + ledgerFile, e));
+        }
+    }
+
+    private int exitCode(Summary summary) {
+        if (summary.sent() == 0 || summary.errors < summary.sent()) {
+            return OK;
+        }
+
+        String silent = isUnanswered(lastError) ? ". " + ClientHints.silent(common) : "";
+        throw new Exit(ALL_FAILED, "Every send failed: " + reason(lastError) + silent);
     }
 
     /** Prints the summary to stderr: stdout has the messages. */
@@ -333,326 +667,6 @@ public class ResilientProducer implements Callable<Integer> {
             return gaps.values().stream().filter(gap -> gap.partition >= 0).toList();
         }
     }
-
-    // ---- Before the first message ----
-
-    private void prepare() throws Exception {
-        if (rate <= 0 || producers < 1) throw new Exit(USAGE, "--rate and --producers must be greater than 0.");
-        if ((runId + producerId).contains("/") || runId.isEmpty() || producerId.isEmpty())
-            throw new Exit(USAGE, "--run-id and --producer-id must not be empty or contain a slash.");
-        Properties properties = properties();
-        common.nameCluster(properties);
-        List<Long> startOffsets = startOffsets();
-        partitions = startOffsets.size();
-        for (int number = 1; number <= producers; number++) {
-            String id = producers == 1 ? producerId : producerId + "-" + number;
-            var producer = Common.create(
-                    p -> new KafkaProducer<>(p, new StringSerializer(), new StringSerializer()), properties);
-            clients.add(new Client(number, id, producer));
-        }
-        if (ledgerFile != null) openLedger(startOffsets, properties);
-        if (acks.equals("0")) {
-            common.say("With acks=0, the brokers don't acknowledge records, so every record counts as indeterminate.");
-        }
-    }
-
-    /** Returns the end of each partition, or 0 if one has no leader: a check then reads more than it must. */
-    private List<Long> startOffsets() throws Exception {
-        Map<TopicPartition, OffsetSpec> latest = new LinkedHashMap<>();
-        try (Admin admin = common.admin()) {
-            var all = admin.describeTopics(List.of(topic)).allTopicNames().get();
-            topicId = all.get(topic).topicId().toString();
-            for (var p : all.get(topic).partitions())
-                latest.put(new TopicPartition(topic, p.partition()), OffsetSpec.latest());
-            var ends = admin.listOffsets(latest).all().get();
-            var partitions = latest.keySet().stream();
-            return partitions.map(partition -> ends.get(partition).offset()).toList();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof AuthorizationException denied) {
-                throw new Exit(FAILED, "Cannot write to topic " + topic + ": " + reason(denied));
-            }
-            // A broker may create it at the first send, but with its own defaults: one partition, one replica.
-            if (e.getCause() instanceof UnknownTopicOrPartitionException) {
-                String advice = "Create it with './jbang create-topic " + topic + "'.";
-                throw new Exit(FAILED, "Topic " + topic + " does not exist. " + advice);
-            }
-            if (latest.isEmpty() || !(e.getCause() instanceof RetriableException)) throw e;
-            return Collections.nCopies(latest.size(), 0L);
-        }
-    }
-
-    private Properties properties() throws Exception {
-        boolean idempotent = mode == Mode.resilient && acks.equals("all");
-        Properties properties = common.client("acks", acks, "enable.idempotence", idempotent);
-        ClientHints.add(properties, commandProperties, common);
-        // While no broker is known or the buffer is full, send() blocks; it is called again until a message is too old.
-        String given = properties.getProperty("max.block.ms", properties.getProperty("delivery.timeout.ms", "120000"));
-        if (given.strip().matches("\\d{1,15}")) patienceMs = Long.parseLong(given.strip()); // or the client refuses it
-        properties.putIfAbsent("max.block.ms", "" + (mode == Mode.resilient ? 1000 : sendTimeout.toMillis()));
-        properties.remove("transactional.id"); // A transaction would decide what counts as written.
-        return properties;
-    }
-
-    private void openLedger(List<Long> starts, Properties properties) throws IOException {
-        ledger = new LedgerWriter();
-        Object idempotent = Boolean.parseBoolean(properties.getProperty("enable.idempotence"));
-        for (Client client : clients) {
-            var head = ordered("ledger", 2, "run", runId, "producer", client.id, "topic", topic, "topicId", topicId);
-            head.putAll(ordered("acks", acks, "idempotent", idempotent, "mode", mode, "startOffsets", starts));
-            head.put("ts", timestamp());
-            ledger.add(JSON.std.asString(head));
-        }
-        try {
-            Path kept = ledger.open(ledgerFile.toPath(), runId);
-            if (kept == null) return;
-            common.say(
-                    "The existing ledger %s is incomplete, because its producer was killed or is still running. The"
-                            + " file was renamed to %s.",
-                    ledgerFile, kept);
-        } catch (IOException e) {
-            throw new Exit(USAGE, Common.notWritten("--ledger " + ledgerFile, e));
-        }
-    }
-
-    // ---- Sending ----
-
-    /** Sends in turn by each client. After a wait, of 1 ms at least, all that is due by then is sent. */
-    private void sendOnSchedule() throws InterruptedException {
-        long start = System.nanoTime();
-        for (long n = 0; n < count; n++) {
-            long due = (long) (n * 1e9 / rate);
-            long now = System.nanoTime() - start;
-            long wait = Math.min(due, duration.toNanos()) - now;
-            if (wait > 0) stopping.await(Math.max(wait, 1_000_000), TimeUnit.NANOSECONDS);
-            if (stopping.getCount() == 0 || Math.max(due, now) >= duration.toNanos()) return;
-            Client client = clients.get((int) (n % producers));
-            while (mode == Mode.resilient && !client.room.tryAcquire(100, TimeUnit.MILLISECONDS))
-                if (stopping.getCount() == 0 || System.nanoTime() - start >= duration.toNanos()) return;
-            messages++;
-            if (mode == Mode.resilient) new Attempt(client, n / producers + 1, 1).enqueue();
-            else sendUntilAcknowledged(client, n / producers + 1, start + duration.toNanos());
-        }
-    }
-
-    /** Sends a number again whenever no acknowledgement came in time, though the attempt before may be written. */
-    private void sendUntilAcknowledged(Client client, long seq, long end) throws InterruptedException {
-        for (int number = 1; ; number++) {
-            Attempt attempt = new Attempt(client, seq, number);
-            attempt.begin();
-            try {
-                attempt.send().get(sendTimeout.toNanos(), TimeUnit.NANOSECONDS);
-                return;
-            } catch (ExecutionException e) {
-                // is reported
-            } catch (java.util.concurrent.TimeoutException e) {
-                String late = "no acknowledgement within " + sendTimeout.toMillis() + " ms";
-                var timeout = new org.apache.kafka.common.errors.TimeoutException(late);
-                attempt.report(Outcome.indeterminate, -1, timeout, now());
-            }
-            if (System.nanoTime() - end > 0 || stopping.await((long) (1e9 / rate), TimeUnit.NANOSECONDS)) return;
-        }
-    }
-
-    /** One client with its number in the ledger, and how many attempts had which outcome. */
-    private static final class Client {
-        final int number;
-        final String id;
-        final KafkaProducer<String, String> producer;
-        final long[] outcomes = new long[Outcome.values().length];
-        /** Sends what is due: a client that knows no broker any more blocks, and the schedule has to go on. */
-        final ExecutorService queue = Executors.newSingleThreadExecutor();
-
-        final Semaphore room = new Semaphore(10_000);
-
-        Client(int number, String id, KafkaProducer<String, String> producer) {
-            this.number = number;
-            this.id = id;
-            this.producer = producer;
-        }
-
-        /** Waits until each attempt has its outcome. */
-        void end() throws InterruptedException {
-            queue.shutdown();
-            queue.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
-            producer.close();
-        }
-
-        /** Gives up after a while: what was not sent by then never will be. */
-        void end(Duration patience) {
-            queue.shutdown();
-            try {
-                queue.awaitTermination(patience.toMillis(), TimeUnit.MILLISECONDS);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            queue.shutdownNow();
-            producer.close(patience);
-        }
-    }
-
-    enum Moment {
-        INSIDE_SEND,
-        FIRST_TRY,
-        AFTER_RETRY
-    }
-
-    /** How an attempt ended, in the ledger's words; docs/reference/checks.md defines them. */
-    enum Outcome {
-        acknowledged,
-        failed,
-        indeterminate;
-
-        /**
-         * Certainly not written is what send() refused before it took the message, and what a broker did not authorize
-         * at the first try. send() can also throw after it took the message: InvalidProducerEpochException.
-         */
-        static Outcome of(long offset, Throwable error, Moment moment) {
-            if (error == null) return offset < 0 ? indeterminate : acknowledged; // acks=0 gives no offset.
-            boolean refused = error instanceof org.apache.kafka.common.errors.TimeoutException
-                    || error instanceof RecordTooLargeException
-                    || error instanceof SerializationException
-                    || error instanceof AuthenticationException
-                    || error instanceof InvalidTopicException
-                    || error instanceof InterruptException;
-            if (error instanceof AuthorizationException) return moment == Moment.AFTER_RETRY ? indeterminate : failed;
-            return refused && moment == Moment.INSIDE_SEND ? failed : indeterminate;
-        }
-    }
-
-    /** One try to send one number. Partitions take turns; a number that is sent again goes to the same one. */
-    private final class Attempt {
-        final Client by;
-        final long seq, sent = now();
-        final int number, partition;
-        private volatile Thread sender; // null: it was never sent
-        private boolean isRefused;
-
-        Attempt(Client by, long seq, int number) {
-            this.by = by;
-            this.seq = seq;
-            this.number = number;
-            partition = (int) ((seq + by.number - 2) % partitions);
-        }
-
-        /** Has a message wait from now on. */
-        void begin() {
-            synchronized (ResilientProducer.this) {
-                pending.add(this);
-                gaps.sent(partition, sent);
-            }
-        }
-
-        void enqueue() {
-            begin();
-            by.queue.execute(() -> {
-                try {
-                    send();
-                } catch (InterruptException e) {
-                    // it has its outcome
-                } catch (Throwable e) { // such as too little memory
-                    fail(e);
-                } finally {
-                    by.room.release();
-                }
-            });
-        }
-
-        Future<RecordMetadata> send() {
-            sender = Thread.currentThread();
-            String text = "Message " + seq + ", sent " + Instant.EPOCH.plus(sent, ChronoUnit.MICROS);
-            var record = new ProducerRecord<>(topic, partition, runId + "/" + by.id + "/" + seq, text);
-            if (number > 1) record.headers().add("attempt", ("" + number).getBytes(UTF_8));
-            try {
-                Future<RecordMetadata> sending;
-                do {
-                    isRefused = false;
-                    sending = by.producer.send(record, (at, error) -> answered(at == null ? -1 : at.offset(), error));
-                } while (isRefused);
-                return sending;
-            } catch (KafkaException | IllegalStateException e) {
-                resolve(-1, e);
-                if (e instanceof InterruptException) throw e;
-                return CompletableFuture.failedFuture(e);
-            }
-        }
-
-        /** Takes an outcome; in resilient mode, a message that the client could not take yet is offered again. */
-        private void answered(long offset, Exception error) {
-            boolean isYoung = mode == Mode.resilient && (now() - sent) / 1000 < patienceMs;
-            isRefused = isYoung && isUnanswered(error) && moment() == Moment.INSIDE_SEND;
-            if (!isRefused) resolve(offset, error);
-        }
-
-        /** Takes the true outcome, perhaps long after the naive loop gave up on it. */
-        void resolve(long offset, Exception error) {
-            long now = now();
-            Outcome outcome = Outcome.of(offset, error, error == null ? null : moment());
-            List<Gap> ended = List.of();
-            try {
-                synchronized (ResilientProducer.this) {
-                    if (!pending.remove(this)) return;
-                    by.outcomes[outcome.ordinal()]++;
-                    if (ledger != null) ledger.add(line(outcome, offset, error, now));
-                    if (error != null) {
-                        errors++;
-                        lastError = error;
-                    }
-                    if (outcome == Outcome.acknowledged) {
-                        lastAcks.put(partition, sent * 1000 - clock);
-                        notices.endWait(partition, now);
-                        ended = gaps.acknowledged(partition, now);
-                    } else {
-                        gaps.unresolved(partition);
-                    }
-                    ResilientProducer.this.notifyAll();
-                }
-                report(outcome, offset, error, now);
-                emitStalls(ended, true);
-            } catch (Exception e) { // The client would swallow it: end the run, which throws it.
-                fail(e);
-            }
-        }
-
-        /** Returns when an error came: in the thread that sends, a callback comes from inside send(). */
-        private Moment moment() {
-            if (sender == null || Thread.currentThread() == sender) return Moment.INSIDE_SEND;
-            boolean hasRetried = by.producer.metrics().values().stream()
-                    .filter(metric -> metric.metricName().name().equals("record-retry-total"))
-                    .anyMatch(metric -> (Double) metric.metricValue() > 0);
-            return hasRetried ? Moment.AFTER_RETRY : Moment.FIRST_TRY;
-        }
-
-        /** Returns the ledger's line; nearly all are of acknowledged first attempts, and cheap to make. */
-        private String line(Outcome outcome, long offset, Exception error, long now) throws IOException {
-            if (outcome == Outcome.acknowledged && number == 1)
-                return "{\"seq\":" + seq + ",\"partition\":" + partition + ",\"offset\":" + offset + ",\"at\":" + now
-                        + ",\"latencyUs\":" + (now - sent) + (by.number == 1 ? "}" : ",\"by\":" + by.number + "}");
-            Long known = offset < 0 ? null : offset;
-            String why = error == null ? null : error.getClass().getSimpleName() + ": " + error.getMessage();
-            var line = ordered("seq", seq, "attempt", number, "outcome", outcome, "partition", partition);
-            line.putAll(ordered("offset", known, "at", now, "latencyUs", now - sent, "by", by.number, "error", why));
-            return JSON.std.asString(line);
-        }
-
-        /** Reports how it ended; to the naive loop, no answer in time is an error. */
-        void report(Outcome outcome, long offset, Exception error, long now) {
-            Long known = offset < 0 ? null : offset;
-            long latencyUs = now - sent;
-            if (error != null) {
-                String type = error.getClass().getSimpleName();
-                String why = "" + error.getMessage();
-                emit(new SendErrorEvent(
-                        seq, number, outcome.name(), topic, partition, known, latencyUs, by.id, type, why));
-            } else if (known != null) {
-                emit(new AckEvent(seq, number, outcome.name(), topic, partition, offset, latencyUs, by.id));
-            }
-            if (common.json || rate > 1000) return; // stdout gets events, or a line a second
-            String id = producers == 1 ? "" + seq : seq + " of " + by.id;
-            common.out.println(error == null ? "Sent: " + id : "Error sending " + id + ": " + printable(reason(error)));
-        }
-    }
-
-    // ---- Reports ----
 
     private synchronized void fail(Throwable e) {
         problem = e;
@@ -1348,7 +1362,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        static boolean isHomeDown() {
+        private static boolean isHomeDown() {
             return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
         }
 
@@ -1677,11 +1691,7 @@ public class ResilientProducer implements Callable<Integer> {
         /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            return AbstractResponse.parseResponse(ask(node, request.serializeWithHeader(header), timeoutMs), header);
-        }
-
-        /** Returns the same as it goes over the wire, with its header. */
-        static ByteBuffer ask(Node node, ByteBuffer question, int timeoutMs) throws IOException {
+            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
                 out.writeInt(question.remaining());
@@ -1690,7 +1700,7 @@ public class ResilientProducer implements Callable<Integer> {
                 int size = in.readInt();
                 if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
-                return ByteBuffer.wrap(in.readNBytes(size));
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
 
@@ -1752,7 +1762,8 @@ public class ResilientProducer implements Callable<Integer> {
 
     /**
      * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
      */
     public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
@@ -1776,6 +1787,7 @@ public class ResilientProducer implements Callable<Integer> {
         private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
         static void install(CommandLine line) {
+            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
         }
 
@@ -1791,10 +1803,10 @@ public class ResilientProducer implements Callable<Integer> {
                 page.append('\n');
             }
 
-            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
             rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
             if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(texts.footer(), 0));
+                page.append('\n').append(wrap(0, texts.footer()));
             }
             return page.toString().replace("\n", System.lineSeparator());
         }
@@ -1812,21 +1824,18 @@ public class ResilientProducer implements Callable<Integer> {
             return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
         }
 
-        private static String usage(CommandLine.Model.CommandSpec command) {
-            String[] custom = command.usageMessage().customSynopsis();
-            if (custom.length > 0) {
-                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
             }
 
-            StringJoiner usage = new StringJoiner(" ").add(command.name());
-            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
-            usage.add("[OPTION...]");
-            for (var parameter : command.positionalParameters()) {
-                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-            }
-            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
-            return USAGE_PREFIX + wrapped.stripLeading();
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
         }
 
         private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
@@ -1885,28 +1894,19 @@ public class ResilientProducer implements Callable<Integer> {
         /** The description starts on the next line if the label is too long. */
         private static String row(String label, String[] description) {
             String start = "  " + label;
-            String text = wrap(description, DESCRIPTION_COLUMN);
+            String text = wrap(DESCRIPTION_COLUMN, description);
             boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
             return fits ? start + text.substring(start.length()) : start + "\n" + text;
         }
 
-        private static String wrap(String[] paragraphs, int indent) {
+        private static String wrap(int indent, String... paragraphs) {
             StringBuilder text = new StringBuilder();
             for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
-                int textStart = hanging.lookingAt() ? hanging.end() : 0;
-                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
-                String separator = "";
-                for (String word : paragraph.substring(textStart).split(" ", -1)) {
-                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                        text.append(line.stripTrailing()).append('\n');
-                        line = " ".repeat(indent + textStart) + word;
-                    } else {
-                        line += separator + word;
-                    }
-                    separator = " ";
-                }
-                text.append(line.stripTrailing()).append('\n');
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
             }
             return text.toString();
         }
@@ -2122,7 +2122,8 @@ public class ResilientProducer implements Callable<Integer> {
         /** The width of a file, a pipe, or a writer supplied by another script. */
         public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-        private static final int DEFAULT_COLUMNS = 80;
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
         private static final int HANGING_INDENT_COLUMNS = 2;
 
         /** A table cell would be hard to read if it were wrapped into fewer columns. */
@@ -2141,11 +2142,13 @@ public class ResilientProducer implements Callable<Integer> {
         private static final Pattern WORD =
                 Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
 
+        record Size(int rows, int columns) {}
+
         private TerminalWidth() {}
 
         /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
         public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
         }
 
         /**
@@ -2173,7 +2176,7 @@ public class ResilientProducer implements Callable<Integer> {
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        private static String wrapFrom(String line, int start, int indentColumns, int width) {
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -2195,14 +2198,15 @@ public class ResilientProducer implements Callable<Integer> {
             return wrapped.append(current).toString();
         }
 
-        private static int readColumns() {
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
             ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                size.nextInt(); // Skip the number of rows.
-                int columns = size.nextInt();
-                return columns > 0 ? columns : DEFAULT_COLUMNS;
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
             } catch (IOException | NoSuchElementException e) {
-                return DEFAULT_COLUMNS;
+                return fallback;
             }
         }
 

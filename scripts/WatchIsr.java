@@ -82,29 +82,6 @@ public class WatchIsr implements Callable<Integer> {
     /** No election takes longer: metadata that stands still for so long is frozen even if all ports answer. */
     private static final int ELECTION_MS = 10_000;
 
-    /** The conditions of --until. Only no-quorum can hold while the metadata is frozen. */
-    public enum Until implements Predicate<Snapshot> {
-        IN_SYNC,
-        UNDER_REPLICATED,
-        OFFLINE,
-        NO_QUORUM;
-
-        @Override
-        public boolean test(Snapshot s) {
-            return switch (this) {
-                case IN_SYNC -> s.behind().isEmpty();
-                case UNDER_REPLICATED -> s.alive() && s.total().underReplicated > 0;
-                case OFFLINE -> s.alive() && !s.offline().isEmpty();
-                case NO_QUORUM -> !s.alive();
-            };
-        }
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
-
     @Option(names = "--once", description = "Print the current state and exit.")
     boolean once;
 
@@ -151,18 +128,340 @@ public class WatchIsr implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (once) return printOnce();
-        screen = common.json ? StatusArea.none() : StatusArea.on(common.out);
-        if (until == null) {
-            isUnread = BrokenPipeDetector.monitor(common.out, common.json)::isBroken;
+        if (once) {
+            return printOnce();
         }
-        if (StatusArea.COLOR_ENABLED) screen.colorizer = WatchIsr::paint;
-        common.out = screen.writerAbove(common.out, line -> StatusArea.truncate(line, screen.width()));
+
+        openScreen();
         try {
             boolean ended = until == null ? watch(s -> false, null) : watch(until, common.timeout);
             return ended ? OK : INTERRUPTED;
         } finally {
             screen.closeKeepingContent();
+        }
+    }
+
+    // ---- Poll the cluster ----
+
+    /** Polls metadata, quorum and ports at the same time, and makes one snapshot of the newest answers. */
+    private final class ClusterPoller implements AutoCloseable {
+        private final ExecutorService pool = Executors.newCachedThreadPool();
+        private final Poll<Metadata> metadata = new Poll<>(this::askMetadata);
+        private final Poll<QuorumInfo> quorum = new Poll<>(this::askQuorum);
+        private final Map<Integer, Poll<Boolean>> ports = new TreeMap<>();
+        private final Map<Integer, String> states = new TreeMap<>();
+        private volatile String brokers = usable(), controllers = ""; // those that answer
+        private final String protocol = common.protocol();
+        private volatile long offset = -1;
+        private int clientsTried;
+        private long advancedAt = System.nanoTime();
+        private long movedAt = advancedAt; // the advance before the last: a single one may be a broker that knows more
+
+        private Metadata askMetadata() throws Exception {
+            if (metadata.answers == 0 && metadata.failed > 0) brokers = usable();
+            // Until the quorum has answered, only another broker shows whether this one is cut off.
+            if (quorum.answer == null && needs(quorum.problem) == null && clientsTried < quorum.failed) {
+                clientsTried = quorum.failed;
+                metadata.close();
+            }
+            Admin admin = client(metadata, "bootstrap.servers", brokers);
+            long known = quorum.answer == null ? this.offset : quorum.answer.highWatermark();
+            var features = admin.describeFeatures().featureMetadata().get();
+            long offset = features.finalizedFeaturesEpoch().orElse(-1L);
+            // A broker that is cut off goes on answering with what it knew; the next client may find another.
+            boolean isBehind = metadata.answers > 0 && offset >= 0 && known - offset > MOST_BEHIND;
+            if (isBehind) throw new IllegalStateException("The broker isn't receiving metadata from the controller.");
+            return new Metadata(ClusterNodes.brokers(admin, REQUEST_MS), describeTopics(admin), offset);
+        }
+
+        private Map<String, List<TopicPartitionInfo>> describeTopics(Admin admin) throws Exception {
+            ListTopicsOptions all = new ListTopicsOptions().listInternal(internal);
+            Set<String> names = topics.isEmpty() ? admin.listTopics(all).names().get() : topics;
+            Map<String, List<TopicPartitionInfo>> described = new TreeMap<>();
+            for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
+                String name = topic.getKey();
+                try {
+                    described.put(name, topic.getValue().get().partitions());
+                } catch (ExecutionException e) {
+                    Errors why = Errors.forException(e.getCause());
+                    if (why == Errors.TOPIC_AUTHORIZATION_FAILED) {
+                        String denied = "The principal isn't authorized to see topic " + name + ".";
+                        throw new Exit(1, denied + " Grant it DESCRIBE on the topic.");
+                    }
+                    if (why != Errors.UNKNOWN_TOPIC_OR_PARTITION && why != Errors.INVALID_TOPIC_EXCEPTION) throw e;
+                    if (!topics.isEmpty()) described.put(name, List.of());
+                }
+            }
+            return described;
+        }
+
+        /** Asks the brokers and, every other time, the controllers: a broker asks a paused one for 30 s. */
+        private QuorumInfo askQuorum() throws Exception {
+            boolean isDirect = quorum.failed % 2 == 1 && !controllers.isEmpty();
+            String bootstrap = isDirect ? "bootstrap.controllers" : "bootstrap.servers";
+            Admin admin = client(quorum, bootstrap, isDirect ? controllers : brokers);
+            QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
+            if (!Voters.isFollowed(quorum)) {
+                throw new LeaderNotAvailableException("The quorum's leader has lost its majority.");
+            }
+            return quorum;
+        }
+
+        /** Returns another client after a failure: one that has begun to connect to a paused node waits for it. */
+        private synchronized Admin client(Poll<?> poll, String bootstrap, String addresses) {
+            if (pool.isShutdown()) throw new CancellationException();
+            if (poll.client != null && poll.failed == 0) return poll.client;
+            poll.close();
+            Properties config = common.client("request.timeout.ms", REQUEST_MS, "default.api.timeout.ms", REQUEST_MS);
+            config.remove("bootstrap.servers");
+            config.put(bootstrap, addresses);
+            poll.client = Common.create(Admin::create, config);
+            return poll.client;
+        }
+
+        /**
+         * Throws ConnectException if nothing listens on the node's port, or if the listener isn't Kafka. Any other
+         * exception means that the node is silent, which includes a response from a different Kafka node.
+         */
+        private boolean isAnswering(Node node) throws IOException {
+            try {
+                if (Endpoint.isAnotherNode(node, 1_000, protocol)) {
+                    throw new IOException("A different Kafka node responded on this port.");
+                }
+            } catch (ProtocolException e) {
+                throw new ConnectException(e.getMessage());
+            } catch (SSLException e) {
+                return true; // it wants TLS
+            }
+            return true;
+        }
+
+        /** Returns the addresses to begin with. --until also waits for a cluster of which no broker listens yet. */
+        private String usable() {
+            String[] passing = {Endpoint.MUTE, Endpoint.NOBODY};
+            return common.usable(common.client(), until == null || once ? new String[0] : passing);
+        }
+
+        /** Asks everything that has no open request, and waits for answers until then. */
+        void poll(long then) throws InterruptedException {
+            List<Poll<?>> polls = new ArrayList<>(List.of(metadata, quorum));
+            polls.addAll(ports.values());
+            for (Poll<?> poll : polls) poll.start(pool);
+            for (Poll<?> poll : polls) poll.take(then);
+            for (Poll<?> poll : List.of(metadata, quorum)) {
+                if (poll.answers == 0 && isFinal(poll.problem)) throw (RuntimeException) poll.problem;
+            }
+            if (metadata.answer == null) return;
+            if (metadata.answer.offset > offset) {
+                offset = metadata.answer.offset;
+                movedAt = advancedAt;
+                advancedAt = System.nanoTime();
+            }
+            updateNodes();
+        }
+
+        private static boolean isFinal(Throwable problem) {
+            if (!(problem instanceof ApiException)) return problem instanceof Exit || problem instanceof KafkaException;
+            return !(problem instanceof RetriableException || needs(problem) != null);
+        }
+
+        private void updateNodes() {
+            Map<Integer, Node> nodes = voters();
+            metadata.answer.brokers.forEach(broker -> nodes.put(broker.id(), broker));
+            ports.keySet().retainAll(nodes.keySet());
+            nodes.forEach((id, node) -> ports.computeIfAbsent(id, i -> new Poll<>(() -> isAnswering(node))));
+            states.clear();
+            ports.forEach((id, port) -> states.put(id, state(port)));
+            String answering = answering(metadata.answer.brokers);
+            if (!answering.isEmpty()) brokers = answering;
+            controllers = answering(voters().values());
+        }
+
+        private String answering(Collection<Node> nodes) {
+            return nodes.stream()
+                    .filter(node -> states.get(node.id()).equals("answers"))
+                    .map(node -> Utils.formatAddress(node.host(), node.port()))
+                    .collect(joining(","));
+        }
+
+        /** Returns the voters as the quorum last described them: none to who has never seen it. */
+        private Map<Integer, Node> voters() {
+            Map<Integer, Node> voters = new TreeMap<>();
+            if (quorum.answer == null) return voters;
+            quorum.answer.nodes().forEach((id, node) -> {
+                for (var at : node.endpoints()) voters.put(id, new Node(id, at.host(), at.port()));
+            });
+            return voters;
+        }
+
+        /** Returns whether all has been asked, and it is known whether there is a controller. */
+        boolean isComplete() {
+            boolean askedPorts = ports.values().stream().allMatch(port -> port.answers + port.failed > 0);
+            return !ports.isEmpty() && askedPorts && (quorum.answers > 0 || isActive() || isFrozen());
+        }
+
+        Snapshot snapshot() {
+            if (metadata.answer == null) {
+                throw common.unreachable("no metadata was received from " + common.usable(common.client()));
+            }
+            Set<Integer> others = voters().keySet(), unfenced = new TreeSet<>();
+            for (Node broker : metadata.answer.brokers) {
+                others.remove(broker.id());
+                if (!broker.isFenced()) unfenced.add(broker.id());
+            }
+            Quorum seen = quorum();
+            Map<Integer, String> nodes = new TreeMap<>(states);
+            // Clients often cannot reach the controllers: a silent port says nothing of one that follows the leader.
+            IntPredicate follows = n -> Voters.followers(quorum.answer).contains(n);
+            if (seen.leaderless == null)
+                nodes.keySet().removeIf(n -> others.contains(n) && ports.get(n).answers == 0 && follows.test(n));
+            // Not listed are brokers without the listener that was asked and, before Kafka 4.0, those that are fenced.
+            metadata.answer.topics.values().stream().flatMap(List::stream).forEach(partition -> {
+                for (Node replica : partition.replicas()) others.remove(replica.id());
+                if (partition.isr().size() > 1) for (Node alive : partition.isr()) unfenced.add(alive.id());
+            });
+            return new Snapshot(timestamp(), seen, List.copyOf(unfenced), nodes, others, metadata.answer.topics);
+        }
+
+        /** Returns a port's state. One slow answer does not count. */
+        private static String state(Poll<?> port) {
+            if (port.problem instanceof ConnectException) return "refuses";
+            return port.failed > 1 || port.answers == 0 ? "silent" : "answers";
+        }
+
+        private Quorum quorum() {
+            QuorumInfo known = quorum.answer;
+            boolean isAnswered = quorum.failed == 0 && quorum.pending == null;
+            Poll<?> port = known == null ? null : ports.get(known.leaderId());
+            boolean isDown = port != null && port.answers > 0 && !state(port).equals("answers");
+            if (isAnswered || known != null && quorum.failed < 2 && !isDown)
+                return new Quorum(known.leaderId(), known.leaderEpoch(), null, null, null);
+            String leaderless = quorum.since + (known == null ? " or before" : "");
+            String needs = needs(quorum.problem);
+            if (isFrozen() && !"KRaft".equals(needs)) return new Quorum(-1, -1, leaderless, quorum.since, null);
+            return new Quorum(-1, -1, isActive() ? null : leaderless, null, needs);
+        }
+
+        private static String needs(Throwable problem) {
+            if (problem instanceof UnsupportedVersionException) return "KRaft"; // the cluster uses ZooKeeper
+            return problem instanceof ClusterAuthorizationException ? "DESCRIBE on the cluster" : null;
+        }
+
+        /** Returns whether there is a controller that is not shown: the metadata has advanced without an answer. */
+        private boolean isActive() {
+            return needs(quorum.problem) != null || movedAt - quorum.sinceNanos > 1_000_000_000;
+        }
+
+        private boolean isFrozen() {
+            Set<Integer> voters = voters().isEmpty() ? ports.keySet() : voters().keySet();
+            long answering =
+                    voters.stream().map(states::get).filter("answers"::equals).count();
+            long limitMs = answering * 2 <= voters.size() ? 2 * REQUEST_MS : ELECTION_MS;
+            long now = System.nanoTime();
+            return Math.min(now - movedAt, now - quorum.sinceNanos) / 1_000_000 > limitMs;
+        }
+
+        @Override
+        public synchronized void close() {
+            pool.shutdownNow();
+            metadata.close();
+            quorum.close();
+        }
+    }
+
+    /** A repeated request: its last answer, how many attempts failed since, and when the first of these began. */
+    private static final class Poll<T> {
+        private final Callable<T> request;
+        private Future<T> pending;
+        private T answer;
+        private Throwable problem;
+        private Admin client; // one for each: a paused controller blocks what follows on a connection
+        private int answers, failed;
+        private String since;
+        private long sinceNanos;
+
+        Poll(Callable<T> request) {
+            this.request = request;
+        }
+
+        void start(ExecutorService pool) {
+            if (pending != null) return;
+            if (failed == 0) {
+                since = timestamp();
+                sinceNanos = System.nanoTime();
+            }
+            pending = pool.submit(request);
+        }
+
+        /** Takes the answer if it is there by then; else the request stays pending. */
+        void take(long then) throws InterruptedException {
+            try {
+                answer = pending.get(Math.max(0, then - System.nanoTime()), TimeUnit.NANOSECONDS);
+                problem = null;
+                answers++;
+                failed = 0;
+            } catch (ExecutionException e) {
+                problem = e.getCause() instanceof ExecutionException inner ? inner.getCause() : e.getCause();
+                failed++;
+            } catch (java.util.concurrent.TimeoutException open) {
+                return;
+            }
+            pending = null;
+        }
+
+        void close() {
+            if (client != null) client.close(Duration.ZERO);
+            client = null;
+        }
+    }
+
+    /** What one broker knows, which may be less than another; the offset is that of the metadata log. */
+    private record Metadata(Collection<Node> brokers, Map<String, List<TopicPartitionInfo>> topics, long offset) {}
+
+    private Snapshot poll(Predicate<Snapshot> condition, int times, Duration timeout, Consumer<Snapshot> each)
+            throws Exception {
+        long start = System.nanoTime();
+        Duration limit = timeout == null ? common.timeout : timeout;
+        String name = condition instanceof Until ? "the state " + condition : "the expected state";
+        int held = 0, answers = 0;
+        try (ClusterPoller poller = new ClusterPoller()) {
+            while (true) {
+                long next = System.nanoTime() + interval.toNanos();
+                poller.poll(next);
+                boolean isLate = System.nanoTime() - start > limit.toNanos();
+                if (isLate || poller.isComplete()) {
+                    Snapshot now = poller.snapshot();
+                    each.accept(now);
+                    if (!condition.test(now)) held = 0;
+                    else if (poller.metadata.answers > answers) held++;
+                    answers = poller.metadata.answers;
+                    if (held == times && condition == until && until == Until.IN_SYNC) sayWhatWasChecked(now);
+                    if (held == times || timeout == null && isUnread.getAsBoolean()) return now;
+                    if (isLate && timeout != null) {
+                        throw missed("The cluster didn't reach " + name + " within " + limit.toMillis() + " ms", now);
+                    }
+                }
+                TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
+            }
+        }
+    }
+
+    /** Waits silently until the condition holds twice in a row (a broker may lag); exit 15 if it does not in time. */
+    public Snapshot await(Predicate<Snapshot> condition, Duration timeout) throws Exception {
+        return poll(condition, 2, timeout, s -> {});
+    }
+
+    /** Prints and emits every change. @return true when the condition holds or stdout closes, false if interrupted */
+    public boolean watch(Predicate<Snapshot> condition, Duration timeout) throws Exception {
+        ChangePrinter changes = new ChangePrinter();
+        try {
+            poll(condition, 2, timeout, changes);
+            return true;
+        } catch (InterruptedException | InterruptException e) {
+            screen.closeKeepingContent();
+            String seen = countOf(Math.max(0, changes.printed - 1), "change");
+            common.say("Watched for %.1f s and saw %s.", changes.seconds(), seen);
+            return false;
         }
     }
 
@@ -199,103 +498,30 @@ public class WatchIsr implements Callable<Integer> {
                         + " DESCRIBE on the topics.");
     }
 
-    /** Waits silently until the condition holds twice in a row (a broker may lag); exit 15 if it does not in time. */
-    public Snapshot await(Predicate<Snapshot> condition, Duration timeout) throws Exception {
-        return poll(condition, 2, timeout, s -> {});
-    }
+    // ---- The state of the cluster ----
 
-    /** Prints and emits every change. @return true when the condition holds or stdout closes, false if interrupted */
-    public boolean watch(Predicate<Snapshot> condition, Duration timeout) throws Exception {
-        ChangePrinter changes = new ChangePrinter();
-        try {
-            poll(condition, 2, timeout, changes);
-            return true;
-        } catch (InterruptedException | InterruptException e) {
-            screen.closeKeepingContent();
-            String seen = countOf(Math.max(0, changes.printed - 1), "change");
-            common.say("Watched for %.1f s and saw %s.", changes.seconds(), seen);
-            return false;
+    /** The conditions of --until. Only no-quorum can hold while the metadata is frozen. */
+    public enum Until implements Predicate<Snapshot> {
+        IN_SYNC,
+        UNDER_REPLICATED,
+        OFFLINE,
+        NO_QUORUM;
+
+        @Override
+        public boolean test(Snapshot s) {
+            return switch (this) {
+                case IN_SYNC -> s.behind().isEmpty();
+                case UNDER_REPLICATED -> s.alive() && s.total().underReplicated > 0;
+                case OFFLINE -> s.alive() && !s.offline().isEmpty();
+                case NO_QUORUM -> !s.alive();
+            };
+        }
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
-
-    private Snapshot poll(Predicate<Snapshot> condition, int times, Duration timeout, Consumer<Snapshot> each)
-            throws Exception {
-        long start = System.nanoTime();
-        Duration limit = timeout == null ? common.timeout : timeout;
-        String name = condition instanceof Until ? "the state " + condition : "the expected state";
-        int held = 0, answers = 0;
-        try (ClusterPoller poller = new ClusterPoller()) {
-            while (true) {
-                long next = System.nanoTime() + interval.toNanos();
-                poller.poll(next);
-                boolean isLate = System.nanoTime() - start > limit.toNanos();
-                if (isLate || poller.isComplete()) {
-                    Snapshot now = poller.snapshot();
-                    each.accept(now);
-                    if (!condition.test(now)) held = 0;
-                    else if (poller.metadata.answers > answers) held++;
-                    answers = poller.metadata.answers;
-                    if (held == times && condition == until && until == Until.IN_SYNC) sayWhatWasChecked(now);
-                    if (held == times || timeout == null && isUnread.getAsBoolean()) return now;
-                    if (isLate && timeout != null) {
-                        throw missed("The cluster didn't reach " + name + " within " + limit.toMillis() + " ms", now);
-                    }
-                }
-                TimeUnit.NANOSECONDS.sleep(next - System.nanoTime());
-            }
-        }
-    }
-
-    private static Exit missed(String problem, Snapshot now) {
-        List<String> why = now.behind().isEmpty() ? now.state() : now.behind();
-        return new Exit(MISSED, problem + ". Current state: " + String.join("; ", why) + ".");
-    }
-
-    /** Returns a count with its noun, such as "1 topic" or "3 topics". */
-    private static String countOf(long count, String noun) {
-        return count + " " + noun + (count == 1 ? "" : "s");
-    }
-
-    /** The partitions and replicas of one topic, or of all. */
-    public record ReplicaCounts(int online, int partitions, int underReplicated, int inSync, int replicas) {
-        static ReplicaCounts of(Collection<TopicPartitionInfo> partitions) {
-            int online = 0, underReplicated = 0, inSync = 0, replicas = 0;
-            for (TopicPartitionInfo partition : partitions) {
-                if (isOnline(partition)) online++;
-                if (partition.isr().size() < partition.replicas().size()) underReplicated++;
-                inSync += partition.isr().size();
-                replicas += partition.replicas().size();
-            }
-            return new ReplicaCounts(online, partitions.size(), underReplicated, inSync, replicas);
-        }
-
-        /** Of several replicas in sync one leads, also where none is named: it lacks the listener that was asked. */
-        static boolean isOnline(TopicPartitionInfo partition) {
-            return partition.isr().size() > 1
-                    || partition.leader() != null && !partition.leader().isEmpty();
-        }
-
-        private Map<String, Integer> fields() {
-            return new TreeMap<>(
-                    Map.of("inSync", inSync, "online", online, "partitions", partitions, "replicas", replicas));
-        }
-
-        private String inSyncOfAll() {
-            return partitions == 0 ? "none" : inSync + " of " + replicas;
-        }
-
-        private String inSyncOf(String topic) {
-            return partitions == 0 ? "no topic " + topic : topic + " " + inSyncOfAll();
-        }
-    }
-
-    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
-    record NodeEvent(int node, String state) {}
-
-    record ControllerEvent(int controller, long epoch) {}
-
-    /** The active controller; -1 if none is known. {@code needs}: what is missing to see it, a permission or KRaft. */
-    public record Quorum(int controller, long epoch, String leaderless, String frozenSince, String needs) {}
 
     /**
      * What one poll shows. {@code brokers} are those registered and unfenced; {@code nodes} has for each port whether
@@ -431,279 +657,66 @@ public class WatchIsr implements Callable<Integer> {
         }
     }
 
-    /** A repeated request: its last answer, how many attempts failed since, and when the first of these began. */
-    private static final class Poll<T> {
-        private final Callable<T> request;
-        private Future<T> pending;
-        private T answer;
-        private Throwable problem;
-        private Admin client; // one for each: a paused controller blocks what follows on a connection
-        private int answers, failed;
-        private String since;
-        private long sinceNanos;
+    /** The active controller; -1 if none is known. {@code needs}: what is missing to see it, a permission or KRaft. */
+    public record Quorum(int controller, long epoch, String leaderless, String frozenSince, String needs) {}
 
-        Poll(Callable<T> request) {
-            this.request = request;
-        }
-
-        void start(ExecutorService pool) {
-            if (pending != null) return;
-            if (failed == 0) {
-                since = timestamp();
-                sinceNanos = System.nanoTime();
+    /** The partitions and replicas of one topic, or of all. */
+    public record ReplicaCounts(int online, int partitions, int underReplicated, int inSync, int replicas) {
+        static ReplicaCounts of(Collection<TopicPartitionInfo> partitions) {
+            int online = 0, underReplicated = 0, inSync = 0, replicas = 0;
+            for (TopicPartitionInfo partition : partitions) {
+                if (isOnline(partition)) online++;
+                if (partition.isr().size() < partition.replicas().size()) underReplicated++;
+                inSync += partition.isr().size();
+                replicas += partition.replicas().size();
             }
-            pending = pool.submit(request);
+            return new ReplicaCounts(online, partitions.size(), underReplicated, inSync, replicas);
         }
 
-        /** Takes the answer if it is there by then; else the request stays pending. */
-        void take(long then) throws InterruptedException {
-            try {
-                answer = pending.get(Math.max(0, then - System.nanoTime()), TimeUnit.NANOSECONDS);
-                problem = null;
-                answers++;
-                failed = 0;
-            } catch (ExecutionException e) {
-                problem = e.getCause() instanceof ExecutionException inner ? inner.getCause() : e.getCause();
-                failed++;
-            } catch (java.util.concurrent.TimeoutException open) {
-                return;
-            }
-            pending = null;
+        /** Of several replicas in sync one leads, also where none is named: it lacks the listener that was asked. */
+        static boolean isOnline(TopicPartitionInfo partition) {
+            return partition.isr().size() > 1
+                    || partition.leader() != null && !partition.leader().isEmpty();
         }
 
-        void close() {
-            if (client != null) client.close(Duration.ZERO);
-            client = null;
+        private Map<String, Integer> fields() {
+            return new TreeMap<>(
+                    Map.of("inSync", inSync, "online", online, "partitions", partitions, "replicas", replicas));
+        }
+
+        private String inSyncOfAll() {
+            return partitions == 0 ? "none" : inSync + " of " + replicas;
+        }
+
+        private String inSyncOf(String topic) {
+            return partitions == 0 ? "no topic " + topic : topic + " " + inSyncOfAll();
         }
     }
 
-    /** What one broker knows, which may be less than another; the offset is that of the metadata log. */
-    private record Metadata(Collection<Node> brokers, Map<String, List<TopicPartitionInfo>> topics, long offset) {}
+    // ---- Output ----
 
-    /** Polls metadata, quorum and ports at the same time, and makes one snapshot of the newest answers. */
-    private final class ClusterPoller implements AutoCloseable {
-        private final ExecutorService pool = Executors.newCachedThreadPool();
-        private final Poll<Metadata> metadata = new Poll<>(this::askMetadata);
-        private final Poll<QuorumInfo> quorum = new Poll<>(this::askQuorum);
-        private final Map<Integer, Poll<Boolean>> ports = new TreeMap<>();
-        private final Map<Integer, String> states = new TreeMap<>();
-        private volatile String brokers = usable(), controllers = ""; // those that answer
-        private final String protocol = common.protocol();
-        private volatile long offset = -1;
-        private int clientsTried;
-        private long advancedAt = System.nanoTime();
-        private long movedAt = advancedAt; // the advance before the last: a single one may be a broker that knows more
+    // These events use a subset of the fields of the records of the same names in scripts/lib/core/events.
+    record NodeEvent(int node, String state) {}
 
-        /** Returns the addresses to begin with. --until also waits for a cluster of which no broker listens yet. */
-        private String usable() {
-            String[] passing = {Endpoint.MUTE, Endpoint.NOBODY};
-            return common.usable(common.client(), until == null || once ? new String[0] : passing);
+    record ControllerEvent(int controller, long epoch) {}
+
+    private void openScreen() {
+        screen = common.json ? StatusArea.none() : StatusArea.on(common.out);
+        if (until == null) {
+            isUnread = BrokenPipeDetector.monitor(common.out, common.json)::isBroken;
         }
+        if (StatusArea.COLOR_ENABLED) screen.colorizer = WatchIsr::paint;
+        common.out = screen.writerAbove(common.out, line -> StatusArea.truncate(line, screen.width()));
+    }
 
-        /** Asks everything that has no open request, and waits for answers until then. */
-        void poll(long then) throws InterruptedException {
-            List<Poll<?>> polls = new ArrayList<>(List.of(metadata, quorum));
-            polls.addAll(ports.values());
-            for (Poll<?> poll : polls) poll.start(pool);
-            for (Poll<?> poll : polls) poll.take(then);
-            for (Poll<?> poll : List.of(metadata, quorum)) {
-                if (poll.answers == 0 && isFinal(poll.problem)) throw (RuntimeException) poll.problem;
-            }
-            if (metadata.answer == null) return;
-            if (metadata.answer.offset > offset) {
-                offset = metadata.answer.offset;
-                movedAt = advancedAt;
-                advancedAt = System.nanoTime();
-            }
-            updateNodes();
-        }
+    private static Exit missed(String problem, Snapshot now) {
+        List<String> why = now.behind().isEmpty() ? now.state() : now.behind();
+        return new Exit(MISSED, problem + ". Current state: " + String.join("; ", why) + ".");
+    }
 
-        private static boolean isFinal(Throwable problem) {
-            if (!(problem instanceof ApiException)) return problem instanceof Exit || problem instanceof KafkaException;
-            return !(problem instanceof RetriableException || needs(problem) != null);
-        }
-
-        private void updateNodes() {
-            Map<Integer, Node> nodes = voters();
-            metadata.answer.brokers.forEach(broker -> nodes.put(broker.id(), broker));
-            ports.keySet().retainAll(nodes.keySet());
-            nodes.forEach((id, node) -> ports.computeIfAbsent(id, i -> new Poll<>(() -> isAnswering(node))));
-            states.clear();
-            ports.forEach((id, port) -> states.put(id, state(port)));
-            String answering = answering(metadata.answer.brokers);
-            if (!answering.isEmpty()) brokers = answering;
-            controllers = answering(voters().values());
-        }
-
-        private String answering(Collection<Node> nodes) {
-            return nodes.stream()
-                    .filter(node -> states.get(node.id()).equals("answers"))
-                    .map(node -> Utils.formatAddress(node.host(), node.port()))
-                    .collect(joining(","));
-        }
-
-        /** Returns the voters as the quorum last described them: none to who has never seen it. */
-        private Map<Integer, Node> voters() {
-            Map<Integer, Node> voters = new TreeMap<>();
-            if (quorum.answer == null) return voters;
-            quorum.answer.nodes().forEach((id, node) -> {
-                for (var at : node.endpoints()) voters.put(id, new Node(id, at.host(), at.port()));
-            });
-            return voters;
-        }
-
-        /** Returns whether all has been asked, and it is known whether there is a controller. */
-        boolean isComplete() {
-            boolean askedPorts = ports.values().stream().allMatch(port -> port.answers + port.failed > 0);
-            return !ports.isEmpty() && askedPorts && (quorum.answers > 0 || isActive() || isFrozen());
-        }
-
-        Snapshot snapshot() {
-            if (metadata.answer == null) {
-                throw common.unreachable("no metadata was received from " + common.usable(common.client()));
-            }
-            Set<Integer> others = voters().keySet(), unfenced = new TreeSet<>();
-            for (Node broker : metadata.answer.brokers) {
-                others.remove(broker.id());
-                if (!broker.isFenced()) unfenced.add(broker.id());
-            }
-            Quorum seen = quorum();
-            Map<Integer, String> nodes = new TreeMap<>(states);
-            // Clients often cannot reach the controllers: a silent port says nothing of one that follows the leader.
-            IntPredicate follows = n -> Voters.followers(quorum.answer).contains(n);
-            if (seen.leaderless == null)
-                nodes.keySet().removeIf(n -> others.contains(n) && ports.get(n).answers == 0 && follows.test(n));
-            // Not listed are brokers without the listener that was asked and, before Kafka 4.0, those that are fenced.
-            metadata.answer.topics.values().stream().flatMap(List::stream).forEach(partition -> {
-                for (Node replica : partition.replicas()) others.remove(replica.id());
-                if (partition.isr().size() > 1) for (Node alive : partition.isr()) unfenced.add(alive.id());
-            });
-            return new Snapshot(timestamp(), seen, List.copyOf(unfenced), nodes, others, metadata.answer.topics);
-        }
-
-        /** Returns a port's state. One slow answer does not count. */
-        private static String state(Poll<?> port) {
-            if (port.problem instanceof ConnectException) return "refuses";
-            return port.failed > 1 || port.answers == 0 ? "silent" : "answers";
-        }
-
-        private Quorum quorum() {
-            QuorumInfo known = quorum.answer;
-            boolean isAnswered = quorum.failed == 0 && quorum.pending == null;
-            Poll<?> port = known == null ? null : ports.get(known.leaderId());
-            boolean isDown = port != null && port.answers > 0 && !state(port).equals("answers");
-            if (isAnswered || known != null && quorum.failed < 2 && !isDown)
-                return new Quorum(known.leaderId(), known.leaderEpoch(), null, null, null);
-            String leaderless = quorum.since + (known == null ? " or before" : "");
-            String needs = needs(quorum.problem);
-            if (isFrozen() && !"KRaft".equals(needs)) return new Quorum(-1, -1, leaderless, quorum.since, null);
-            return new Quorum(-1, -1, isActive() ? null : leaderless, null, needs);
-        }
-
-        private static String needs(Throwable problem) {
-            if (problem instanceof UnsupportedVersionException) return "KRaft"; // the cluster uses ZooKeeper
-            return problem instanceof ClusterAuthorizationException ? "DESCRIBE on the cluster" : null;
-        }
-
-        /** Returns whether there is a controller that is not shown: the metadata has advanced without an answer. */
-        private boolean isActive() {
-            return needs(quorum.problem) != null || movedAt - quorum.sinceNanos > 1_000_000_000;
-        }
-
-        private boolean isFrozen() {
-            Set<Integer> voters = voters().isEmpty() ? ports.keySet() : voters().keySet();
-            long answering =
-                    voters.stream().map(states::get).filter("answers"::equals).count();
-            long limitMs = answering * 2 <= voters.size() ? 2 * REQUEST_MS : ELECTION_MS;
-            long now = System.nanoTime();
-            return Math.min(now - movedAt, now - quorum.sinceNanos) / 1_000_000 > limitMs;
-        }
-
-        private Metadata askMetadata() throws Exception {
-            if (metadata.answers == 0 && metadata.failed > 0) brokers = usable();
-            // Until the quorum has answered, only another broker shows whether this one is cut off.
-            if (quorum.answer == null && needs(quorum.problem) == null && clientsTried < quorum.failed) {
-                clientsTried = quorum.failed;
-                metadata.close();
-            }
-            Admin admin = client(metadata, "bootstrap.servers", brokers);
-            long known = quorum.answer == null ? this.offset : quorum.answer.highWatermark();
-            var features = admin.describeFeatures().featureMetadata().get();
-            long offset = features.finalizedFeaturesEpoch().orElse(-1L);
-            // A broker that is cut off goes on answering with what it knew; the next client may find another.
-            boolean isBehind = metadata.answers > 0 && offset >= 0 && known - offset > MOST_BEHIND;
-            if (isBehind) throw new IllegalStateException("The broker isn't receiving metadata from the controller.");
-            return new Metadata(ClusterNodes.brokers(admin, REQUEST_MS), describeTopics(admin), offset);
-        }
-
-        private Map<String, List<TopicPartitionInfo>> describeTopics(Admin admin) throws Exception {
-            ListTopicsOptions all = new ListTopicsOptions().listInternal(internal);
-            Set<String> names = topics.isEmpty() ? admin.listTopics(all).names().get() : topics;
-            Map<String, List<TopicPartitionInfo>> described = new TreeMap<>();
-            for (var topic : admin.describeTopics(names).topicNameValues().entrySet()) {
-                String name = topic.getKey();
-                try {
-                    described.put(name, topic.getValue().get().partitions());
-                } catch (ExecutionException e) {
-                    Errors why = Errors.forException(e.getCause());
-                    if (why == Errors.TOPIC_AUTHORIZATION_FAILED) {
-                        String denied = "The principal isn't authorized to see topic " + name + ".";
-                        throw new Exit(1, denied + " Grant it DESCRIBE on the topic.");
-                    }
-                    if (why != Errors.UNKNOWN_TOPIC_OR_PARTITION && why != Errors.INVALID_TOPIC_EXCEPTION) throw e;
-                    if (!topics.isEmpty()) described.put(name, List.of());
-                }
-            }
-            return described;
-        }
-
-        /** Asks the brokers and, every other time, the controllers: a broker asks a paused one for 30 s. */
-        private QuorumInfo askQuorum() throws Exception {
-            boolean isDirect = quorum.failed % 2 == 1 && !controllers.isEmpty();
-            String bootstrap = isDirect ? "bootstrap.controllers" : "bootstrap.servers";
-            Admin admin = client(quorum, bootstrap, isDirect ? controllers : brokers);
-            QuorumInfo quorum = admin.describeMetadataQuorum().quorumInfo().get();
-            if (!Voters.isFollowed(quorum)) {
-                throw new LeaderNotAvailableException("The quorum's leader has lost its majority.");
-            }
-            return quorum;
-        }
-
-        /** Returns another client after a failure: one that has begun to connect to a paused node waits for it. */
-        private synchronized Admin client(Poll<?> poll, String bootstrap, String addresses) {
-            if (pool.isShutdown()) throw new CancellationException();
-            if (poll.client != null && poll.failed == 0) return poll.client;
-            poll.close();
-            Properties config = common.client("request.timeout.ms", REQUEST_MS, "default.api.timeout.ms", REQUEST_MS);
-            config.remove("bootstrap.servers");
-            config.put(bootstrap, addresses);
-            poll.client = Common.create(Admin::create, config);
-            return poll.client;
-        }
-
-        /**
-         * Throws ConnectException if nothing listens on the node's port, or if the listener isn't Kafka. Any other
-         * exception means that the node is silent, which includes a response from a different Kafka node.
-         */
-        private boolean isAnswering(Node node) throws IOException {
-            try {
-                if (Endpoint.isAnotherNode(node, 1_000, protocol)) {
-                    throw new IOException("A different Kafka node responded on this port.");
-                }
-            } catch (ProtocolException e) {
-                throw new ConnectException(e.getMessage());
-            } catch (SSLException e) {
-                return true; // it wants TLS
-            }
-            return true;
-        }
-
-        @Override
-        public synchronized void close() {
-            pool.shutdownNow();
-            metadata.close();
-            quorum.close();
-        }
+    /** Returns a count with its noun, such as "1 topic" or "3 topics". */
+    private static String countOf(long count, String noun) {
+        return count + " " + noun + (count == 1 ? "" : "s");
     }
 
     /** Prints each change in a line, emits it as events, and on a terminal draws the state below. */
@@ -1186,7 +1199,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Returns whether somebody has chosen a home of which no node runs: another one may have its ports. */
-        static boolean isHomeDown() {
+        private static boolean isHomeDown() {
             return System.getenv("KRAFT_LAB_HOME") != null && !hasRunningNode();
         }
 
@@ -1515,11 +1528,7 @@ public class WatchIsr implements Callable<Integer> {
         /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
         static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
             RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-            return AbstractResponse.parseResponse(ask(node, request.serializeWithHeader(header), timeoutMs), header);
-        }
-
-        /** Returns the same as it goes over the wire, with its header. */
-        static ByteBuffer ask(Node node, ByteBuffer question, int timeoutMs) throws IOException {
+            ByteBuffer question = request.serializeWithHeader(header);
             try (Socket socket = connect(node, timeoutMs)) {
                 DataOutputStream out = new DataOutputStream(socket.getOutputStream());
                 out.writeInt(question.remaining());
@@ -1528,7 +1537,7 @@ public class WatchIsr implements Callable<Integer> {
                 int size = in.readInt();
                 if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
                 if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
-                return ByteBuffer.wrap(in.readNBytes(size));
+                return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
             }
         }
 
@@ -1590,7 +1599,8 @@ public class WatchIsr implements Callable<Integer> {
 
     /**
      * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
-     * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+     * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+     * min.insync.replicas at their dots.
      */
     public static final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
@@ -1614,6 +1624,7 @@ public class WatchIsr implements Callable<Integer> {
         private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
         static void install(CommandLine line) {
+            line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
             line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
         }
 
@@ -1629,10 +1640,10 @@ public class WatchIsr implements Callable<Integer> {
                 page.append('\n');
             }
 
-            page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+            page.append(wrap(0, texts.description())).append('\n').append(usage(help));
             rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
             if (texts.footer().length > 0) {
-                page.append('\n').append(wrap(texts.footer(), 0));
+                page.append('\n').append(wrap(0, texts.footer()));
             }
             return page.toString().replace("\n", System.lineSeparator());
         }
@@ -1650,21 +1661,18 @@ public class WatchIsr implements Callable<Integer> {
             return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
         }
 
-        private static String usage(CommandLine.Model.CommandSpec command) {
-            String[] custom = command.usageMessage().customSynopsis();
-            if (custom.length > 0) {
-                return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+        /** Adds the required options to picocli's abbreviated synopsis. */
+        private static String usage(CommandLine.Help help) {
+            if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+                return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
             }
 
-            StringJoiner usage = new StringJoiner(" ").add(command.name());
-            command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
-            usage.add("[OPTION...]");
-            for (var parameter : command.positionalParameters()) {
-                String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-                usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-            }
-            String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
-            return USAGE_PREFIX + wrapped.stripLeading();
+            String required = help.commandSpec().options().stream()
+                    .filter(option -> option.required())
+                    .map(option -> label(option) + " ")
+                    .collect(joining());
+            String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+            return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
         }
 
         private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
@@ -1723,28 +1731,19 @@ public class WatchIsr implements Callable<Integer> {
         /** The description starts on the next line if the label is too long. */
         private static String row(String label, String[] description) {
             String start = "  " + label;
-            String text = wrap(description, DESCRIPTION_COLUMN);
+            String text = wrap(DESCRIPTION_COLUMN, description);
             boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
             return fits ? start + text.substring(start.length()) : start + "\n" + text;
         }
 
-        private static String wrap(String[] paragraphs, int indent) {
+        private static String wrap(int indent, String... paragraphs) {
             StringBuilder text = new StringBuilder();
             for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-                var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
-                int textStart = hanging.lookingAt() ? hanging.end() : 0;
-                String line = " ".repeat(indent) + paragraph.substring(0, textStart);
-                String separator = "";
-                for (String word : paragraph.substring(textStart).split(" ", -1)) {
-                    if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                        text.append(line.stripTrailing()).append('\n');
-                        line = " ".repeat(indent + textStart) + word;
-                    } else {
-                        line += separator + word;
-                    }
-                    separator = " ";
-                }
-                text.append(line.stripTrailing()).append('\n');
+                String line = (" ".repeat(indent) + paragraph).stripTrailing();
+                var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+                boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+                text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+                text.append('\n');
             }
             return text.toString();
         }
@@ -1960,7 +1959,8 @@ public class WatchIsr implements Callable<Integer> {
         /** The width of a file, a pipe, or a writer supplied by another script. */
         public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-        private static final int DEFAULT_COLUMNS = 80;
+        static final Size DEFAULT_SIZE = new Size(24, 80);
+
         private static final int HANGING_INDENT_COLUMNS = 2;
 
         /** A table cell would be hard to read if it were wrapped into fewer columns. */
@@ -1979,11 +1979,13 @@ public class WatchIsr implements Callable<Integer> {
         private static final Pattern WORD =
                 Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
 
+        record Size(int rows, int columns) {}
+
         private TerminalWidth() {}
 
         /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
         public static int of(PrintWriter stream) {
-            return StandardStream.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
+            return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
         }
 
         /**
@@ -2011,7 +2013,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-        private static String wrapFrom(String line, int start, int indentColumns, int width) {
+        static String wrapFrom(String line, int start, int indentColumns, int width) {
             String text = line.substring(start);
             String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -2033,14 +2035,15 @@ public class WatchIsr implements Callable<Integer> {
             return wrapped.append(current).toString();
         }
 
-        private static int readColumns() {
+        /** Returns the fallback if the terminal doesn't report its size. */
+        static Size readSize(Size fallback) {
             ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                size.nextInt(); // Skip the number of rows.
-                int columns = size.nextInt();
-                return columns > 0 ? columns : DEFAULT_COLUMNS;
+            try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+                int rows = output.nextInt();
+                int columns = output.nextInt();
+                return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
             } catch (IOException | NoSuchElementException e) {
-                return DEFAULT_COLUMNS;
+                return fallback;
             }
         }
 
@@ -2121,7 +2124,7 @@ public class WatchIsr implements Callable<Integer> {
         }
 
         /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
-        static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
+        private static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
             long leaderTimeMs = Collections.max(lastFetchMs.values());
             Set<Integer> followers = new TreeSet<>(lastFetchMs.keySet());
             followers.removeIf(voter -> leaderTimeMs - lastFetchMs.get(voter) > MAX_FETCH_AGE_MS);
@@ -2273,8 +2276,7 @@ public class WatchIsr implements Callable<Integer> {
         private PrintWriter terminal;
 
         private List<String> drawnLines = List.of();
-        private int columns = 80;
-        private int rows = 24;
+        private TerminalWidth.Size size = TerminalWidth.DEFAULT_SIZE;
         private long lastSizeCheckNanos = System.nanoTime() - SIZE_CHECK_INTERVAL_NANOS;
 
         private StatusArea(PrintWriter terminal) {
@@ -2300,9 +2302,9 @@ public class WatchIsr implements Callable<Integer> {
         public synchronized int width() {
             if (System.nanoTime() - lastSizeCheckNanos >= SIZE_CHECK_INTERVAL_NANOS) {
                 lastSizeCheckNanos = System.nanoTime();
-                readTerminalSize();
+                size = TerminalWidth.readSize(size);
             }
-            return columns - 1;
+            return size.columns() - 1;
         }
 
         /** Replaces the area's content. Lines that don't fit on the screen are truncated or omitted. */
@@ -2320,7 +2322,7 @@ public class WatchIsr implements Callable<Integer> {
             String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
 
             drawnLines = lines.stream()
-                    .limit(Math.max(1, rows - 1))
+                    .limit(Math.max(1, size.rows() - 1))
                     .map(line -> truncate(printable(line), width))
                     .toList();
             List<String> colored = drawnLines.stream().map(colorizer).toList();
@@ -2445,23 +2447,7 @@ public class WatchIsr implements Callable<Integer> {
 
         /** A drawn line occupies several rows if the user has narrowed the terminal since the last draw. */
         private int rowsOccupiedBy(String line) {
-            return Math.max(1, (displayWidth(line) + columns - 1) / columns);
-        }
-
-        private void readTerminalSize() {
-            ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-            try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-                int reportedRows = size.nextInt();
-                int reportedColumns = size.nextInt();
-                if (reportedRows > 0) {
-                    rows = reportedRows;
-                }
-                if (reportedColumns > 0) {
-                    columns = reportedColumns;
-                }
-            } catch (IOException | NoSuchElementException e) {
-                // The size is unavailable, so keep the previous values.
-            }
+            return Math.max(1, (displayWidth(line) + size.columns() - 1) / size.columns());
         }
 
         /** If no locale is set, as in a container or under cron, Java assumes ASCII, but readers expect UTF-8. */

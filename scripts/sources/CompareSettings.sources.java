@@ -4,5 +4,6 @@
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/StandardStream.java
+//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/util/Spread.java

@@ -4,4 +4,5 @@
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/StandardStream.java
+//SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/events/EventFields.java

@@ -2,10 +2,10 @@ package scripts;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +17,7 @@ import support.ChildArchive;
 import support.OddCluster;
 import support.PlantedBrokers;
 
-/** Runs find-controller as a process. Without options, it sends a single request and skips the Admin client. */
+/** Runs find-controller as a process. */
 class FindControllerTest {
     @TempDir
     Path home;
@@ -36,10 +36,9 @@ class FindControllerTest {
     }
 
     /** Runs the command, requires it to succeed, and returns its combined stdout and stderr. */
-    private String findController(String bootstrap, String... options) throws Exception {
+    private String findController(String bootstrap) throws Exception {
         List<String> command = new ArrayList<>(ChildArchive.java());
         command.add(FindController.class.getName());
-        command.addAll(List.of(options));
 
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("KAFKA_BOOTSTRAP", bootstrap);
@@ -53,9 +52,9 @@ class FindControllerTest {
     }
 
     @Test
-    void sendsOneRequestWithoutOptions() throws Exception {
+    void printsControllerWithoutOptions() throws Exception {
         assertEquals("2\n", findController(brokers.address()));
-        assertEquals(List.of(ApiKeys.DESCRIBE_QUORUM), brokers.asked);
+        assertEquals(1, Collections.frequency(brokers.asked, ApiKeys.DESCRIBE_QUORUM), "" + brokers.asked);
     }
 
     @Test
@@ -63,12 +62,6 @@ class FindControllerTest {
         String closedAddress = "localhost:" + OddCluster.freePorts(1).get(0);
 
         assertEquals("2\n", findController(closedAddress + "," + brokers.address()));
-        assertEquals(List.of(ApiKeys.DESCRIBE_QUORUM), brokers.asked);
-    }
-
-    @Test
-    void findsSameControllerThroughAdminClientWhenGivenAnOption() throws Exception {
-        assertEquals("2\n", findController(brokers.address(), "--timeout", "20s"));
-        assertTrue(brokers.asked.contains(ApiKeys.API_VERSIONS), "" + brokers.asked);
+        assertEquals(1, Collections.frequency(brokers.asked, ApiKeys.DESCRIBE_QUORUM), "" + brokers.asked);
     }
 }

@@ -168,11 +168,7 @@ public final class Endpoint {
     /** Returns a node's answer, without a client. Throws SSLException if it speaks TLS. */
     static AbstractResponse ask(Node node, AbstractRequest request, int timeoutMs) throws IOException {
         RequestHeader header = new RequestHeader(request.apiKey(), request.version(), "", 1);
-        return AbstractResponse.parseResponse(ask(node, request.serializeWithHeader(header), timeoutMs), header);
-    }
-
-    /** Returns the same as it goes over the wire, with its header. */
-    static ByteBuffer ask(Node node, ByteBuffer question, int timeoutMs) throws IOException {
+        ByteBuffer question = request.serializeWithHeader(header);
         try (Socket socket = connect(node, timeoutMs)) {
             DataOutputStream out = new DataOutputStream(socket.getOutputStream());
             out.writeInt(question.remaining());
@@ -181,7 +177,7 @@ public final class Endpoint {
             int size = in.readInt();
             if (size >>> 24 == TLS_ALERT) throw new SSLException("the listener uses TLS");
             if (size >>> 24 != 0) throw new ProtocolException("the server on that port isn't Kafka");
-            return ByteBuffer.wrap(in.readNBytes(size));
+            return AbstractResponse.parseResponse(ByteBuffer.wrap(in.readNBytes(size)), header);
         }
     }
 

@@ -2,6 +2,8 @@
 
 package scripts.lib.core.cli;
 
+import static java.util.stream.Collectors.*;
+
 import java.lang.annotation.Annotation;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -13,7 +15,8 @@ import picocli.CommandLine;
 
 /**
  * Lays out {@code --help} in 80 columns: the examples, the description, the usage and the groups of options. The
- * examples are the {@code header} of the {@code @Command}. Unlike picocli, this class never splits a word.
+ * examples are the {@code header} of the {@code @Command}. Picocli's own layout would split names such as
+ * min.insync.replicas at their dots.
  */
 public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     /** Starts a group of options. It continues until the next group in the same class. Equal titles are merged. */
@@ -37,6 +40,7 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     private static final String BEFORE_LAST_OPTION = " *\\S(?:[^'\"#]|'[^']*'|\"[^\"]*\")*(?= -)";
 
     static void install(CommandLine line) {
+        line.setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF));
         line.setHelpSectionKeys(List.of("all")).setHelpSectionMap(Map.of("all", new HelpLayout()));
     }
 
@@ -52,10 +56,10 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
             page.append('\n');
         }
 
-        page.append(wrap(texts.description(), 0)).append('\n').append(usage(command));
+        page.append(wrap(0, texts.description())).append('\n').append(usage(help));
         rowsByGroup(command).forEach((title, rows) -> page.append('\n' + title + ":\n" + rows));
         if (texts.footer().length > 0) {
-            page.append('\n').append(wrap(texts.footer(), 0));
+            page.append('\n').append(wrap(0, texts.footer()));
         }
         return page.toString().replace("\n", System.lineSeparator());
     }
@@ -73,21 +77,18 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
         return start.group() + CONTINUATION + "\n" + fold("     " + example.substring(start.end()));
     }
 
-    private static String usage(CommandLine.Model.CommandSpec command) {
-        String[] custom = command.usageMessage().customSynopsis();
-        if (custom.length > 0) {
-            return USAGE_PREFIX + expand(String.join("\n", custom)) + "\n";
+    /** Adds the required options to picocli's abbreviated synopsis. */
+    private static String usage(CommandLine.Help help) {
+        if (help.commandSpec().usageMessage().customSynopsis().length > 0) {
+            return USAGE_PREFIX + Invocation.adapt(help.customSynopsis()).replace(System.lineSeparator(), "\n");
         }
 
-        StringJoiner usage = new StringJoiner(" ").add(command.name());
-        command.options().stream().filter(option -> option.required()).forEach(option -> usage.add(label(option)));
-        usage.add("[OPTION...]");
-        for (var parameter : command.positionalParameters()) {
-            String label = parameter.paramLabel() + (parameter.isMultiValue() ? "..." : "");
-            usage.add(parameter.arity().min() == 0 ? "[" + label + "]" : label);
-        }
-        String wrapped = wrap(new String[] {usage.toString()}, USAGE_PREFIX.length());
-        return USAGE_PREFIX + wrapped.stripLeading();
+        String required = help.commandSpec().options().stream()
+                .filter(option -> option.required())
+                .map(option -> label(option) + " ")
+                .collect(joining());
+        String synopsis = help.abbreviatedSynopsis().strip().replace("[OPTIONS]", required + "[OPTION...]");
+        return USAGE_PREFIX + wrap(USAGE_PREFIX.length(), synopsis).stripLeading();
     }
 
     private static Map<String, String> rowsByGroup(CommandLine.Model.CommandSpec command) {
@@ -144,28 +145,19 @@ public final class HelpLayout implements CommandLine.IHelpSectionRenderer {
     /** The description starts on the next line if the label is too long. */
     private static String row(String label, String[] description) {
         String start = "  " + label;
-        String text = wrap(description, DESCRIPTION_COLUMN);
+        String text = wrap(DESCRIPTION_COLUMN, description);
         boolean fits = start.length() + 2 <= DESCRIPTION_COLUMN && text.length() > DESCRIPTION_COLUMN;
         return fits ? start + text.substring(start.length()) : start + "\n" + text;
     }
 
-    private static String wrap(String[] paragraphs, int indent) {
+    private static String wrap(int indent, String... paragraphs) {
         StringBuilder text = new StringBuilder();
         for (String paragraph : expand(String.join("\n", paragraphs)).split("\n", -1)) {
-            var hanging = Pattern.compile(HANGING_INDENT).matcher(paragraph);
-            int textStart = hanging.lookingAt() ? hanging.end() : 0;
-            String line = " ".repeat(indent) + paragraph.substring(0, textStart);
-            String separator = "";
-            for (String word : paragraph.substring(textStart).split(" ", -1)) {
-                if (!separator.isEmpty() && line.length() + 1 + word.length() > WIDTH) {
-                    text.append(line.stripTrailing()).append('\n');
-                    line = " ".repeat(indent + textStart) + word;
-                } else {
-                    line += separator + word;
-                }
-                separator = " ";
-            }
-            text.append(line.stripTrailing()).append('\n');
+            String line = (" ".repeat(indent) + paragraph).stripTrailing();
+            var hanging = Pattern.compile(HANGING_INDENT).matcher(line);
+            boolean isTooLong = line.length() > WIDTH && hanging.lookingAt();
+            text.append(isTooLong ? TerminalWidth.wrapFrom(line, hanging.end(), hanging.end(), WIDTH) : line);
+            text.append('\n');
         }
         return text.toString();
     }

@@ -43,8 +43,7 @@ public final class StatusArea {
     private PrintWriter terminal;
 
     private List<String> drawnLines = List.of();
-    private int columns = 80;
-    private int rows = 24;
+    private TerminalWidth.Size size = TerminalWidth.DEFAULT_SIZE;
     private long lastSizeCheckNanos = System.nanoTime() - SIZE_CHECK_INTERVAL_NANOS;
 
     private StatusArea(PrintWriter terminal) {
@@ -70,9 +69,9 @@ public final class StatusArea {
     public synchronized int width() {
         if (System.nanoTime() - lastSizeCheckNanos >= SIZE_CHECK_INTERVAL_NANOS) {
             lastSizeCheckNanos = System.nanoTime();
-            readTerminalSize();
+            size = TerminalWidth.readSize(size);
         }
-        return columns - 1;
+        return size.columns() - 1;
     }
 
     /** Replaces the area's content. Lines that don't fit on the screen are truncated or omitted. */
@@ -88,7 +87,7 @@ public final class StatusArea {
         String moveToTop = rowsUp == 0 ? "\r" : "\r\033[" + rowsUp + "A";
 
         drawnLines = lines.stream()
-                .limit(Math.max(1, rows - 1))
+                .limit(Math.max(1, size.rows() - 1))
                 .map(line -> truncate(Cli.printable(line), width))
                 .toList();
         List<String> colored = drawnLines.stream().map(colorizer).toList();
@@ -213,23 +212,7 @@ public final class StatusArea {
 
     /** A drawn line occupies several rows if the user has narrowed the terminal since the last draw. */
     private int rowsOccupiedBy(String line) {
-        return Math.max(1, (displayWidth(line) + columns - 1) / columns);
-    }
-
-    private void readTerminalSize() {
-        ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-        try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-            int reportedRows = size.nextInt();
-            int reportedColumns = size.nextInt();
-            if (reportedRows > 0) {
-                rows = reportedRows;
-            }
-            if (reportedColumns > 0) {
-                columns = reportedColumns;
-            }
-        } catch (IOException | NoSuchElementException e) {
-            // The size is unavailable, so keep the previous values.
-        }
+        return Math.max(1, (displayWidth(line) + size.columns() - 1) / size.columns());
     }
 
     /** If no locale is set, as in a container or under cron, Java assumes ASCII, but readers expect UTF-8. */

@@ -11,7 +11,8 @@ public final class TerminalWidth {
     /** The width of a file, a pipe, or a writer supplied by another script. */
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-    private static final int DEFAULT_COLUMNS = 80;
+    static final Size DEFAULT_SIZE = new Size(24, 80);
+
     private static final int HANGING_INDENT_COLUMNS = 2;
 
     /** A table cell would be hard to read if it were wrapped into fewer columns. */
@@ -30,11 +31,13 @@ public final class TerminalWidth {
     private static final Pattern WORD =
             Pattern.compile("(?:`[^`]*+`|'" + PROGRAM + " [^']*+'|(?<=^|: )" + PASTED_PROGRAM + " .*+|[^ ])++");
 
+    record Size(int rows, int columns) {}
+
     private TerminalWidth() {}
 
     /** Returns a stream's usable width. It excludes the last column, because terminals wrap differently there. */
     public static int of(PrintWriter stream) {
-        return StandardStream.isTerminal(stream) ? readColumns() - 1 : NO_LIMIT;
+        return StandardStream.isTerminal(stream) ? readSize(DEFAULT_SIZE).columns - 1 : NO_LIMIT;
     }
 
     /**
@@ -60,7 +63,7 @@ public final class TerminalWidth {
     }
 
     /** Wraps the part of the line that begins at {@code start}, and indents the continuation lines. */
-    private static String wrapFrom(String line, int start, int indentColumns, int width) {
+    static String wrapFrom(String line, int start, int indentColumns, int width) {
         String text = line.substring(start);
         String continuation = text.startsWith("$ ") ? " \\" : "";
 
@@ -81,14 +84,15 @@ public final class TerminalWidth {
         return wrapped.append(current).toString();
     }
 
-    private static int readColumns() {
+    /** Returns the fallback if the terminal doesn't report its size. */
+    static Size readSize(Size fallback) {
         ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(new File("/dev/tty"));
-        try (Scanner size = new Scanner(stty.start().getInputStream(), UTF_8)) {
-            size.nextInt(); // Skip the number of rows.
-            int columns = size.nextInt();
-            return columns > 0 ? columns : DEFAULT_COLUMNS;
+        try (Scanner output = new Scanner(stty.start().getInputStream(), UTF_8)) {
+            int rows = output.nextInt();
+            int columns = output.nextInt();
+            return new Size(rows > 0 ? rows : fallback.rows, columns > 0 ? columns : fallback.columns);
         } catch (IOException | NoSuchElementException e) {
-            return DEFAULT_COLUMNS;
+            return fallback;
         }
     }
 

@@ -50,7 +50,7 @@ public final class Voters {
     }
 
     /** Returns the voters whose last fetch is recent. The newest timestamp is the leader's current time. */
-    static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
+    private static Set<Integer> followers(Map<Integer, Long> lastFetchMs) {
         long leaderTimeMs = Collections.max(lastFetchMs.values());
         Set<Integer> followers = new TreeSet<>(lastFetchMs.keySet());
         followers.removeIf(voter -> leaderTimeMs - lastFetchMs.get(voter) > MAX_FETCH_AGE_MS);

@@ -265,6 +265,13 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>scripts/lib/faults/model</directory>
+                  <targetPath>.</targetPath>
+                  <includes>
+                    <include>*.properties</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>scripts/lib/teaching/grade</directory>
                   <targetPath>.</targetPath>
                   <includes>

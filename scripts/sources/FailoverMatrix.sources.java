@@ -283,6 +283,17 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
+//SOURCES ../lib/faults/model/Fault.java
+//SOURCES ../lib/faults/model/FaultCatalog.java
+//SOURCES ../lib/faults/model/FaultRequest.java
+//SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/Injection.java
+//SOURCES ../lib/faults/model/MemberFault.java
+//SOURCES ../lib/faults/model/NetworkFault.java
+//SOURCES ../lib/faults/model/PowerFault.java
+//SOURCES ../lib/faults/model/ProcessFault.java
+//SOURCES ../lib/faults/model/RequestFault.java
+//SOURCES ../lib/faults/model/SlowNodeFault.java
 //SOURCES ../lib/faults/node/Faults.java
 //SOURCES ../lib/faults/node/LinkFaultInjector.java
 //SOURCES ../lib/faults/power/CutOptions.java
@@ -292,6 +303,11 @@
 //SOURCES ../lib/faults/power/PowerCut.java
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
+//SOURCES ../lib/faults/timeline/FaultTimeline.java
+//SOURCES ../lib/faults/timeline/InjectedFault.java
+//SOURCES ../lib/faults/timeline/LinkChanges.java
+//SOURCES ../lib/faults/timeline/LinkFault.java
+//SOURCES ../lib/faults/timeline/LinkState.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java
@@ -309,5 +325,7 @@
 //FILES delivery-messages_ru.properties=../lib/checks/delivery/delivery-messages_ru.properties
 //FILES experiment-messages.properties=../lib/cluster/runtime/experiment-messages.properties
 //FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
+//FILES fault-messages.properties=../lib/faults/model/fault-messages.properties
+//FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES transaction-messages.properties=../lib/checks/transactions/transaction-messages.properties
 //FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties

@@ -11,8 +11,6 @@
 //SOURCES ../lib/analysis/outage/GroupAnalysis.java
 //SOURCES ../lib/analysis/outage/GroupOutage.java
 //SOURCES ../lib/analysis/outage/GroupStalls.java
-//SOURCES ../lib/analysis/outage/LinkChanges.java
-//SOURCES ../lib/analysis/outage/LinkFault.java
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageCauses.java
@@ -432,6 +430,17 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
+//SOURCES ../lib/faults/model/Fault.java
+//SOURCES ../lib/faults/model/FaultCatalog.java
+//SOURCES ../lib/faults/model/FaultRequest.java
+//SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/Injection.java
+//SOURCES ../lib/faults/model/MemberFault.java
+//SOURCES ../lib/faults/model/NetworkFault.java
+//SOURCES ../lib/faults/model/PowerFault.java
+//SOURCES ../lib/faults/model/ProcessFault.java
+//SOURCES ../lib/faults/model/RequestFault.java
+//SOURCES ../lib/faults/model/SlowNodeFault.java
 //SOURCES ../lib/faults/node/Faults.java
 //SOURCES ../lib/faults/node/LinkFaultInjector.java
 //SOURCES ../lib/faults/power/CutOptions.java
@@ -441,6 +450,11 @@
 //SOURCES ../lib/faults/power/PowerCut.java
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
+//SOURCES ../lib/faults/timeline/FaultTimeline.java
+//SOURCES ../lib/faults/timeline/InjectedFault.java
+//SOURCES ../lib/faults/timeline/LinkChanges.java
+//SOURCES ../lib/faults/timeline/LinkFault.java
+//SOURCES ../lib/faults/timeline/LinkState.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java
@@ -481,6 +495,8 @@
 //FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
 //FILES explore-messages.properties=../lib/experiments/explore/explore-messages.properties
 //FILES explore-messages_ru.properties=../lib/experiments/explore/explore-messages_ru.properties
+//FILES fault-messages.properties=../lib/faults/model/fault-messages.properties
+//FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES former-mystery-texts.properties=../lib/teaching/mystery/former-mystery-texts.properties
 //FILES former-mystery-texts_ru.properties=../lib/teaching/mystery/former-mystery-texts_ru.properties
 //FILES lab-messages.properties=../lib/experiments/lab/lab-messages.properties

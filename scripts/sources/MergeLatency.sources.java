@@ -8,6 +8,7 @@
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
+//SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/Preloader.java

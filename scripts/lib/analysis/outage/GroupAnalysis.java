@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Finds what each fault cost a consumer group. */
 final class GroupAnalysis {
@@ -40,7 +41,7 @@ final class GroupAnalysis {
     }
 
     /** Returns what a fault cost the group; nothing if the group did not work then. */
-    Optional<GroupOutage> of(OutageStream.Fault fault, List<OutageStream.Fault> step) {
+    Optional<GroupOutage> of(InjectedFault fault, List<InjectedFault> step) {
         Case found = new Case(fault, step);
         return found.caused.isEmpty() ? Optional.empty() : Optional.of(found.outage());
     }
@@ -54,13 +55,13 @@ final class GroupAnalysis {
     }
 
     private final class Case {
-        private final OutageStream.Fault fault;
+        private final InjectedFault fault;
         /** All faults of the same step, including this one. */
-        private final List<OutageStream.Fault> step;
+        private final List<InjectedFault> step;
 
         private final Map<TopicPartition, SendTimes.Wait> caused = new TreeMap<>(OutageStream.BY_NAME);
 
-        Case(OutageStream.Fault fault, List<OutageStream.Fault> step) {
+        Case(InjectedFault fault, List<InjectedFault> step) {
             this.fault = fault;
             this.step = step;
             stalls.byPartition.forEach((name, all) ->

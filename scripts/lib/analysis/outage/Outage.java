@@ -9,6 +9,9 @@ import java.util.stream.Collectors;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.InjectedFault;
+import scripts.lib.faults.timeline.LinkFault;
 
 /**
  * A fault and what followed. What did not happen, or was not seen, is null; the remarks say which.
@@ -23,7 +26,6 @@ public record Outage(
     public static final String MESSAGES = "outage-messages";
 
     static final Messages ENGLISH = Messages.of("en", MESSAGES);
-    private static final Set<String> MODES = Set.of("kill", "stop", "pause", "disconnect", "power-off", "cut-off");
 
     /**
      * Returns what was done in one step, a fault for each node, as one: its cost is that of the node that kept the
@@ -57,7 +59,7 @@ public record Outage(
      * @throws IllegalArgumentException which says what is wrong with it
      */
     public static Outage of(Event event) {
-        OutageStream.Fault cause = new OutageStream.Fault(event.id("node"), event.text("mode"), event.time("at"), null);
+        InjectedFault cause = new InjectedFault(event.id("node"), event.text("mode"), event.time("at"), null);
         Instant elected = after(event, "electedMs");
         Recovery writes = storedRecovery(event);
         Moments moments = new Moments(
@@ -97,11 +99,15 @@ public record Outage(
     }
 
     /** Returns it with the time at which its nodes came back, where only later events have that. */
-    public Outage restoredBy(Map<Integer, Instant> later) {
-        boolean isKnown = moments.restored != null || fault.links().isPresent();
-        if (isKnown || !later.keySet().containsAll(fault.nodes())) return this;
-        Instant restored =
-                Collections.max(fault.nodes().stream().map(later::get).toList());
+    public Outage restoredBy(FaultTimeline later) {
+        List<Long> times = fault.causes.stream()
+                .flatMap(cause -> later.revertedAt(cause, FaultTimeline.NEVER).stream())
+                .toList();
+        if (moments.restored != null || times.size() < fault.causes.size()) {
+            return this;
+        }
+
+        Instant restored = Event.instant(Collections.max(times));
         Moments all =
                 new Moments(restored, moments.elected, moments.led, moments.firstAck, moments.lastAck, moments.inSync);
         List<Note> others = remarks.stream()
@@ -199,7 +205,7 @@ public record Outage(
      * @param moved how many partitions the node led that was broken or cut off
      * @param hasReplicas false only where it is known that the node has none, as a dedicated controller
      */
-    public record Fault(List<OutageStream.Fault> causes, Integer during, Integer moved, boolean hasReplicas) {
+    public record Fault(List<InjectedFault> causes, Integer during, Integer moved, boolean hasReplicas) {
         private static Fault of(List<Outage> each) {
             List<Fault> all = each.stream().map(Outage::fault).toList();
             List<Integer> moved =
@@ -213,7 +219,7 @@ public record Outage(
                     all.stream().anyMatch(Fault::hasReplicas));
         }
 
-        private OutageStream.Fault first() {
+        public InjectedFault first() {
             return causes.get(0);
         }
 
@@ -230,7 +236,7 @@ public record Outage(
         }
 
         public List<Integer> nodes() {
-            return causes.stream().map(OutageStream.Fault::node).toList();
+            return causes.stream().map(InjectedFault::node).toList();
         }
 
         public String mode() {
@@ -257,13 +263,10 @@ public record Outage(
         }
 
         public String in(Messages words) {
-            if (links().isPresent()) {
-                String key = first().links().isSingleLink() ? "link." + mode() : "links." + mode();
-                return words.text(key, links().get(), delayMs());
-            }
             String nodes = nodes().stream().map(String::valueOf).collect(Collectors.joining(", "));
-            if (!MODES.contains(mode())) return mode() + " " + nodes;
-            return words.text(causes.size() > 1 ? "modes." + mode() : "mode." + mode(), nodes);
+            long count = first().subject() instanceof LinkFault links ? links.countPairs() : causes.size();
+            return first().text(words, "outage", links().orElse(nodes), count, delayMs())
+                    .orElse(mode() + " " + nodes);
         }
     }
 

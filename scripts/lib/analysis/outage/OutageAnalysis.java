@@ -4,6 +4,7 @@ import java.io.File;
 import java.util.*;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Finds, for each fault, the wait of each partition and the moments that divide it. */
 public final class OutageAnalysis {
@@ -19,14 +20,14 @@ public final class OutageAnalysis {
     private final OutageWaits waits;
     private final OutageCauses causes;
     private final List<GroupAnalysis> groups;
-    private final List<List<OutageStream.Fault>> faults;
+    private final List<List<InjectedFault>> faults;
     private final long lastSign;
 
     private OutageAnalysis(OutageStream stream) {
         moments = new OutageMoments(stream);
         causes = new OutageCauses(moments);
         waits = new OutageWaits(stream);
-        faults = stream.faultsOfSteps();
+        faults = stream.timeline.faultsByStep(stream.nodes());
         lastSign = stream.end();
         groups = stream.groups.keySet().stream()
                 .map(group -> new GroupAnalysis(group, stream, moments, causes))
@@ -47,7 +48,7 @@ public final class OutageAnalysis {
 
     private OutageFindings findings() {
         List<Outage> outages = new ArrayList<>();
-        for (List<OutageStream.Fault> together : faults) {
+        for (List<InjectedFault> together : faults) {
             Recovery writes = WriteRecovery.of(together, waits.byPartition, causes);
             outages.add(Outage.of(together.stream()
                     .map(fault -> new Case(fault, together).outage(outages, writes))
@@ -74,9 +75,9 @@ public final class OutageAnalysis {
 
     /** A fault, the waits because of it, and the moments that divide all of them alike. */
     private final class Case {
-        private final OutageStream.Fault fault;
+        private final InjectedFault fault;
         /** All faults of the same step, including this one. */
-        private final List<OutageStream.Fault> step;
+        private final List<InjectedFault> step;
         /** When the first of the faults was applied that this one belongs to. */
         private final long began;
 
@@ -87,7 +88,7 @@ public final class OutageAnalysis {
         private final List<OutageMoments.NoQuorum> noQuorum;
         private final List<Outage.Note> notes = new ArrayList<>();
 
-        Case(OutageStream.Fault fault, List<OutageStream.Fault> step) {
+        Case(InjectedFault fault, List<InjectedFault> step) {
             this.fault = fault;
             this.step = step;
             began = step.get(0).at();

@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Decides which wait belongs to which fault. */
 final class OutageCauses {
@@ -21,7 +22,7 @@ final class OutageCauses {
     private static final long IN_FLIGHT_MICROS = 3_000_000;
 
     private final OutageMoments moments;
-    private final Map<OutageStream.Fault, Windows> windows = new HashMap<>();
+    private final Map<InjectedFault, Windows> windows = new HashMap<>();
 
     OutageCauses(OutageMoments moments) {
         this.moments = moments;
@@ -33,7 +34,7 @@ final class OutageCauses {
     }
 
     /** Returns the waits that lasted at a fault, and the first short one after it: it shows that the client went on. */
-    static SendTimes.Waits notBegunBy(OutageStream.Fault fault, SendTimes.Waits all) {
+    static SendTimes.Waits notBegunBy(InjectedFault fault, SendTimes.Waits all) {
         Optional<SendTimes.Wait> next = all.after(fault.at())
                 .filter(wait -> wait.from() > fault.at() && wait.length() < NOTICEABLE)
                 .findFirst();
@@ -48,7 +49,7 @@ final class OutageCauses {
      * Returns a partition's wait because of a fault: the longest of those connected with it from the fault on. One from
      * when its node was back counts only where nothing waited noticeably at first.
      */
-    Optional<SendTimes.Wait> waitOf(OutageStream.Fault fault, TopicPartition partition, SendTimes.Waits all) {
+    Optional<SendTimes.Wait> waitOf(InjectedFault fault, TopicPartition partition, SendTimes.Waits all) {
         ToLongFunction<SendTimes.Wait> length = wait -> wait.to() - Math.max(wait.from(), fault.at());
         Predicate<SendTimes.Wait> preferred =
                 wait -> !wait.ended() || isFirst(fault, wait.from()) && length.applyAsLong(wait) >= NOTICEABLE;
@@ -60,14 +61,14 @@ final class OutageCauses {
      * Returns the noticeable stalls that make up a partition's outage, in chronological order. Stalls that the node's
      * return causes are left out, because the partition had recovered before them.
      */
-    List<SendTimes.Wait> outageStalls(OutageStream.Fault fault, TopicPartition partition, SendTimes.Waits all) {
+    List<SendTimes.Wait> outageStalls(InjectedFault fault, TopicPartition partition, SendTimes.Waits all) {
         return connected(fault, partition, all)
                 .filter(wait -> wait.to() - Math.max(wait.from(), fault.at()) >= NOTICEABLE)
                 .filter(wait -> isFirst(fault, wait.from()) && !isCausedByReturn(fault, partition, wait))
                 .toList();
     }
 
-    private boolean isCausedByReturn(OutageStream.Fault fault, TopicPartition partition, SendTimes.Wait wait) {
+    private boolean isCausedByReturn(InjectedFault fault, TopicPartition partition, SendTimes.Wait wait) {
         Long restored = moments.restored(fault);
         return restored != null
                 && wait.from() >= Math.max(restored, windowsOf(fault).ledMicros)
@@ -76,7 +77,7 @@ final class OutageCauses {
     }
 
     /** Returns whether a stall started after the failover, and after a response from the new leader. */
-    boolean startsAfterResuming(OutageStream.Fault fault, SendTimes.Wait wait) {
+    boolean startsAfterResuming(InjectedFault fault, SendTimes.Wait wait) {
         Windows windows = windowsOf(fault);
         return wait.from() > windows.firstEnds && wait.previous() >= windows.ledMicros - LATE;
     }
@@ -90,7 +91,7 @@ final class OutageCauses {
     }
 
     /** Returns whether a wait that began then came from the fault itself, and not from the return of its node. */
-    boolean isFirst(OutageStream.Fault fault, long from) {
+    boolean isFirst(InjectedFault fault, long from) {
         return from <= windowsOf(fault).lateEnds;
     }
 
@@ -100,7 +101,7 @@ final class OutageCauses {
      * neither the next fault's wait is taken for this one's, unless this one's had not ended, nor a later one that has
      * nothing to do with it.
      */
-    Stream<SendTimes.Wait> connected(OutageStream.Fault fault, TopicPartition partition, SendTimes.Waits waits) {
+    Stream<SendTimes.Wait> connected(InjectedFault fault, TopicPartition partition, SendTimes.Waits waits) {
         SendTimes.Waits all = moments.concerns(fault, partition) ? waits : notBegunBy(fault, waits);
         Windows windows = windowsOf(fault);
         SendTimes.Wait first = firstAfter(fault.at(), all);
@@ -148,12 +149,12 @@ final class OutageCauses {
         }
     }
 
-    private Windows windowsOf(OutageStream.Fault fault) {
+    private Windows windowsOf(InjectedFault fault) {
         return windows.computeIfAbsent(fault, this::findWindows);
     }
 
     /** Where a moment was not seen, a window lasts for half a minute. */
-    private Windows findWindows(OutageStream.Fault fault) {
+    private Windows findWindows(InjectedFault fault) {
         Long inSync = moments.inSync(fault);
         Long restored = moments.restored(fault);
         if (fault.isSlowness()) {

@@ -5,22 +5,25 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.FaultTimeline.NodeTime;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** The moments that the watchers saw: elections, new leaders, members back in sync. */
 final class OutageMoments {
     private static final long NEVER = OutageStream.NEVER;
 
-    final List<OutageStream.Fault> faults;
-    private final List<OutageStream.Restored> restores;
-    private final List<OutageStream.Restored> votersBack;
+    final List<InjectedFault> faults;
+    private final FaultTimeline timeline;
+    private final List<NodeTime> votersBack;
     private final List<OutageStream.Controller> controllers;
     private final List<OutageStream.Isr> isrs;
     private final Map<TopicPartition, List<OutageStream.Leader>> leaders;
     private final Map<TopicPartition, SendTimes> sends;
     /** When the node of a fault was back, and when it was broken again: each fault asks that of all others. */
-    private final Map<OutageStream.Fault, Optional<Long>> backAt = new HashMap<>();
+    private final Map<InjectedFault, Optional<Long>> backAt = new HashMap<>();
 
-    private final Map<OutageStream.Fault, Long> brokenAgainAt = new HashMap<>();
+    private final Map<InjectedFault, Long> brokenAgainAt = new HashMap<>();
     private final List<OutageStream.Leader> leaderChanges;
     private final List<Step> steps;
     /** The voters that are no brokers; empty where brokers vote, or nobody named them. */
@@ -29,8 +32,8 @@ final class OutageMoments {
     private final int votersToLose;
 
     OutageMoments(OutageStream stream) {
-        faults = stream.faults();
-        restores = stream.restores();
+        faults = stream.timeline.faults(stream.nodes());
+        timeline = stream.timeline;
         votersBack = stream.votersBack();
         controllers = stream.controllers();
         isrs = stream.isrs();
@@ -47,7 +50,7 @@ final class OutageMoments {
     }
 
     /** Returns whether the nodes of a fault are known to have no replicas, such as dedicated controllers. */
-    boolean isWithoutReplicas(OutageStream.Fault fault) {
+    boolean isWithoutReplicas(InjectedFault fault) {
         return fault.followers().stream().allMatch(this::isWithoutReplicas);
     }
 
@@ -67,10 +70,10 @@ final class OutageMoments {
      * Returns whether a partition may wait because of a fault: the node was in its ISR then, or nobody saw that.
      * Consumer groups, which also need a coordinator, are no partition, and may wait for any broker.
      */
-    boolean concerns(OutageStream.Fault fault, TopicPartition partition) {
+    boolean concerns(InjectedFault fault, TopicPartition partition) {
         if (fault.followers().stream().allMatch(this::isDedicatedController)) return false;
         return stateAt(leaders.getOrDefault(partition, List.of()), fault.at())
-                .map(state -> fault.concerns(state, controllerAt(fault.at())))
+                .map(state -> state.isAffectedBy(fault, controllerAt(fault.at())))
                 .orElse(true);
     }
 
@@ -97,61 +100,45 @@ final class OutageMoments {
      * Returns the moment before the next fault that found a partition recovered from this one: a wait that begins later
      * has another cause. When several nodes fail at once, a partition waits for all of them.
      */
-    long beforeNextCause(OutageStream.Fault fault, TopicPartition partition) {
+    long beforeNextCause(InjectedFault fault, TopicPartition partition) {
         long next = beforeNext(fault.at() + 1);
         while (next != NEVER && isLost(fault, partition, next)) next = beforeNext(next + 2);
         return next;
     }
 
     /** Returns whether a partition still has to wait; all together do for as long as each of them has to. */
-    boolean isLost(OutageStream.Fault fault, TopicPartition partition, long at) {
+    boolean isLost(InjectedFault fault, TopicPartition partition, long at) {
         Collection<TopicPartition> all = partition.equals(Gap.ALL) ? leaders.keySet() : Set.of(partition);
         return !all.isEmpty() && all.stream().allMatch(each -> Objects.equals(led(fault, each, at), NEVER));
     }
 
     /** Returns when the node was brought back, or null. */
-    Long restored(OutageStream.Fault fault) {
-        return backAt.computeIfAbsent(fault, this::findRestored).orElse(null);
-    }
-
-    private Optional<Long> findRestored(OutageStream.Fault fault) {
-        if (fault.links() != null) return Optional.of(fault.links().endMicros()).filter(until -> until != NEVER);
-        long until = brokenAgain(fault);
-        return restores.stream()
-                .filter(restored -> restored.node() == fault.node())
-                .map(OutageStream.Restored::at)
-                .filter(at -> at > fault.at() && at < until)
-                .findFirst();
+    Long restored(InjectedFault fault) {
+        return backAt.computeIfAbsent(fault, key -> timeline.revertedAt(fault, brokenAgain(fault)))
+                .orElse(null);
     }
 
     /** Returns when the next fault found the process running that this one had ended; NEVER if none did. */
-    private long brokenAgain(OutageStream.Fault fault) {
-        return brokenAgainAt.computeIfAbsent(fault, this::findBrokenAgain);
-    }
-
-    private long findBrokenAgain(OutageStream.Fault fault) {
-        return faults.stream()
-                .filter(next -> fault.endsProcess() && next.node() == fault.node() && next.at() > fault.at())
-                .mapToLong(OutageStream.Fault::at)
-                .min()
-                .orElse(NEVER);
+    private long brokenAgain(InjectedFault fault) {
+        return brokenAgainAt.computeIfAbsent(
+                fault, key -> fault.endsProcess() ? FaultTimeline.nextFaultAt(fault, faults) : NEVER);
     }
 
     /** Returns when a node that was started again answered as a controller; else when it was brought back, or null. */
-    private Long votesAgain(OutageStream.Fault fault) {
+    private Long votesAgain(InjectedFault fault) {
         Long restored = restored(fault);
         if (restored == null || !fault.endsProcess()) return restored;
         return votersBack.stream()
                 .filter(back -> back.node() == fault.node() && back.at() > restored && back.at() < brokenAgain(fault))
-                .map(OutageStream.Restored::at)
+                .map(NodeTime::at)
                 .findFirst()
                 .orElse(restored);
     }
 
     /** Returns the nodes that were broken and not back. @param back returns when that of a fault was, or null */
-    private Set<Integer> brokenAt(long at, Function<OutageStream.Fault, Long> back) {
+    private Set<Integer> brokenAt(long at, Function<InjectedFault, Long> back) {
         Set<Integer> broken = new HashSet<>();
-        for (OutageStream.Fault fault : faults) {
+        for (InjectedFault fault : faults) {
             if (fault.at() <= at && Objects.requireNonNullElse(back.apply(fault), brokenAgain(fault)) > at)
                 broken.addAll(fault.nodes());
         }
@@ -164,7 +151,7 @@ final class OutageMoments {
     record Election(Outage.Elected elected, OutageStream.Controller before, boolean vacant) {}
 
     /** Returns the next election, which shows as another epoch or, where no epoch is reported, as another node. */
-    Election election(OutageStream.Fault fault, long until) {
+    Election election(InjectedFault fault, long until) {
         OutageStream.Controller before = null;
         boolean vacant = false;
         for (OutageStream.Controller seen : controllers) {
@@ -193,7 +180,7 @@ final class OutageMoments {
     }
 
     /** Returns the remark on an election that was not seen. */
-    Optional<Outage.Note> noElection(OutageStream.Fault fault, Election election) {
+    Optional<Outage.Note> noElection(InjectedFault fault, Election election) {
         if (election.elected != null) return Optional.empty();
         if (controllers.isEmpty()) return Optional.of(new Outage.Note("note.no-controller-watched"));
         if (election.before == null) return Optional.of(new Outage.Note("note.controller-unknown"));
@@ -211,9 +198,9 @@ final class OutageMoments {
      * Returns when the majority of the voters was lost and when it was back, as often as that was between a fault and
      * its election: waiting for a quorum is a phase of its own.
      */
-    List<NoQuorum> noQuorum(OutageStream.Fault fault, long elected) {
+    List<NoQuorum> noQuorum(InjectedFault fault, long elected) {
         List<NoQuorum> found = new ArrayList<>();
-        Map<OutageStream.Fault, Long> back = votingBy(elected);
+        Map<InjectedFault, Long> back = votingBy(elected);
         Long lost = null;
         for (long at : changesOfNodes(fault.at(), elected, back)) {
             if (costsQuorum(brokenAt(at, back::get))) {
@@ -227,9 +214,9 @@ final class OutageMoments {
     }
 
     /** Returns when the node of each fault could vote again. An election proves that those that were started could. */
-    private Map<OutageStream.Fault, Long> votingBy(long elected) {
-        Map<OutageStream.Fault, Long> back = new HashMap<>();
-        for (OutageStream.Fault fault : faults) {
+    private Map<InjectedFault, Long> votingBy(long elected) {
+        Map<InjectedFault, Long> back = new HashMap<>();
+        for (InjectedFault fault : faults) {
             Long restored = restored(fault);
             if (restored != null) back.put(fault, Math.min(votesAgain(fault), Math.max(restored, elected - 1)));
         }
@@ -237,7 +224,7 @@ final class OutageMoments {
     }
 
     /** Returns when nodes were broken or back, from a fault until its election. */
-    private SortedSet<Long> changesOfNodes(long from, long elected, Map<OutageStream.Fault, Long> back) {
+    private SortedSet<Long> changesOfNodes(long from, long elected, Map<InjectedFault, Long> back) {
         SortedSet<Long> changes = new TreeSet<>(back.values());
         faults.forEach(fault -> changes.add(fault.at()));
         return changes.subSet(from, elected);
@@ -273,7 +260,7 @@ final class OutageMoments {
      * Returns the moment before the first later fault that found a living controller: an election after that does not
      * belong to this fault.
      */
-    long beforeOthersElection(OutageStream.Fault fault) {
+    long beforeOthersElection(InjectedFault fault) {
         if (controllers.isEmpty()) return NEVER;
         return faults.stream()
                 .filter(next -> next.at() > fault.at())
@@ -286,7 +273,7 @@ final class OutageMoments {
     // ---- Leaders ----
 
     /** Returns how many partitions the nodes led that the others have to do without; null if nobody watched. */
-    Integer countLed(OutageStream.Fault fault) {
+    Integer countLed(InjectedFault fault) {
         if (leaders.isEmpty()) return null;
         return (int) leaders.values().stream()
                 .flatMap(states -> stateAt(states, fault.at()).stream())
@@ -299,7 +286,7 @@ final class OutageMoments {
     }
 
     /** Returns since when all partitions are led; null if none was concerned, or not all were seen to be led again. */
-    Long ledEverywhere(OutageStream.Fault fault, long until) {
+    Long ledEverywhere(InjectedFault fault, long until) {
         if (leaders.isEmpty()) return ledByIsrs(fault, until);
         List<Long> led = leaders.keySet().stream()
                 .map(partition -> led(fault, partition, until))
@@ -319,7 +306,7 @@ final class OutageMoments {
      * is old. The last one in the ISR never is out of it, but is elected again. And a leader that was left alone in the
      * ISR may not be allowed to acknowledge by acks=all before another one has joined; if it does, it is.
      */
-    Long led(OutageStream.Fault fault, TopicPartition partition, long until) {
+    Long led(InjectedFault fault, TopicPartition partition, long until) {
         if (leaders.isEmpty()) return ledByIsrs(fault, until);
         Replay replay = new Replay(partition, until);
         boolean mustWait = replay.sends != null && replay.mustNotBeAlone(until);
@@ -327,7 +314,7 @@ final class OutageMoments {
     }
 
     /** Returns the same for a wait that ended with an answer, which proves that the partition could give one. */
-    Long ledBeforeAnswer(OutageStream.Fault fault, TopicPartition partition, long until) {
+    Long ledBeforeAnswer(InjectedFault fault, TopicPartition partition, long until) {
         return leaders.isEmpty() ? ledByIsrs(fault, until) : new Replay(partition, until).ledAfter(fault);
     }
 
@@ -338,7 +325,8 @@ final class OutageMoments {
         Stream<Step> broken = faults.stream()
                 .filter(fault -> !fault.isSlowness())
                 .map(fault -> new Step(fault.at(), replay -> replay.broken(fault)));
-        Stream<Step> back = restores.stream().map(restored -> new Step(restored.at(), r -> r.restored(restored)));
+        Stream<Step> back =
+                timeline.restorations().stream().map(restored -> new Step(restored.at(), r -> r.restored(restored)));
         Stream<Step> healed = faults.stream()
                 .filter(fault -> fault.links() != null && restored(fault) != null)
                 .map(fault -> new Step(restored(fault), replay -> replay.cuts.remove(fault)));
@@ -348,7 +336,7 @@ final class OutageMoments {
                 .toList();
     }
 
-    private Long ledByIsrs(OutageStream.Fault fault, long until) {
+    private Long ledByIsrs(InjectedFault fault, long until) {
         return isrs.stream()
                 .filter(seen -> seen.at() > fault.at() && seen.at() <= until)
                 .filter(seen -> Collections.disjoint(seen.brokers(), fault.nodes()))
@@ -360,11 +348,11 @@ final class OutageMoments {
 
     /** A partition's state, change by change. */
     private final class Replay {
-        private final Map<Integer, OutageStream.Fault> dead = new HashMap<>();
+        private final Map<Integer, InjectedFault> dead = new HashMap<>();
         /** The nodes whose process was started again. */
         private final Set<Integer> started = new HashSet<>();
 
-        private final Set<OutageStream.Fault> cuts = new HashSet<>();
+        private final Set<InjectedFault> cuts = new HashSet<>();
         /** The messages to the partition; null if none was seen. */
         private final SendTimes sends;
 
@@ -394,14 +382,14 @@ final class OutageMoments {
             }
         }
 
-        void broken(OutageStream.Fault fault) {
+        void broken(InjectedFault fault) {
             started.remove(fault.node());
             if (fault.links() == null) dead.put(fault.node(), fault);
             else cuts.add(fault);
         }
 
-        void restored(OutageStream.Restored restored) {
-            OutageStream.Fault fault = dead.get(restored.node());
+        void restored(NodeTime restored) {
+            InjectedFault fault = dead.get(restored.node());
             if (fault == null) return;
             if (fault.endsProcess()) started.add(restored.node());
             else dead.remove(restored.node());
@@ -417,7 +405,7 @@ final class OutageMoments {
         void judge(long at) {
             if (state == null) return;
             dead.keySet().removeIf(node -> !state.involves(node));
-            boolean isCut = cuts.stream().anyMatch(fault -> fault.concerns(state, controllerAt(fault.at())));
+            boolean isCut = cuts.stream().anyMatch(fault -> state.isAffectedBy(fault, controllerAt(fault.at())));
             boolean joined = state.isr().size() > 1 && mustNotBeAlone(at - OutageWaits.LATE);
             if (!dead.isEmpty() || isCut || state.node() < 0) {
                 if (ledSince != NEVER) lostAt = at;
@@ -440,7 +428,7 @@ final class OutageMoments {
             return aloneSince != NEVER && (sends == null || !sends.isAcknowledged(aloneSince, until));
         }
 
-        Long ledAfter(OutageStream.Fault fault) {
+        Long ledAfter(InjectedFault fault) {
             return state == null || ledSince <= fault.at() ? null : (Long) ledSince;
         }
     }
@@ -448,17 +436,17 @@ final class OutageMoments {
     // ---- In sync ----
 
     /** Returns when its nodes were in every ISR again after they had left one; null if that was not seen. */
-    Long inSync(OutageStream.Fault fault) {
+    Long inSync(InjectedFault fault) {
         if (isWithoutReplicas(fault)) return null;
         long until = faults.stream()
                 .filter(next -> !Collections.disjoint(next.followers(), fault.followers()) && next.at() > fault.at())
-                .mapToLong(OutageStream.Fault::at)
+                .mapToLong(InjectedFault::at)
                 .min()
                 .orElse(NEVER);
         return leaders.isEmpty() ? inSyncByIsrs(fault, until) : inSyncByLeaders(fault, until);
     }
 
-    private Long inSyncByIsrs(OutageStream.Fault fault, long until) {
+    private Long inSyncByIsrs(InjectedFault fault, long until) {
         boolean left = false;
         for (OutageStream.Isr seen : isrs) {
             if (seen.at() <= fault.at() || seen.at() >= until) continue;
@@ -468,7 +456,7 @@ final class OutageMoments {
         return null;
     }
 
-    private Long inSyncByLeaders(OutageStream.Fault fault, long until) {
+    private Long inSyncByLeaders(InjectedFault fault, long until) {
         Set<TopicPartition> out = new HashSet<>();
         boolean left = false;
         for (OutageStream.Leader change : leaderChanges) {

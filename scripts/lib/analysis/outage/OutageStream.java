@@ -13,8 +13,9 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
-import scripts.lib.core.events.FaultEvent;
-import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.FaultTimeline.NodeTime;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Takes events in any order and keeps of each the few bytes that outages need. Times are microseconds. */
 public final class OutageStream {
@@ -22,64 +23,24 @@ public final class OutageStream {
     static final Comparator<TopicPartition> BY_NAME =
             Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
-    /** @param links what was cut or slowed; null if something was done to the node itself */
-    record Fault(int node, String mode, long at, LinkFault links) {
-        /** The node is the one that was cut off, or else one that the links begin at. */
-        static Fault of(LinkFault links) {
-            if (links.isolated().size() == 1)
-                return new Fault(links.isolated().first(), "cut-off", links.startMicros(), links);
-            String mode = links.delayMs() > 0 ? "slow" : "cut";
-            return new Fault(links.links().first().from(), mode, links.startMicros(), links);
-        }
-
-        boolean endsProcess() {
-            return Set.of("kill", "stop", POWER_OFF).contains(mode);
-        }
-
-        /** Returns whether everything goes on, only later. */
-        boolean isSlowness() {
-            return mode.equals("slow");
-        }
-
-        /** Returns the nodes that the others have to do without. */
-        Set<Integer> nodes() {
-            return links == null ? Set.of(node) : links.isolated();
-        }
-
-        /** Returns the nodes whose replicas fall behind. */
-        Set<Integer> followers() {
-            return links == null ? Set.of(node) : links.followers();
-        }
-
-        /**
-         * Returns whether a partition in that state may have to wait: a node is dead or as good as dead, does not reach
-         * the active controller, which then takes it for dead, or cannot fetch from the leader.
-         */
-        boolean concerns(Leader state, int controller) {
-            if (!nodes().isEmpty()) return nodes().stream().anyMatch(state::involves);
-            return links.links().stream()
-                    .anyMatch(link -> link.to() == controller && state.involves(link.from())
-                            || link.to() == state.node() && state.isr.contains(link.from()));
-        }
-
-        /** Returns what remarks on it are about: a node's number, or links. */
-        Object subject() {
-            return links == null || mode.equals("cut-off") ? (Object) node : links;
-        }
-    }
-
-    /** The mode of a power cut, which kills the nodes before it takes what their disks do not have yet. */
-    public static final String POWER_OFF = "power-off";
-    /** What is done at once to several nodes is not done later to another one. */
-    private static final long TOGETHER = 1_000_000;
-
-    record Restored(int node, long at) {}
-
     record Controller(long at, int node, Long epoch) {}
 
     record Leader(long at, TopicPartition partition, int node, List<Integer> isr, List<Integer> replicas) {
         boolean involves(int other) {
             return node == other || isr.contains(other);
+        }
+
+        /**
+         * Returns true if the fault can stall the partition. That is the case if one of its replicas is unavailable,
+         * can't reach the active controller, or can't fetch from the leader.
+         */
+        boolean isAffectedBy(InjectedFault fault, int controller) {
+            if (!fault.nodes().isEmpty()) {
+                return fault.nodes().stream().anyMatch(this::involves);
+            }
+            return fault.links().links().stream()
+                    .anyMatch(link -> link.to() == controller && involves(link.from())
+                            || link.to() == node && isr.contains(link.from()));
         }
     }
 
@@ -106,17 +67,10 @@ public final class OutageStream {
 
     final Map<TopicPartition, SendTimes> sends = new TreeMap<>(BY_NAME);
     final SendTimes allSends = new SendTimes();
-    private final Set<Fault> faults = new LinkedHashSet<>();
-    /** Nodes whose disks have lost something, and when. */
-    private final Set<Restored> powerCuts = new LinkedHashSet<>();
-    /** When the steps of the lab began. */
-    private final NavigableSet<Long> steps = new TreeSet<>();
-
-    private final Set<Restored> restores = new LinkedHashSet<>();
+    final FaultTimeline timeline = new FaultTimeline();
     /** When controllers answered again: one that was started takes seconds until it can vote. */
-    private final Set<Restored> votersBack = new LinkedHashSet<>();
+    private final Set<NodeTime> votersBack = new LinkedHashSet<>();
 
-    private final LinkChanges links = new LinkChanges();
     private final Set<Controller> controllers = new LinkedHashSet<>();
     private final Set<Leader> leaders = new LinkedHashSet<>();
     private final Set<Isr> isrs = new LinkedHashSet<>();
@@ -137,11 +91,11 @@ public final class OutageStream {
     private final Map<String, Consumer<Event>> handlers = Map.ofEntries(
             entry("experiment", this::experiment),
             entry("fault", this::fault),
-            entry("power-cut", e -> powerCuts.add(new Restored(e.id("node"), e.at()))),
-            entry("phase", this::step),
-            entry("restored", e -> restored(RestoredEvent.from(e))),
-            entry("voter-back", e -> votersBack.add(new Restored(e.id("node"), e.at()))),
-            entry("link", links::add),
+            entry("power-cut", timeline::accept),
+            entry("phase", timeline::accept),
+            entry("restored", timeline::accept),
+            entry("voter-back", e -> votersBack.add(new NodeTime(e.id("node"), e.at()))),
+            entry("link", timeline::accept),
             entry("controller", this::controller),
             entry("leader", this::leader),
             entry("isr", this::isr),
@@ -184,17 +138,10 @@ public final class OutageStream {
     }
 
     private void fault(Event event) {
-        FaultEvent fault = FaultEvent.from(event);
         // The analysis depends on the mode, so an event without one counts as damaged here.
-        faults.add(new Fault(fault.node(), event.text("mode"), fault.atMicros(), null));
-    }
-
-    private void restored(RestoredEvent restored) {
-        restores.add(new Restored(restored.node(), restored.atMicros()));
-    }
-
-    private void step(Event event) {
-        if (event.text("state").equals("start")) steps.add(event.time());
+        event.id("node");
+        event.text("mode");
+        timeline.accept(event);
     }
 
     private void controller(Event event) {
@@ -270,43 +217,11 @@ public final class OutageStream {
 
     /** Returns how many faults there are, as far as one can know before all events are there. */
     public int countFaults() {
-        return faults.size() + links.countActions();
-    }
-
-    List<Fault> faults() {
-        List<Fault> all = new ArrayList<>(faults);
-        for (Restored cut : powerCuts) {
-            all.stream()
-                    .filter(fault -> fault.node == cut.node && fault.at <= cut.at)
-                    .max(Comparator.comparingLong(Fault::at))
-                    .ifPresent(kill -> all.set(all.indexOf(kill), new Fault(kill.node, POWER_OFF, kill.at, null)));
-        }
-        links.faults(nodes()).forEach(fault -> all.add(Fault.of(fault)));
-        return sorted(all, Fault::at);
-    }
-
-    /** Returns together what one step of the lab did to nodes, or one power cut: it is one fault. */
-    List<List<Fault>> faultsOfSteps() {
-        List<List<Fault>> all = new ArrayList<>();
-        for (Fault fault : faults()) {
-            Optional<List<Fault>> same = all.stream()
-                    .filter(together -> isSame(together.get(0), fault))
-                    .findFirst();
-            same.ifPresentOrElse(together -> together.add(fault), () -> all.add(new ArrayList<>(List.of(fault))));
-        }
-        return all;
-    }
-
-    private boolean isSame(Fault first, Fault next) {
-        if (first.links != null || !next.mode.equals(first.mode)) return false;
-        Long step = steps.floor(next.at);
-        return step == null
-                ? next.mode.equals(POWER_OFF) && next.at - first.at <= TOGETHER
-                : step.equals(steps.floor(first.at));
+        return timeline.countFaults();
     }
 
     /** Returns the nodes that were seen. */
-    private Set<Integer> nodes() {
+    Set<Integer> nodes() {
         Set<Integer> nodes = new HashSet<>();
         leaders.forEach(leader -> nodes.addAll(leader.replicas));
         isrs.forEach(isr -> nodes.addAll(isr.brokers));
@@ -319,12 +234,8 @@ public final class OutageStream {
         return voters;
     }
 
-    List<Restored> restores() {
-        return sorted(restores, Restored::at);
-    }
-
-    List<Restored> votersBack() {
-        return sorted(votersBack, Restored::at);
+    List<NodeTime> votersBack() {
+        return sorted(votersBack, NodeTime::at);
     }
 
     List<Controller> controllers() {

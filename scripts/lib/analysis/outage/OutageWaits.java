@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import java.util.stream.DoubleStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.util.Spread;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** When messages waited: for each partition, and for all partitions at once, as the producer measures it. */
 final class OutageWaits {
@@ -25,7 +26,7 @@ final class OutageWaits {
     private static final int SILENT_INTERVALS = 3;
 
     private final OutageStream stream;
-    private final List<OutageStream.Fault> faults;
+    private final List<InjectedFault> faults;
     private final long begin;
     final Map<TopicPartition, SendTimes.Waits> byPartition = new TreeMap<>(OutageStream.BY_NAME);
     final SendTimes.Waits all;
@@ -34,7 +35,7 @@ final class OutageWaits {
 
     OutageWaits(OutageStream stream) {
         this.stream = stream;
-        faults = stream.faults();
+        faults = stream.timeline.faults(stream.nodes());
         begin = stream.begin();
         stream.sends.forEach(this::addWaits);
         addStallsOfOthers();
@@ -140,7 +141,7 @@ final class OutageWaits {
 
     private Optional<SendTimes.Wait> openBySilence(SendTimes sends, long last, long end) {
         long lastFault = faults.stream()
-                .mapToLong(OutageStream.Fault::at)
+                .mapToLong(InjectedFault::at)
                 .filter(at -> at < end)
                 .max()
                 .orElse(0);

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Derives the producer's {@link Recovery} from the stalls that are attributed to a fault. */
 final class WriteRecovery {
@@ -12,7 +13,7 @@ final class WriteRecovery {
 
     /** Returns the producer's recovery from all faults of one step. */
     static Recovery of(
-            List<OutageStream.Fault> step, Map<TopicPartition, SendTimes.Waits> waitsByPartition, OutageCauses causes) {
+            List<InjectedFault> step, Map<TopicPartition, SendTimes.Waits> waitsByPartition, OutageCauses causes) {
         List<Recovery> partitions = new ArrayList<>();
         waitsByPartition.forEach((partition, waits) -> step.stream()
                 .flatMap(fault -> ofStalls(fault, causes.outageStalls(fault, partition, waits), causes).stream())
@@ -23,8 +24,7 @@ final class WriteRecovery {
     }
 
     /** A further stall after the partition has resumed under its new leader delays only the last time. */
-    private static Optional<Recovery> ofStalls(
-            OutageStream.Fault fault, List<SendTimes.Wait> stalls, OutageCauses causes) {
+    private static Optional<Recovery> ofStalls(InjectedFault fault, List<SendTimes.Wait> stalls, OutageCauses causes) {
         if (stalls.isEmpty()) {
             return Optional.empty();
         }

@@ -163,7 +163,7 @@ final class CheckResults {
             case PHANTOM ->
                 Optional.of(translator.translate(
                         "The log contains {0} {0|record|records} that no known producer sent.", count));
-            default -> Optional.empty();
+            case LOST, UNSEEN, EXPIRED, ABORTED -> Optional.empty();
         };
     }
 

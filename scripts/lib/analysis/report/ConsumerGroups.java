@@ -7,10 +7,12 @@ import java.util.stream.Stream;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.MemberFault;
 
 /** What consumers did, as far as the stream says so: records processed by time, and the history of each group. */
 final class ConsumerGroups {
-    private static final Set<String> FAULTS = Set.of("killed", "paused");
+    private static final Map<String, scripts.lib.faults.model.Fault> FAULTS_BY_STATE =
+            Map.of("killed", MemberFault.KILL_MEMBER, "paused", MemberFault.PAUSE_MEMBER);
     private static final int GROUPS = 50;
     private static final int MEMBERS = 500;
     /** Of a group: further partitions are counted, and have no history. */
@@ -39,7 +41,11 @@ final class ConsumerGroups {
     private long records;
 
     /** What was done to a member. */
-    record Fault(long time, String member, String state) {}
+    record Fault(long time, String member, String state) {
+        scripts.lib.faults.model.Fault kind() {
+            return FAULTS_BY_STATE.get(state);
+        }
+    }
 
     private static final class Group {
         private final GroupHistory history = new GroupHistory();
@@ -85,7 +91,9 @@ final class ConsumerGroups {
         String member = event.text("member");
         if (members.size() < MEMBERS) members.add(member);
         String state = event.text("state", "");
-        if (FAULTS.contains(state) && faults.size() < MEMBERS) faults.add(new Fault(event.time(), member, state));
+        if (FAULTS_BY_STATE.containsKey(state) && faults.size() < MEMBERS) {
+            faults.add(new Fault(event.time(), member, state));
+        }
         Group group = group(event);
         List<Integer> partitions = event.has("partitions") ? event.ids("partitions") : List.of();
         group.assigned += partitions.size();

@@ -67,12 +67,9 @@ final class ConsumerIncidents {
             faultedMembers += countEarlierFaults(stall.from(), first);
         }
 
-        boolean isKill = first.state().equals("killed");
         String members = translator.list(batch.stream().map(Fault::member).toList());
-        String name = isKill ? translator.translate("kill {0}", members) : translator.translate("pause {0}", members);
-        String state = isKill
-                ? translator.translate("when {0} {0|consumer was|consumers were} killed", faultedMembers)
-                : translator.translate("when {0} {0|consumer was|consumers were} paused", faultedMembers);
+        String name = first.kind().text(translator.messages, "outage", members);
+        String state = first.kind().text(translator.messages, "state", faultedMembers);
 
         // A consumer can report its last batch shortly after the fault, which doesn't prove a recovery.
         if (progress == RunProgress.RUNNING && first.time() + SIMULTANEOUS_US > run.consumers.processedUntil()) {

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -21,8 +22,11 @@ import scripts.lib.core.events.Event;
  */
 final class ConsumerResults {
     /** These anomalies are expected if the cluster loses records that a group has already processed. */
-    private static final List<String> SIDE_EFFECTS_OF_LOSS =
-            List.of("backwards", "phantoms", "out of order", "lost since");
+    private static final Set<Findings.Kind> SIDE_EFFECTS_OF_LOSS = Set.of(
+            ProcessingAnomaly.BACKWARDS,
+            ProcessingAnomaly.PHANTOM,
+            ProcessingAnomaly.OUT_OF_ORDER,
+            ProcessingAnomaly.LOST_SINCE);
 
     private final Verdicts verdicts;
     private final ReportTranslator translator;
@@ -55,15 +59,15 @@ final class ConsumerResults {
     }
 
     private List<String> describeAnomalies(List<Event> failedVerdicts, boolean hasDataLoss) {
-        Map<String, Long> countsByLabel = new LinkedHashMap<>();
+        Map<Findings.Kind, Long> counts = new LinkedHashMap<>();
         for (Event verdict : failedVerdicts) {
             failingAnomalies(verdict)
                     .filter(kind -> verdict.whole(kind.field(), 0) > 0)
-                    .filter(kind -> !hasDataLoss || !SIDE_EFFECTS_OF_LOSS.contains(kind.words()))
-                    .forEach(kind -> countsByLabel.merge(kind.words(), verdict.whole(kind.field()), Long::sum));
+                    .filter(kind -> !hasDataLoss || !SIDE_EFFECTS_OF_LOSS.contains(kind))
+                    .forEach(kind -> counts.merge(kind, verdict.whole(kind.field()), Long::sum));
         }
 
-        return countsByLabel.entrySet().stream()
+        return counts.entrySet().stream()
                 .map(entry -> describeAnomaly(entry.getKey(), entry.getValue()))
                 .toList();
     }
@@ -85,26 +89,42 @@ final class ConsumerResults {
                 .filter(anomaly -> mode.map(anomaly::fails).orElse(true));
     }
 
-    /** Converts an anomaly's label, as the checks print it, into a phrase that can follow "The consumers". */
-    private String describeAnomaly(String label, long count) {
-        return switch (label) {
-            case "skipped" -> translator.translate("skipped {0} {0|record|records}", count);
-            case "processed twice" -> translator.translate("processed {0} {0|record|records} twice", count);
-            case "out of order" -> translator.translate("processed {0} {0|record|records} out of order", count);
-            case "committed early" ->
+    /** Converts an anomaly into a phrase that can follow "The consumers". */
+    private String describeAnomaly(Findings.Kind kind, long count) {
+        return kind instanceof ConsumerAnomaly anomaly
+                ? describeDeliveryAnomaly(anomaly, count)
+                : describeProcessingAnomaly((ProcessingAnomaly) kind, count);
+    }
+
+    private String describeDeliveryAnomaly(ConsumerAnomaly anomaly, long count) {
+        return switch (anomaly) {
+            case SKIPPED -> describeProcessingAnomaly(ProcessingAnomaly.SKIPPED, count);
+            case AHEAD -> translator.translate("committed {0} {0|offset|offsets} past the end of the log", count);
+            case EXPIRED, TWICE -> describeByLabel(anomaly, count);
+        };
+    }
+
+    private String describeProcessingAnomaly(ProcessingAnomaly anomaly, long count) {
+        return switch (anomaly) {
+            case SKIPPED -> translator.translate("skipped {0} {0|record|records}", count);
+            case TWICE -> translator.translate("processed {0} {0|record|records} twice", count);
+            case OUT_OF_ORDER -> translator.translate("processed {0} {0|record|records} out of order", count);
+            case COMMITTED_EARLY ->
                 translator.translate("committed {0} {0|record|records} before processing {0|it|them}", count);
-            case "backwards" -> translator.translate("moved a committed offset backwards {0} {0|time|times}", count);
-            case "phantoms" ->
+            case BACKWARDS -> translator.translate("moved a committed offset backwards {0} {0|time|times}", count);
+            case PHANTOM ->
                 translator.translate("processed {0} {0|record that is|records that are} not in the log", count);
-            case "without output" -> translator.translate("wrote no output for {0} {0|record|records}", count);
-            case "output twice" -> translator.translate("wrote the output of {0} {0|record|records} twice", count);
-            case "aborted outputs" ->
+            case WITHOUT_OUTPUT -> translator.translate("wrote no output for {0} {0|record|records}", count);
+            case OUTPUT_TWICE -> translator.translate("wrote the output of {0} {0|record|records} twice", count);
+            case ABORTED_OUTPUT ->
                 translator.translate(
                         "exposed {0} {0|output|outputs} from {0|an aborted transaction|aborted transactions}", count);
-            case "ahead of the log" ->
-                translator.translate("committed {0} {0|offset|offsets} past the end of the log", count);
-            default -> translator.translate("had {0} {0|anomaly|anomalies} of the type '{1}'", count, label);
+            case TWO_OWNERS, LOST_SINCE -> describeByLabel(anomaly, count);
         };
+    }
+
+    private String describeByLabel(Findings.Kind kind, long count) {
+        return translator.translate("had {0} {0|anomaly|anomalies} of the type '{1}'", count, kind.words());
     }
 
     /** Returns sentences about the inconclusive checks. */

@@ -8,8 +8,10 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.outage.OutageAnalysis;
 import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageStream;
-import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.PowerFault;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /**
  * What followed each fault. Of a run that has just ended, it is worked out from every event, once. Of another one, it
@@ -18,9 +20,6 @@ import scripts.lib.core.events.Event;
  * second or more.
  */
 final class FaultCosts {
-    /** The mode of a fault that a power cut is, as the page's scripts know it. */
-    static final String POWER_CUT = "power cut";
-
     private static final Set<String> TYPES = Set.of(
             "experiment",
             "phase",
@@ -51,15 +50,16 @@ final class FaultCosts {
     /** What every event came to; null before. */
     private OutageFindings findings;
     /** When nodes came back after that: a lab that ends leaves the cluster of others repaired. */
-    private final Map<Integer, Instant> restoredLater = new HashMap<>();
+    private final FaultTimeline restoredLater = new FaultTimeline();
 
     FaultCosts(boolean isWhole) {
         this.isWhole = isWhole;
     }
 
     void accept(Event event) {
-        if (findings != null && event.type().equals("restored"))
-            restoredLater.put(event.id("node"), Event.instant(event.time("at")));
+        if (findings != null && event.type().equals("restored")) {
+            restoredLater.accept(event);
+        }
         boolean isLeftOut = isWhole ? findings != null : !TYPES.contains(event.type()) || isFull();
         if (isLeftOut) return;
         try {
@@ -146,8 +146,8 @@ final class FaultCosts {
         known.values().removeIf(Objects::isNull);
         Map<String, Object> page = new LinkedHashMap<>();
         page.put("node", fault.links().<Object>map(links -> links).orElse(fault.node()));
-        page.put("name", nameOf(fault, words));
-        page.put("mode", modeOf(fault));
+        page.put("name", fault.in(words.messages));
+        page.put("mode", modeOf(fault.first()).replace('-', ' '));
         page.put("hasReplicas", fault.hasReplicas());
         page.put("notes", outage.remarks().stream().map(Outage.Note::key).toList());
         known.forEach((moment, time) -> page.put(moment, seconds.applyAsDouble(Event.micros(time))));
@@ -155,15 +155,8 @@ final class FaultCosts {
         return page;
     }
 
-    /** Returns the name that a fault has everywhere. */
-    static String nameOf(Outage.Fault fault, ReportTranslator words) {
-        return fault.in(Messages.of(words.language, Outage.MESSAGES));
-    }
-
-    /** Returns a mode as the page's scripts know it. */
-    static String modeOf(Outage.Fault fault) {
-        return fault.mode().equals(OutageStream.POWER_OFF)
-                ? POWER_CUT
-                : fault.mode().replace('-', ' ');
+    /** Returns the fault's mode in the report's data. */
+    static String modeOf(InjectedFault fault) {
+        return fault.kind().equals(Optional.of(PowerFault.POWER_OFF)) ? "power cut" : fault.mode();
     }
 }

@@ -10,6 +10,8 @@ import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.report.Incident.Phase;
 import scripts.lib.analysis.report.Incident.Wait;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Builds a run's incidents from the outages of nodes and links, and merges them with the consumer incidents. */
 final class Incidents {
@@ -56,7 +58,7 @@ final class Incidents {
                 ? ongoingWait(outage, faultSeconds)
                 : new Wait(run.seconds(Event.micros(longestGap.from())), splitIntoPhases(outage, longestGap));
 
-        String name = FaultCosts.nameOf(outage.fault(), translator);
+        String name = outage.fault().in(translator.messages);
         String state = new FaultSummary(run, translator).describeStateAfter(outage.fault());
         boolean isProvisional = isProvisional(outage);
         String remark = isProvisional
@@ -116,20 +118,20 @@ final class Incidents {
     }
 
     private String describePhase(Gap.Phase phase, Outage outage) {
-        String mode = FaultCosts.modeOf(outage.fault());
+        InjectedFault fault = outage.fault().first();
         return switch (phase) {
             case BEFORE -> translator.translate("before the fault");
             case QUORUM ->
-                mode.startsWith("cut")
+                fault.isPartition()
                         ? translator.translate("without a quorum, until the links were restored")
                         : translator.translate("without a quorum, until a node was restored");
             case ELECT -> translator.translate("to elect a controller");
-            case LEAD -> describeWaitForLeaders(outage.moments(), mode);
+            case LEAD -> describeWaitForLeaders(outage.moments(), fault);
             case ACK ->
                 outage.isWorstALaterWait()
                         ? translator.translate("in another stall, after writes had resumed")
                         : translator.translate("until the first acknowledgement");
-            default ->
+            case OPEN, COMMIT, OWNER, RECORD ->
                 outage.hasRemark(Outage.Note.NO_QUORUM)
                         ? translator.translate("without a quorum, and still stalled")
                         : translator.translate("and still stalled");
@@ -137,21 +139,27 @@ final class Incidents {
     }
 
     /** Unless the old leader shuts down cleanly or returns, leadership moves only after the controller fences it. */
-    private String describeWaitForLeaders(Outage.Moments moments, String mode) {
+    private String describeWaitForLeaders(Outage.Moments moments, InjectedFault fault) {
         boolean wasRestoredFirst = moments.restored() != null
                 && moments.firstAck() != null
                 && moments.restored().isBefore(moments.firstAck());
         if (wasRestoredFirst) {
-            return mode.equals("cut")
+            return fault.has(Effect.PARTITION)
                     ? translator.translate("until the links were restored")
                     : translator.translate("until the partitions had leaders again");
         }
 
-        return switch (mode) {
-            case "cut" -> translator.translate("until the unreachable replicas left the ISRs");
-            case "kill", RunModel.POWER_CUT -> translator.translate("until the dead broker was fenced");
-            case "pause", "disconnect", "cut off" -> translator.translate("until the unresponsive broker was fenced");
-            default -> translator.translate("until the partitions had new leaders");
+        return fault.effect()
+                .flatMap(this::describeFailover)
+                .orElse(translator.translate("until the partitions had new leaders"));
+    }
+
+    private Optional<String> describeFailover(Effect effect) {
+        return switch (effect) {
+            case PARTITION -> Optional.of(translator.translate("until the unreachable replicas left the ISRs"));
+            case CRASH, POWER_LOSS -> Optional.of(translator.translate("until the dead broker was fenced"));
+            case UNRESPONSIVE -> Optional.of(translator.translate("until the unresponsive broker was fenced"));
+            case SHUTDOWN, SLOWDOWN, CLIENT -> Optional.empty();
         };
     }
 

@@ -39,7 +39,7 @@ record KeyFigure(String value, String label, String heading) {
                     translator.translate("{0|record|records} acknowledged", MANY)));
         }
 
-        if (run.faults.isEmpty() && !run.consumers.faults().isEmpty()) {
+        if (run.timeline.nodeFaults().isEmpty() && !run.consumers.faults().isEmpty()) {
             double stallSeconds = run.consumers.longestStall();
             String value = stallSeconds == 0 ? translator.translate("unknown") : translator.duration(stallSeconds);
             figures.add(new KeyFigure(value, translator.translate("longest consumer stall")));

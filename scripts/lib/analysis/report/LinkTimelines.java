@@ -2,14 +2,14 @@ package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongToDoubleFunction;
+import scripts.lib.cluster.network.Link;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.LinkState;
 
 /** Records when each network link between two nodes was cut, slow or up. */
 final class LinkTimelines {
@@ -18,21 +18,7 @@ final class LinkTimelines {
     /** A change to both directions of a link arrives as two events, which are at most this far apart. */
     private static final double SIMULTANEOUS_SECONDS = 0.1;
 
-    /** The ordinals are sent to the browser, so they must match the constants in model.js. */
-    private enum LinkStatus {
-        CUT,
-        SLOW,
-        UP
-    }
-
-    private record State(LinkStatus status, long delayMs) {}
-
-    /** One direction of the connection between two nodes. */
-    private record Link(int from, int to) {
-        Link reversed() {
-            return new Link(to, from);
-        }
-    }
+    private record State(LinkState status, long delayMs) {}
 
     /** A link's state changes as parallel arrays, which is the form that the browser draws. */
     private record Row(double[] seconds, long[] statuses, long[] delaysMs) {
@@ -50,12 +36,11 @@ final class LinkTimelines {
         }
     }
 
-    private final Map<Link, StateChanges<State>> changesByLink =
-            new TreeMap<>(Comparator.comparingInt(Link::from).thenComparingInt(Link::to));
+    private final Map<Link, StateChanges<State>> changesByLink = new TreeMap<>();
 
     void onEvent(Event event) {
         Link link = new Link(event.id("from"), event.id("to"));
-        LinkStatus status = LinkStatus.valueOf(event.text("state").toUpperCase(Locale.ROOT));
+        LinkState status = LinkState.of(event);
         if (changesByLink.size() == MAX_LINKS && !changesByLink.containsKey(link)) {
             return;
         }
@@ -73,10 +58,10 @@ final class LinkTimelines {
         List<Map<String, Object>> json = new ArrayList<>();
         rows.forEach((link, row) -> {
             boolean isSymmetric = row.matches(rows.get(link.reversed()));
-            if (isSymmetric && link.from > link.to) {
+            if (isSymmetric && link.from() > link.to()) {
                 return;
             }
-            String name = link.from + (isSymmetric ? " \u2013 " : " \u2192 ") + link.to;
+            String name = link.from() + (isSymmetric ? " \u2013 " : " \u2192 ") + link.to();
             json.add(Map.of("name", name, "x", row.seconds, "state", row.statuses, "delayMs", row.delaysMs));
         });
         return json;

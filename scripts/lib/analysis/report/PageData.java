@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** A run as the page gets it: numbers and words for its panels and tables, times in seconds since the run's begin. */
 public final class PageData {
@@ -45,7 +47,6 @@ public final class PageData {
     }
 
     OnPage make() {
-        run.sort();
         overview();
         run.acks.putInto(page, summedUp, run::seconds);
         page.put("errorTimes", run.errorTimes.forPage(run::seconds));
@@ -208,8 +209,12 @@ public final class PageData {
     }
 
     private void marksAndSteps() {
-        page.put("faults", run.faults.stream().map(this::mark).toList());
-        page.put("restored", run.restorations.stream().map(this::mark).toList());
+        page.put("faults", run.timeline.nodeFaults().stream().map(this::mark).toList());
+        page.put(
+                "restored",
+                run.timeline.restorations().stream()
+                        .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node(), "mode", ""))
+                        .toList());
         if (run.marksLeftOut > 0) {
             summedUp.add(ReportTranslator.Text.of(
                     "The charts omit {0} {0|fault or recovery|faults and recoveries}.", run.marksLeftOut));
@@ -218,8 +223,13 @@ public final class PageData {
         page.put("phases", run.steps.stream().map(this::step).toList());
     }
 
-    private Map<String, Object> mark(RunModel.Mark mark) {
-        return Map.of("t", run.seconds(mark.time()), "node", mark.node(), "mode", mark.mode());
+    private Map<String, Object> mark(InjectedFault fault) {
+        return Map.of(
+                "t", run.seconds(fault.at()),
+                "node", fault.node(),
+                "mode", FaultCosts.modeOf(fault),
+                "isRunning", fault.kind().isPresent() && !fault.endsProcess(),
+                "isPowerLoss", fault.has(Effect.POWER_LOSS));
     }
 
     private Map<String, Object> step(RunModel.Step step) {

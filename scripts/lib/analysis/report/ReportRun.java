@@ -140,7 +140,6 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     /** Returns the same with the faults of consumers, as the page has them, in the order of time. */
     public synchronized List<Incident> incidents() throws IOException {
-        model.sort();
         return Incidents.of(model, RunProgress.ENDED, ReportTranslator.of(model.language));
     }
 

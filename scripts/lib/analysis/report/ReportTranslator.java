@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Plurals;
 
 /**
@@ -32,6 +33,7 @@ public final class ReportTranslator {
     private static final double ROUNDS_TO_ONE_MINUTE = 59.95;
 
     final String language;
+    final Messages messages;
     final Map<String, Object> translations;
     private final Locale locale;
 
@@ -50,6 +52,7 @@ public final class ReportTranslator {
     private ReportTranslator(String language, Locale locale, Map<String, Object> translations) {
         this.language = language;
         this.locale = locale;
+        messages = Messages.of(language);
         this.translations = translations;
     }
 

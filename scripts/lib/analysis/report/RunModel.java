@@ -4,13 +4,11 @@ import static java.util.Map.entry;
 import static scripts.lib.analysis.report.Verdicts.Check.*;
 
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -19,8 +17,7 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.delivery.PowerCuts;
 import scripts.lib.core.events.Event;
-import scripts.lib.core.events.FaultEvent;
-import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.faults.timeline.FaultTimeline;
 
 /**
  * What a page can show of a run, gathered event by event: counts, sums and maxima by time, states, the longest gaps. It
@@ -31,6 +28,7 @@ final class RunModel {
     /** Of whatever has no better limit. */
     private static final int MANY = 500;
 
+    private static final int MAX_NODE_EVENTS = 1_000;
     private static final int NODES = 100;
     private static final int ERRORS = 20;
     private static final int SUMMARIES = 20;
@@ -53,8 +51,7 @@ final class RunModel {
     final StateChanges<IsrState> replicas = new StateChanges<>(IsrState::goodness);
     final Map<Integer, StateChanges<Liveness>> nodes = new TreeMap<>();
     final LinkTimelines links = new LinkTimelines();
-    final List<Mark> faults = new ArrayList<>();
-    final List<Mark> restorations = new ArrayList<>();
+    final FaultTimeline timeline = new FaultTimeline();
     long marksLeftOut;
     final List<Step> steps = new ArrayList<>();
     /** The number of steps that the lab plans to run, or 0 if it is unknown. */
@@ -100,9 +97,9 @@ final class RunModel {
             entry("topic", this::topic),
             entry("node", this::nodeState),
             entry("link", this::link),
-            entry("fault", event -> fault(FaultEvent.from(event))),
-            entry("restored", event -> restored(RestoredEvent.from(event))),
-            entry("power-cut", this::powerCut),
+            entry("fault", this::nodeEvent),
+            entry("restored", this::nodeEvent),
+            entry("power-cut", this::nodeEvent),
             entry("experiment", this::experiment),
             entry("topic-settings", event -> topicSettings = Optional.of(settingsIn(event, "settings"))),
             entry("unchecked", this::addUnchecked),
@@ -127,12 +124,6 @@ final class RunModel {
 
     /** The active controller, -1 for none, and its epoch, -1 when not reported. */
     record Controller(long node, long epoch) {}
-
-    /** The mode of a fault that a power cut is, in place of the kill that it begins with. */
-    static final String POWER_CUT = FaultCosts.POWER_CUT;
-
-    /** What was done to a node. */
-    record Mark(long time, long node, String mode) {}
 
     /** A step of the lab; one that has not ended ends at null. */
     record Step(String name, long from, Long to) {}
@@ -201,12 +192,6 @@ final class RunModel {
     /** Returns a time in seconds of the run, rounded to milliseconds. */
     double seconds(long us) {
         return Math.round((us - from) / 1e3) / 1e3;
-    }
-
-    /** Sorts what the page shows in the order of time. */
-    void sort() {
-        faults.sort(Comparator.comparingLong(Mark::time));
-        restorations.sort(Comparator.comparingLong(Mark::time));
     }
 
     // ---- Producers ----
@@ -299,23 +284,14 @@ final class RunModel {
 
     // ---- The experiment ----
 
-    private void fault(FaultEvent fault) {
-        mark(faults, fault.atMicros(), fault.node(), Objects.requireNonNullElse(fault.mode(), ""));
-    }
-
-    private void restored(RestoredEvent restored) {
-        mark(restorations, restored.atMicros(), restored.node(), "");
-    }
-
-    private void mark(List<Mark> marks, long atMicros, int node, String mode) {
-        long time = plausible(atMicros);
-        Mark mark = new Mark(time, node, mode);
-        if (marks.size() == MANY) {
+    private void nodeEvent(Event event) {
+        long atMicros = plausible(event.at());
+        if (timeline.countNodeEvents() < MAX_NODE_EVENTS) {
+            timeline.accept(event);
+        } else {
             marksLeftOut++;
-        } else if (!marks.contains(mark)) {
-            marks.add(mark);
         }
-        from = Math.min(from, time);
+        from = Math.min(from, atMicros);
     }
 
     private void experiment(Event event) {
@@ -337,17 +313,6 @@ final class RunModel {
                 .limit(MANY)
                 .map(setting -> Event.shortened(setting.getKey() + "=" + setting.getValue()))
                 .toList();
-    }
-
-    private void powerCut(Event event) {
-        int node = event.id("node");
-        for (int i = faults.size() - 1; i >= 0; i--) {
-            Mark fault = faults.get(i);
-            if (fault.node() == node) {
-                faults.set(i, new Mark(fault.time(), node, POWER_CUT));
-                return;
-            }
-        }
     }
 
     private void step(Event event) {

@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** Tells whether more evidence about a run is expected. While it is, the dashboard shows missing results as pending. */
 enum RunProgress {
@@ -43,7 +44,8 @@ enum RunProgress {
                 .max()
                 .orElse(0);
         boolean hasContinued = Stream.concat(
-                        run.acks.last().stream(), run.faults.stream().map(RunModel.Mark::time))
+                        run.acks.last().stream(),
+                        run.timeline.nodeFaults().stream().map(InjectedFault::at))
                 .anyMatch(timeUs -> timeUs > lastCheckUs);
         return !hasContinued && !run.lacksDeliveryCheck() && !run.lacksProcessingCheck();
     }

@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.FaultTimeline.NodeTime;
 
 /**
  * Builds the timeline's markers for faults and recoveries. Faults have the same names as elsewhere in the report, and
@@ -51,14 +53,13 @@ final class TimelineMarkers {
         markers.add(new Marker(run.seconds(timeUs), text, true));
     }
 
-    /** Requires the run's restorations to be sorted by time. */
     private void addNodeRecoveries() {
-        List<RunModel.Mark> restorations = run.restorations;
+        List<NodeTime> restorations = run.timeline.restorations();
         int start = 0;
         while (start < restorations.size()) {
-            long startUs = restorations.get(start).time();
+            long startUs = restorations.get(start).at();
             int end = start + 1;
-            while (end < restorations.size() && restorations.get(end).time() - startUs <= SIMULTANEOUS_US) {
+            while (end < restorations.size() && restorations.get(end).at() - startUs <= SIMULTANEOUS_US) {
                 end++;
             }
 
@@ -67,9 +68,9 @@ final class TimelineMarkers {
         }
     }
 
-    private String describeRestorations(List<RunModel.Mark> restorations) {
+    private String describeRestorations(List<NodeTime> restorations) {
         String nodeIds = restorations.stream()
-                .map(RunModel.Mark::node)
+                .map(NodeTime::node)
                 .distinct()
                 .sorted()
                 .map(String::valueOf)
@@ -79,12 +80,11 @@ final class TimelineMarkers {
                 : translator.translate("start {0|node|nodes} {1}", restorations.size(), nodeIds);
     }
 
-    /** Returns true if the node's latest fault before the restoration was a pause. */
-    private boolean followsPause(RunModel.Mark restoration) {
-        return run.faults.stream()
-                .filter(fault -> fault.node() == restoration.node() && fault.time() <= restoration.time())
-                .reduce((earlier, later) -> later)
-                .filter(fault -> fault.mode().equals("pause"))
+    /** Returns true if the node's latest fault before the restoration suspended its process. */
+    private boolean followsPause(NodeTime restoration) {
+        return run.timeline
+                .latestFault(restoration)
+                .filter(fault -> fault.has(Effect.UNRESPONSIVE) && !fault.usesLinks())
                 .isPresent();
     }
 

@@ -9,8 +9,10 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.core.events.EventReader;
-import scripts.lib.core.events.FaultEvent;
-import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.InjectedFault;
+import scripts.lib.faults.timeline.LinkFault;
 
 /**
  * A fault of the run's events, in milliseconds since 1970.
@@ -23,10 +25,6 @@ record FaultWindow(int node, String mode, long at, long until) {
      * sync lags no longer (replica.lag.time.max.ms).
      */
     private static final long BEFORE_MS = 30_000;
-
-    FaultWindow endsAt(long end) {
-        return new FaultWindow(node, mode, at, end);
-    }
 
     /**
      * Returns the last fault that had begun at this time and was not over, else the one that followed soon.
@@ -44,8 +42,13 @@ record FaultWindow(int node, String mode, long at, long until) {
         return during == null ? following : during;
     }
 
-    private boolean isDisconnectedBy(FaultWindow other) {
-        return other.mode.equals("disconnect") && other.node == node && other.at <= until && at <= other.until;
+    private static FaultWindow ofMicros(int node, String mode, long atMicros, long untilMicros) {
+        long untilMs = untilMicros == FaultTimeline.NEVER ? Long.MAX_VALUE : untilMicros / 1000;
+        return new FaultWindow(node, mode, atMicros / 1000, untilMs);
+    }
+
+    private boolean overlapsOnSameNode(FaultWindow other) {
+        return other.node == node && other.at <= until && at <= other.until;
     }
 
     /** Returns its fields in JSON, and one more. */
@@ -77,10 +80,11 @@ record FaultWindow(int node, String mode, long at, long until) {
 
     /** Reads the faults out of a run's events, in the order of their lines. Events of other types are ignored. */
     static final class Reader {
-        private final List<FaultWindow> over = new ArrayList<>();
-        private final Map<Integer, FaultWindow> open = new LinkedHashMap<>();
-        private final Set<Integer> restored = new HashSet<>();
-        private final CutLinks links = new CutLinks();
+        private final FaultTimeline timeline = new FaultTimeline();
+
+        /** The times at which no node had a fault and every replica was in sync. */
+        private final NavigableSet<Long> inSyncMicros = new TreeSet<>();
+
         private long damaged;
 
         private Reader() {}
@@ -102,80 +106,69 @@ record FaultWindow(int node, String mode, long at, long until) {
             return reader.faults();
         }
 
-        private List<FaultWindow> faults() {
-            over.addAll(open.values());
-            links.end(Long.MAX_VALUE);
-            // kill-node --mode disconnect cuts links as well, and has an event of its own.
-            over.removeIf(cut -> cut.mode.equals("cut") && over.stream().anyMatch(cut::isDisconnectedBy));
-            over.sort(Comparator.comparing(FaultWindow::at));
-            return over;
-        }
-
         private void accept(Event event) {
-            if (event.isOfLedger()) return;
+            if (event.isOfLedger()) {
+                return;
+            }
+
             switch (event.type()) {
-                case "fault" -> {
-                    FaultEvent fault = FaultEvent.from(event);
-                    begins(new FaultWindow(
-                            fault.node(),
-                            String.valueOf(fault.mode()),
-                            fault.at().toEpochMilli(),
-                            Long.MAX_VALUE));
+                case "fault", "restored", "link" -> timeline.accept(event);
+                case "isr" -> {
+                    long atMicros = event.at();
+                    boolean isInSync = Objects.equals(event.value("inSync"), event.value("replicas"));
+                    if (isInSync && timeline.activeAt(FaultTimeline.NEVER).isEmpty()) {
+                        inSyncMicros.add(atMicros);
+                    }
                 }
-                case "restored" -> {
-                    RestoredEvent restored = RestoredEvent.from(event);
-                    restored(restored.node(), restored.at().toEpochMilli());
-                }
-                case "link" -> links.changes(event);
-                case "isr" -> inSyncReplicas(event.value("inSync"), event.value("replicas"), ms(event));
-                default -> {} // of no fault
+                default -> {}
             }
         }
 
-        /** Links that are cut at one time are one fault, of the node that most of them lead to. */
-        private final class CutLinks {
-            private final Set<List<Integer>> cut = new HashSet<>();
-            private final List<Integer> nodes = new ArrayList<>();
-            private long since;
-
-            private void changes(Event event) {
-                List<Integer> link = List.of(event.id("from"), event.id("to"));
-                if (!event.text("state", "").equals("cut")) {
-                    if (cut.remove(link) && cut.isEmpty()) end(ms(event));
-                } else if (cut.add(link)) {
-                    if (nodes.isEmpty()) since = ms(event);
-                    nodes.addAll(link);
+        private List<FaultWindow> faults() {
+            List<FaultWindow> windows = new ArrayList<>();
+            List<FaultWindow> partitions = partitions();
+            List<InjectedFault> nodeFaults = timeline.nodeFaults();
+            for (InjectedFault fault : nodeFaults) {
+                long endMicros = endMicros(fault, FaultTimeline.nextFaultAt(fault, nodeFaults));
+                FaultWindow window = ofMicros(fault.node(), fault.mode(), fault.at(), endMicros);
+                windows.add(window);
+                if (fault.usesLinks()) {
+                    partitions.removeIf(window::overlapsOnSameNode);
                 }
             }
 
-            private void end(long at) {
-                if (nodes.isEmpty()) return;
+            windows.addAll(partitions);
+            windows.sort(Comparator.comparing(FaultWindow::at));
+            return windows;
+        }
+
+        private long endMicros(InjectedFault fault, long nextFaultMicros) {
+            Optional<Long> reverted = timeline.revertedAt(fault, nextFaultMicros);
+            long endMicros = Math.min(
+                    nextFaultMicros, reverted.map(inSyncMicros::ceiling).orElse(FaultTimeline.NEVER));
+            return endMicros == FaultTimeline.NEVER ? reverted.orElse(endMicros) : endMicros;
+        }
+
+        /** Merges overlapping cuts into one window, which belongs to the node that has the most cut links. */
+        private List<FaultWindow> partitions() {
+            Deque<InjectedFault> cuts = new ArrayDeque<>(timeline.faults(Set.of()));
+            cuts.removeIf(fault -> !fault.isPartition());
+
+            List<FaultWindow> windows = new ArrayList<>();
+            while (!cuts.isEmpty()) {
+                long startMicros = cuts.peek().at();
+                long endMicros = startMicros;
+                List<Integer> nodes = new ArrayList<>();
+                do {
+                    LinkFault cut = cuts.remove().links();
+                    cut.links().forEach(link -> nodes.addAll(List.of(link.from(), link.to())));
+                    endMicros = Math.max(endMicros, cut.endMicros());
+                } while (!cuts.isEmpty() && cuts.peek().at() < endMicros);
+
                 int node = Collections.max(nodes, Comparator.comparing(id -> Collections.frequency(nodes, id)));
-                nodes.clear();
-                over.add(new FaultWindow(node, "cut", since, at));
+                windows.add(ofMicros(node, NetworkFault.CUT.name, startMicros, endMicros));
             }
-        }
-
-        private static long ms(Event event) {
-            return event.at() / 1000;
-        }
-
-        private void begins(FaultWindow fault) {
-            FaultWindow before = open.put(fault.node(), fault);
-            if (before != null) over.add(before.endsAt(fault.at()));
-            restored.remove(fault.node());
-        }
-
-        /** Ends a fault for now: it lasts longer if a later event says when the node was back in every ISR. */
-        private void restored(int node, long at) {
-            if (open.computeIfPresent(node, (n, fault) -> fault.endsAt(at)) != null) restored.add(node);
-        }
-
-        private void inSyncReplicas(Object inSync, Object replicas, long at) {
-            if (Objects.equals(inSync, replicas) && restored.containsAll(open.keySet())) {
-                open.values().forEach(fault -> over.add(fault.endsAt(at)));
-                open.clear();
-            }
+            return windows;
         }
     }
 }

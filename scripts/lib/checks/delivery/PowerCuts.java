@@ -4,15 +4,15 @@ import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventReader;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.FaultTimeline;
 
 /**
  * Determines from a run's events whether a power cut can explain the loss of records that were written with acks=all.
@@ -24,10 +24,7 @@ public final class PowerCuts {
     /** Kafka's default applies unless the events contain the setting. */
     private static final long DEFAULT_MIN_IN_SYNC_REPLICAS = 1;
 
-    private static final String POWER_CUT = "power-cut";
-
-    /** A power cut starts with a kill, and its own event then replaces that mode. */
-    private final Map<Long, String> faultModesByNode = new HashMap<>();
+    private final FaultTimeline timeline = new FaultTimeline();
 
     private PowerLoss worst = PowerLoss.HARMLESS;
     private boolean isLabRun;
@@ -44,10 +41,7 @@ public final class PowerCuts {
                 lacksEligibleLeaders = Stream.of(event.text("kafka", "").split(", "))
                         .anyMatch(version -> BrokerJars.isBefore(version, 4, 1));
             }
-            case "fault" -> faultModesByNode.put(event.whole("node"), event.text("mode", ""));
-            case POWER_CUT -> faultModesByNode.put(event.whole("node"), POWER_CUT);
-            case "restored" -> faultModesByNode.remove(event.whole("node"));
-            case "power-cut-undone" -> faultModesByNode.put(event.whole("node"), "kill");
+            case "fault", "power-cut", "power-cut-undone", "restored" -> timeline.accept(event);
             default -> {
                 return;
             }
@@ -56,22 +50,24 @@ public final class PowerCuts {
     }
 
     private PowerLoss current() {
-        if (countNodes(POWER_CUT) == 0) {
+        if (countNodes(Effect.POWER_LOSS) == 0) {
             return PowerLoss.HARMLESS;
         }
-        if (countNodes(POWER_CUT) >= minInSyncReplicas) {
+        if (countNodes(Effect.POWER_LOSS) >= minInSyncReplicas) {
             return PowerLoss.ALL_REPLICAS;
         }
-        if (countNodes("kill") > 0) {
+        if (countNodes(Effect.CRASH) > 0) {
             return PowerLoss.WITH_KILL;
         }
-        return lacksEligibleLeaders && countNodes("stop") >= minInSyncReplicas
+        return lacksEligibleLeaders && countNodes(Effect.SHUTDOWN) >= minInSyncReplicas
                 ? PowerLoss.LAST_REPLICA
                 : PowerLoss.HARMLESS;
     }
 
-    private int countNodes(String faultMode) {
-        return Collections.frequency(faultModesByNode.values(), faultMode);
+    private long countNodes(Effect effect) {
+        return timeline.activeAt(FaultTimeline.NEVER).stream()
+                .filter(fault -> fault.has(effect))
+                .count();
     }
 
     public PowerLoss worst() {

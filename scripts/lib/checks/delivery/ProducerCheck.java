@@ -206,7 +206,9 @@ final class ProducerCheck {
             case EXPIRED ->
                 findings.partition(partition).isExpired(ack.offset()) || mayHaveDeletedCopy(partition, ack.seq());
             case ABORTED -> aborted.get(ack.seq());
-            default -> true;
+            case LOST -> true;
+            case DUPLICATE, REORDERED, INCONSISTENT, ABORTED_READ, PHANTOM ->
+                throw new IllegalArgumentException(anomaly + " doesn't describe a missing record");
         };
     }
 

@@ -35,7 +35,7 @@ public record Link(int from, int to) implements Comparable<Link> {
                 .collect(Collectors.joining(", "));
     }
 
-    private Link reversed() {
+    public Link reversed() {
         return new Link(to, from);
     }
 

@@ -127,7 +127,7 @@ final class LabCharts {
             case QUORUM, OPEN -> PhaseChart.Kind.UNAVAILABLE;
             case ELECT -> PhaseChart.Kind.ELECTION;
             case ACK -> PhaseChart.Kind.ACKNOWLEDGEMENT;
-            default -> PhaseChart.Kind.WAIT;
+            case BEFORE, LEAD, COMMIT, OWNER, RECORD -> PhaseChart.Kind.WAIT;
         };
     }
 

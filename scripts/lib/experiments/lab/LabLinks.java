@@ -4,45 +4,45 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import scripts.lib.cluster.network.Link;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.LinkState;
 
 /** Tracks the partitioned and delayed links between nodes, and formats them as a line of the lab's status area. */
 final class LabLinks {
     private final Messages messages;
 
-    /** Maps a direction, such as "1-3", to a description of its fault. Healthy links have no entry. */
-    private final Map<String, String> faultsByDirection = new TreeMap<>();
+    /** Maps a link to a description of its fault. Healthy links have no entry. */
+    private final Map<Link, String> faultsByLink = new TreeMap<>();
 
     LabLinks(Messages messages) {
         this.messages = messages;
     }
 
-    void onLinkEvent(Map<String, Object> event) {
-        String direction = event.get("from") + "-" + event.get("to");
-        switch (String.valueOf(event.get("state"))) {
-            case "cut" -> faultsByDirection.put(direction, messages.text("screen.cut"));
-            case "slow" -> faultsByDirection.put(direction, "+" + event.get("delayMs") + " ms");
-            default -> faultsByDirection.remove(direction);
-        }
+    void onLinkEvent(Map<String, Object> fields) {
+        Event event = new Event(fields);
+        faultsByLink.compute(
+                new Link(event.id("from"), event.id("to")), (link, earlier) -> switch (LinkState.of(event)) {
+                    case CUT -> messages.text("screen.cut");
+                    case SLOW -> "+" + event.value("delayMs") + " ms";
+                    case UP -> null;
+                });
     }
 
     /** Returns the line if any link has a fault. A fault that affects both directions is listed once. */
     Optional<String> line() {
-        if (faultsByDirection.isEmpty()) {
+        if (faultsByLink.isEmpty()) {
             return Optional.empty();
         }
 
         StringJoiner links = new StringJoiner(", ");
-        faultsByDirection.forEach((direction, fault) -> {
-            String[] nodes = direction.split("-");
-            String from = nodes[0];
-            String to = nodes[1];
-
-            boolean isSymmetric = fault.equals(faultsByDirection.get(to + "-" + from));
+        faultsByLink.forEach((link, fault) -> {
+            boolean isSymmetric = fault.equals(faultsByLink.get(link.reversed()));
             if (!isSymmetric) {
-                links.add(from + ">" + to + " " + fault);
-            } else if (Integer.parseInt(from) <= Integer.parseInt(to)) {
-                links.add(from + "-" + to + " " + fault);
+                links.add(link.from() + ">" + link.to() + " " + fault);
+            } else if (link.from() <= link.to()) {
+                links.add(link.from() + "-" + link.to() + " " + fault);
             }
         });
         return Optional.of(messages.text("screen.links", links));

@@ -6,10 +6,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /**
  * Explains the longest phase of an outage's longest write stall. A phase says only what the writes waited for. A
@@ -31,15 +32,6 @@ enum StallCause {
     UNEXPLAINED_RESPONSE("conclusion.response", "change.unknown"),
     AFTER_RECOVERY("conclusion.later", "change.later"),
     NOT_ENDED("conclusion.open", "change.open");
-
-    /** If one of these faults breaks the quorum, nodes must restart first, which takes longer than the election. */
-    private static final Set<String> MODES_REQUIRING_RESTART = Set.of("kill", "stop", "power-off");
-
-    /** The other nodes detect these faults by a timeout. A node that is stopped announces its shutdown instead. */
-    private static final Set<String> UNANNOUNCED_MODES = Set.of("kill", "power-off", "pause", "disconnect", "cut-off");
-
-    /** After these faults, a client's connection to the old leader stays open, but the leader doesn't respond. */
-    private static final Set<String> SILENT_MODES = Set.of("pause", "disconnect", "cut-off");
 
     private static final Map<Timeouts, Duration> SESSION_TIMEOUTS =
             Map.of(Timeouts.DEFAULT, Duration.ofSeconds(9), Timeouts.FAST, Duration.ofSeconds(3));
@@ -81,7 +73,7 @@ enum StallCause {
             case ELECT -> ofElection(outage, all);
             case LEAD -> ofFailover(outage, all, timeouts);
             case OPEN -> outage.hasRemark(Outage.Note.NO_QUORUM) ? NO_QUORUM_AT_END : NOT_ENDED;
-            default -> ofResponse(outage, all);
+            case ACK, COMMIT, OWNER, RECORD -> ofResponse(outage, all);
         };
     }
 
@@ -97,12 +89,13 @@ enum StallCause {
     }
 
     private static StallCause ofElection(Outage outage, List<Outage> all) {
-        String mode = outage.fault().mode();
+        InjectedFault fault = outage.fault().first();
         if (phaseMs(Gap.Phase.QUORUM, outage.worst()) > 0) {
-            return MODES_REQUIRING_RESTART.contains(mode) ? NODE_STARTUP : UNEXPLAINED_ELECTION;
+            // Nodes must restart before they can vote, which takes longer than the election.
+            return fault.endsProcess() ? NODE_STARTUP : UNEXPLAINED_ELECTION;
         }
 
-        boolean isTimedOut = UNANNOUNCED_MODES.contains(mode) && endedUnaided(Gap.Phase.ELECT, outage, all);
+        boolean isTimedOut = isDetectedByTimeout(fault) && endedUnaided(Gap.Phase.ELECT, outage, all);
         return isTimedOut ? FETCH_TIMEOUT : UNEXPLAINED_ELECTION;
     }
 
@@ -115,8 +108,8 @@ enum StallCause {
             return UNEXPLAINED_REPLICAS;
         }
 
-        String mode = outage.fault().mode();
-        if (mode.equals("cut")) {
+        InjectedFault fault = outage.fault().first();
+        if (fault.has(Effect.PARTITION)) {
             return REPLICA_LAG_TIMEOUT;
         }
 
@@ -124,7 +117,17 @@ enum StallCause {
         boolean fitsSessionTimeout = timeouts.map(SESSION_TIMEOUTS::get)
                 .map(timeout -> failoverMs <= MAX_SESSION_TIMEOUTS_PER_PHASE * timeout.toMillis())
                 .orElse(true);
-        return UNANNOUNCED_MODES.contains(mode) && fitsSessionTimeout ? SESSION_TIMEOUT : UNEXPLAINED_REPLICAS;
+        return isDetectedByTimeout(fault) && fitsSessionTimeout ? SESSION_TIMEOUT : UNEXPLAINED_REPLICAS;
+    }
+
+    /** A node that shuts down notifies the other nodes, so they don't have to wait for a timeout. */
+    private static boolean isDetectedByTimeout(InjectedFault fault) {
+        return fault.effect()
+                .map(effect -> switch (effect) {
+                    case CRASH, POWER_LOSS, UNRESPONSIVE -> true;
+                    case SHUTDOWN, PARTITION, SLOWDOWN, CLIENT -> false;
+                })
+                .orElse(false);
     }
 
     /** The client's timeout is the cause only if a new leader was ready while the client waited for the old one. */
@@ -136,7 +139,7 @@ enum StallCause {
                 && !isRevertedBy(endOf(Gap.Phase.LEAD, outage.worst()), outage);
 
         boolean isTimedOut = hadNewLeader
-                && SILENT_MODES.contains(outage.fault().mode())
+                && outage.fault().first().has(Effect.UNRESPONSIVE)
                 && !hasOverlap(outage.worst().to(), outage, all);
         return isTimedOut ? REQUEST_TIMEOUT : UNEXPLAINED_RESPONSE;
     }

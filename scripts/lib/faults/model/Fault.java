@@ -1,4 +1,5 @@
 //RESOURCES fault-messages*.properties
+
 package scripts.lib.faults.model;
 
 import java.util.Set;

@@ -3,9 +3,6 @@
 /** Faults that are closer together than this are treated as simultaneous. */
 const SIMULTANEOUS_SECONDS = 1;
 
-/** This fault mode must match RunModel.POWER_CUT. */
-const POWER_CUT = 'power cut';
-
 /** The active controller is looked up this long before a fault, so that the fault hasn't affected it yet. */
 const CONTROLLER_LOOKBACK_SECONDS = .05;
 

@@ -27,7 +27,7 @@ function nodeStates(run, id) {
   const states = seen.x.map((t, i) => [t, seen.state[i]]);
   const faults = run.faults.filter(({ node }) => node === id);
   for (const fault of faults) {
-    states.push([fault.t, /pause|disconnect/.test(fault.mode) ? SILENT : DOWN]);
+    states.push([fault.t, fault.isRunning ? SILENT : DOWN]);
   }
   for (const { t } of run.restored.filter(({ node }) => node === id)) {
     const fault = last(faults.filter(earlier => earlier.t <= t));

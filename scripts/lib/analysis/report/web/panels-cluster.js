@@ -64,7 +64,7 @@ const nodesPanel = {
     return [
       [asLine(C.ink), translate('active controller')],
       ...(wasAny(DOWN) ? [[C.bad, translate('down')]] : []),
-      ...(run.faults.some(({ mode }) => mode === POWER_CUT) ? [[C.ink, translate('no power')]] : []),
+      ...(run.faults.some(fault => fault.isPowerLoss) ? [[C.ink, translate('no power')]] : []),
       ...(wasAny(SILENT) ? [[C.warn, translate('unresponsive (paused or isolated)')]] : []),
     ];
   },
@@ -90,7 +90,7 @@ function drawNode(pen, run, id, y, half) {
  */
 function drawBroken(pen, run, id, area, state) {
   const fault = last(run.faults.filter(({ node, t }) => node === id && t <= area.from + SIMULTANEOUS_SECONDS));
-  if (fault?.mode !== POWER_CUT) {
+  if (!fault?.isPowerLoss) {
     pen.hatch(area, state === SILENT ? C.warn : C.bad);
     return;
   }

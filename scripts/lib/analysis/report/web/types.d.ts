@@ -176,6 +176,9 @@ interface Mark {
   t: number;
   node: number;
   mode: string;
+  /** True if the process keeps running during the fault. */
+  isRunning?: boolean;
+  isPowerLoss?: boolean;
 }
 
 /** A step of the lab; it has no end while it lasts. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,14 +63,29 @@ class PowerCutsTest {
         PowerCuts powerCuts = new PowerCuts();
         powerCuts.accept(new Event(Map.of("type", "experiment", "kafka", kafka, "minInSync", 2)));
 
+        Instant time = Instant.EPOCH;
         for (String step : steps.split(";")) {
+            time = time.plusSeconds(2);
             String keyword = step.substring(0, step.indexOf(' '));
             int node = Integer.parseInt(step.substring(keyword.length() + 1));
             String mode = keyword.equals("power-off") ? "kill" : keyword;
-            powerCuts.accept(new Event(
-                    Map.of("type", keyword.equals("start") ? "restored" : "fault", "node", node, "mode", mode)));
+            powerCuts.accept(new Event(Map.of(
+                    "type",
+                    keyword.equals("start") ? "restored" : "fault",
+                    "node",
+                    node,
+                    "mode",
+                    mode,
+                    "ts",
+                    time.toString())));
             if (keyword.equals("power-off")) {
-                powerCuts.accept(new Event(Map.of("type", "power-cut", "node", node)));
+                powerCuts.accept(new Event(Map.of(
+                        "type",
+                        "power-cut",
+                        "node",
+                        node,
+                        "ts",
+                        time.plusSeconds(1).toString())));
             }
         }
 

@@ -1,4 +1,4 @@
-package scripts.lib.analysis.outage;
+package scripts.lib.faults.timeline;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,12 +24,8 @@ final class LinkChanges {
     /** With only two nodes, a cut would isolate both, so it is clearer to report the link. */
     private static final int MIN_NODES_FOR_ISOLATION = 3;
 
-    private record State(String name, long delayMs) {
-        static final State UP = new State("up", 0);
-
-        boolean isCut() {
-            return name.equals("cut");
-        }
+    private record State(LinkState status, long delayMs) {
+        static final State UP = new State(LinkState.UP, 0);
     }
 
     private record Change(long atMicros, Link link, State state) {}
@@ -41,7 +37,7 @@ final class LinkChanges {
     private int actionCount;
 
     void add(Event event) {
-        State state = new State(event.text("state"), event.whole("delayMs", 0));
+        State state = new State(LinkState.of(event), event.whole("delayMs", 0));
         Link link = new Link(event.id("from"), event.id("to"));
         reported.add(new Change(event.at(), link, state));
 
@@ -79,7 +75,7 @@ final class LinkChanges {
 
             Set<Integer> alreadyIsolated = isolatedNodes(cutLinks, nodes);
             cutLinks.removeAll(links);
-            if (first.state.isCut()) {
+            if (first.state.status == LinkState.CUT) {
                 cutLinks.addAll(links);
             }
             SortedSet<Integer> newlyIsolated = isolatedNodes(cutLinks, nodes);
@@ -153,7 +149,7 @@ final class LinkChanges {
         return isolated;
     }
 
-    /** Returns the time when every link had left the state of {@code first}, or {@link SendTimes#NEVER}. */
+    /** Returns the time when every link had left the state of {@code first}, or {@link FaultTimeline#NEVER}. */
     private static long findEndMicros(Change first, Set<Link> links, List<Change> changes) {
         Map<Link, Long> nextChangeMicros = new HashMap<>();
         changes.stream()
@@ -161,6 +157,8 @@ final class LinkChanges {
                 .filter(change -> links.contains(change.link))
                 .forEach(change -> nextChangeMicros.putIfAbsent(change.link, change.atMicros));
 
-        return nextChangeMicros.size() < links.size() ? SendTimes.NEVER : Collections.max(nextChangeMicros.values());
+        return nextChangeMicros.size() < links.size()
+                ? FaultTimeline.NEVER
+                : Collections.max(nextChangeMicros.values());
     }
 }

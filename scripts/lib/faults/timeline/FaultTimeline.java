@@ -1,0 +1,201 @@
+package scripts.lib.faults.timeline;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.events.FaultEvent;
+import scripts.lib.core.events.RestoredEvent;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.PowerFault;
+import scripts.lib.faults.model.ProcessFault;
+
+/**
+ * Determines which fault was active when. Events may arrive in any order and may contain duplicates. All times are in
+ * microseconds, and all lists are in chronological order.
+ */
+public final class FaultTimeline {
+    /** The end of a fault that was never reverted. It is later than every other time. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Outside the lab, machines that fail within this time of each other belong to the same fault. */
+    private static final long SIMULTANEOUS_MICROS = 1_000_000;
+
+    /** A time at which something happened to a node. */
+    public record NodeTime(int node, long at) {}
+
+    private final Set<InjectedFault> nodeFaults = new LinkedHashSet<>();
+    private final Set<NodeTime> powerCuts = new LinkedHashSet<>();
+    private final Set<NodeTime> restorations = new LinkedHashSet<>();
+    private final NavigableSet<Long> stepStarts = new TreeSet<>();
+    private final LinkChanges links = new LinkChanges();
+
+    /** Maps each node to the times at which its state changed. An empty value means that the node was restored. */
+    private final Map<Integer, NavigableMap<Long, Optional<InjectedFault>>> statesByNode = new HashMap<>();
+
+    /**
+     * Adds an event. Events of unrelated types are ignored.
+     *
+     * @throws IllegalArgumentException if the event lacks a field that its type requires
+     */
+    public void accept(Event event) {
+        switch (event.type()) {
+            case "fault" -> {
+                InjectedFault fault = onNode(
+                        event,
+                        Optional.ofNullable(FaultEvent.from(event).mode()).orElse(""));
+                nodeFaults.add(fault);
+                changeState(fault);
+            }
+            case "power-cut" -> {
+                powerCuts.add(new NodeTime(event.id("node"), event.at()));
+                changeState(onNode(event, PowerFault.POWER_OFF.name));
+            }
+            // The node has its data back, but it is still down.
+            case "power-cut-undone" -> changeState(onNode(event, ProcessFault.KILL.name));
+            case "restored" -> {
+                RestoredEvent restored = RestoredEvent.from(event);
+                restorations.add(new NodeTime(restored.node(), restored.atMicros()));
+                statesOf(restored.node()).put(restored.atMicros(), Optional.empty());
+            }
+            case "link" -> links.add(event);
+            case "phase" -> {
+                if (event.text("state").equals("start")) {
+                    stepStarts.add(event.time());
+                }
+            }
+            default -> {}
+        }
+    }
+
+    private static InjectedFault onNode(Event event, String mode) {
+        return new InjectedFault(event.id("node"), mode, event.at(), null);
+    }
+
+    private void changeState(InjectedFault fault) {
+        statesOf(fault.node()).put(fault.at(), Optional.of(fault));
+    }
+
+    private NavigableMap<Long, Optional<InjectedFault>> statesOf(int node) {
+        return statesByNode.computeIfAbsent(node, id -> new TreeMap<>());
+    }
+
+    /** Estimates the number of faults without deriving them. */
+    public int countFaults() {
+        return nodeFaults.size() + links.countActions();
+    }
+
+    /** Returns the number of distinct faults, power cuts and restorations of nodes. */
+    public int countNodeEvents() {
+        return nodeFaults.size() + powerCuts.size() + restorations.size();
+    }
+
+    /** Returns the faults on nodes. A power cut starts with a kill, which is reported as that power cut. */
+    public List<InjectedFault> nodeFaults() {
+        List<InjectedFault> faults = new ArrayList<>(nodeFaults);
+        faults.sort(Comparator.comparingLong(InjectedFault::at));
+
+        for (NodeTime cut : powerCuts) {
+            latest(faults, cut)
+                    .ifPresent(kill -> faults.set(
+                            faults.indexOf(kill),
+                            new InjectedFault(kill.node(), PowerFault.POWER_OFF.name, kill.at(), null)));
+        }
+        return faults;
+    }
+
+    /**
+     * Returns the faults on nodes and on links.
+     *
+     * @param knownNodes the node IDs from other events, which decide whether cut links isolate a node
+     */
+    public List<InjectedFault> faults(Set<Integer> knownNodes) {
+        return Stream.concat(
+                        nodeFaults().stream(), links.faults(knownNodes).stream().map(InjectedFault::of))
+                .sorted(Comparator.comparingLong(InjectedFault::at))
+                .toList();
+    }
+
+    /** Groups the faults that one step of the lab, or one power cut, injected into several nodes. */
+    public List<List<InjectedFault>> faultsByStep(Set<Integer> knownNodes) {
+        List<List<InjectedFault>> groups = new ArrayList<>();
+        for (InjectedFault fault : faults(knownNodes)) {
+            groups.stream()
+                    .filter(group -> isSameStep(group.get(0), fault))
+                    .findFirst()
+                    .ifPresentOrElse(group -> group.add(fault), () -> groups.add(new ArrayList<>(List.of(fault))));
+        }
+        return groups;
+    }
+
+    private boolean isSameStep(InjectedFault first, InjectedFault next) {
+        if (first.links() != null || !next.mode().equals(first.mode())) {
+            return false;
+        }
+
+        Long stepStart = stepStarts.floor(next.at());
+        if (stepStart != null) {
+            return stepStart.equals(stepStarts.floor(first.at()));
+        }
+        return next.kind().filter(kind -> kind.target == Fault.Target.MACHINES).isPresent()
+                && next.at() - first.at() <= SIMULTANEOUS_MICROS;
+    }
+
+    public List<NodeTime> restorations() {
+        return restorations.stream()
+                .sorted(Comparator.comparingLong(NodeTime::at))
+                .toList();
+    }
+
+    /** Returns the current fault of each node that hadn't been restored by the given time. */
+    public List<InjectedFault> activeAt(long time) {
+        return statesByNode.values().stream()
+                .flatMap(states -> Stream.ofNullable(states.floorEntry(time)))
+                .flatMap(state -> state.getValue().stream())
+                .sorted(Comparator.comparingLong(InjectedFault::at))
+                .toList();
+    }
+
+    /** Returns the node's latest fault up to the given time, whether or not it was still active. */
+    public Optional<InjectedFault> latestFault(NodeTime time) {
+        return latest(nodeFaults(), time);
+    }
+
+    private static Optional<InjectedFault> latest(List<InjectedFault> faults, NodeTime time) {
+        return faults.stream()
+                .filter(fault -> fault.node() == time.node() && fault.at() <= time.at())
+                .max(Comparator.comparingLong(InjectedFault::at));
+    }
+
+    /** Returns the time of the next fault on the same node among the given faults, or {@link #NEVER}. */
+    public static long nextFaultAt(InjectedFault fault, List<InjectedFault> faults) {
+        return faults.stream()
+                .filter(next -> next.node() == fault.node() && next.at() > fault.at())
+                .mapToLong(InjectedFault::at)
+                .min()
+                .orElse(NEVER);
+    }
+
+    /** Returns the time at which the fault was reverted. Restorations of a node count only before {@code limit}. */
+    public Optional<Long> revertedAt(InjectedFault fault, long limit) {
+        if (fault.links() != null) {
+            return Optional.of(fault.links().endMicros()).filter(end -> end != NEVER);
+        }
+
+        return restorations.stream()
+                .filter(restoration -> restoration.node() == fault.node())
+                .map(NodeTime::at)
+                .filter(time -> time > fault.at() && time < limit)
+                .min(Comparator.naturalOrder());
+    }
+}

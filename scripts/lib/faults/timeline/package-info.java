@@ -1,0 +1,2 @@
+/** Determines from a run's events which fault was active when. */
+package scripts.lib.faults.timeline;

@@ -198,13 +198,19 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>scripts/lib/analysis/report</directory>
+                  <targetPath>.</targetPath>
+                  <includes>
+                    <include>*.properties</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>scripts/lib/analysis/report/web</directory>
                   <targetPath>report</targetPath>
                   <includes>
                     <include>*.css</include>
                     <include>*.html</include>
                     <include>*.js</include>
-                    <include>*.json</include>
                   </includes>
                 </resource>
                 <resource>

@@ -15,4 +15,5 @@
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
-//FILES report/page_ru.json=../lib/analysis/report/web/page_ru.json
+//FILES report-messages.properties=../lib/analysis/report/report-messages.properties
+//FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties

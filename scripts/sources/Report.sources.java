@@ -125,6 +125,8 @@
 //FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//FILES report-messages.properties=../lib/analysis/report/report-messages.properties
+//FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
@@ -136,7 +138,6 @@
 //FILES report/page.css=../lib/analysis/report/web/page.css
 //FILES report/page.html=../lib/analysis/report/web/page.html
 //FILES report/page.js=../lib/analysis/report/web/page.js
-//FILES report/page_ru.json=../lib/analysis/report/web/page_ru.json
 //FILES report/panels-clients.js=../lib/analysis/report/web/panels-clients.js
 //FILES report/panels-cluster.js=../lib/analysis/report/web/panels-cluster.js
 //FILES report/panels-consumers.js=../lib/analysis/report/web/panels-consumers.js

@@ -64,15 +64,11 @@ final class AckSummary {
         page.put("lastAck", last().map(seconds::applyAsDouble).orElse(null));
         page.put("rate", perSecond.forPage(seconds));
         if (perSecond.widthUs() > 1_000_000) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "Acknowledgements are counted in intervals of {0} s.", perSecond.widthUs() / 1_000_000));
+            summedUp.add(ReportTranslator.Text.of("note.ack-intervals", perSecond.widthUs() / 1_000_000));
         }
         if (singles == null) {
             page.put("delays", latencies.forPage(seconds));
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run has {0} acknowledgements, so the latency chart shows the mean and maximum for"
-                            + " each interval of {1} s.",
-                    count, latencies.widthUs() / 1e6));
+            summedUp.add(ReportTranslator.Text.of("note.latency-intervals", count, latencies.widthUs() / 1e6));
         } else {
             page.put("single", singlesForPage(seconds));
         }

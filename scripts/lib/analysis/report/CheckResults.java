@@ -66,16 +66,14 @@ final class CheckResults {
     }
 
     String describeNoLoss() {
-        return translator.translate(
-                "Nothing was lost. {0|The|All} {0} acknowledged {0|record is|records are} in the log.",
-                acknowledgedRecords());
+        return translator.translate("check.no-loss", acknowledgedRecords());
     }
 
     /** Returns a sentence for each failure, starting with the most serious one. */
     List<String> failures() {
         List<String> failures = new ArrayList<>();
         if (hasDataLoss()) {
-            failures.add(translator.translate("{0} acknowledged {0|record was|records were} lost.", lostRecords()));
+            failures.add(translator.translate("check.lost", lostRecords()));
         }
 
         failures.addAll(consumerResults.failures(hasDataLoss()));
@@ -84,13 +82,10 @@ final class CheckResults {
             failures.add(describeReportedRecordsFailure(verdict));
         }
         for (String topic : topicsWithOutcome("fail")) {
-            failures.add(translator.translate(
-                    "Topic {0} failed its check. See the output of check-topic for details.", topic));
+            failures.add(translator.translate("check.topic-failed", topic));
         }
         if (hasReplicaOutcome("fail")) {
-            failures.add(translator.translate(
-                    "Some replicas differ. Only {0} of {1} {0|is|are} known to match.",
-                    identicalReplicas(), totalReplicas()));
+            failures.add(translator.translate("check.replicas-differ", identicalReplicas(), totalReplicas()));
         }
         return failures;
     }
@@ -140,8 +135,7 @@ final class CheckResults {
         boolean hasFailed =
                 !failedVerdicts.isEmpty() || !run.verdicts.with("fail", LOAD).isEmpty();
         if (hasFailed && failures.isEmpty() && !hasDataLoss()) {
-            failures.add(
-                    translator.translate("The delivery check failed. See the output of check-delivery for details."));
+            failures.add(translator.translate("check.delivery-failed"));
         }
         return failures;
     }
@@ -149,20 +143,11 @@ final class CheckResults {
     /** Describes anomalies of records that are in the log. Lost and unchecked records have their own sentences. */
     private Optional<String> describeAnomaly(Anomaly anomaly, long count) {
         return switch (anomaly) {
-            case DUPLICATE ->
-                Optional.of(translator.translate("The log contains {0} duplicate {0|record|records}.", count));
-            case REORDERED -> Optional.of(translator.translate("{0} {0|record is|records are} out of order.", count));
-            case INCONSISTENT ->
-                Optional.of(translator.translate(
-                        "{0} {0|record is not at its acknowledged offset|records are not at their acknowledged"
-                                + " offsets}.",
-                        count));
-            case ABORTED_READ ->
-                Optional.of(translator.translate(
-                        "The log contains {0} {0|record|records} that the producer reported as failed.", count));
-            case PHANTOM ->
-                Optional.of(translator.translate(
-                        "The log contains {0} {0|record|records} that no known producer sent.", count));
+            case DUPLICATE -> Optional.of(translator.translate("check.duplicates", count));
+            case REORDERED -> Optional.of(translator.translate("check.reordered", count));
+            case INCONSISTENT -> Optional.of(translator.translate("check.inconsistent", count));
+            case ABORTED_READ -> Optional.of(translator.translate("check.aborted-reads", count));
+            case PHANTOM -> Optional.of(translator.translate("check.phantoms", count));
             case LOST, UNSEEN, EXPIRED, ABORTED -> Optional.empty();
         };
     }
@@ -183,24 +168,17 @@ final class CheckResults {
             return describeRepeatedWrites(verdict.whole("storedMoreOften"));
         }
         if (verdict.has("group")) {
-            return translator.translate(
-                    "The consumer group committed offsets for {0} {0|record|records} that the program didn't report as"
-                            + " processed.",
-                    verdict.whole("committedNotProcessed", 0));
+            return translator.translate("check.reported-unprocessed", verdict.whole("committedNotProcessed", 0));
         }
-        return translator.translate(
-                "The log is missing {0} {0|record|records} that the program reported as stored.",
-                verdict.whole("saidNotStored", 0));
+        return translator.translate("check.reported-missing", verdict.whole("saidNotStored", 0));
     }
 
     private String describeRepeatedProcessing(long records) {
-        return translator.translate(
-                "The program reported {0} {0|record|records} as processed more than once.", records);
+        return translator.translate("check.processed-again", records);
     }
 
     private String describeRepeatedWrites(long records) {
-        return translator.translate(
-                "The log contains {0} {0|record|records} that the program wrote more than once.", records);
+        return translator.translate("check.written-again", records);
     }
 
     /** Returns sentences about the checks that were skipped or inconclusive. */
@@ -210,8 +188,8 @@ final class CheckResults {
         if (run.lacksDeliveryCheck()) {
             caveats.add(
                     isRunning
-                            ? translator.translate("The delivery check is pending.")
-                            : translator.translate("The producer's records weren't checked for loss."));
+                            ? translator.translate("pending.delivery")
+                            : translator.translate("check.delivery-skipped"));
         }
         if (isDeliveryChecked()) {
             caveats.addAll(deliveryCaveats());
@@ -220,21 +198,19 @@ final class CheckResults {
         if (run.lacksProcessingCheck()) {
             caveats.add(
                     isRunning
-                            ? translator.translate("The processing check is pending.")
-                            : translator.translate("The records that the consumers processed weren't checked."));
+                            ? translator.translate("pending.processing")
+                            : translator.translate("check.processing-skipped"));
         }
         caveats.addAll(consumerResults.caveats());
 
         for (String topic : topicsWithOutcome("incomplete")) {
-            caveats.add(translator.translate(
-                    "The check of topic {0} was inconclusive. See the output of check-topic for details.", topic));
+            caveats.add(translator.translate("check.topic-incomplete", topic));
         }
         if (hasReplicaOutcome("incomplete")) {
             caveats.add(describeIncompleteReplicaCheck());
         }
         for (Event verdict : run.verdicts.with("incomplete", WORD)) {
-            caveats.add(translator.translate(
-                    "Some of the records that the program reported couldn't be compared with the log."));
+            caveats.add(translator.translate("check.reported-incomplete"));
             caveats.addAll(ReportTranslator.joinReasons(verdict.list("incomplete").stream()));
         }
         return caveats;
@@ -243,17 +219,15 @@ final class CheckResults {
     private String describeIncompleteReplicaCheck() {
         long identical = identicalReplicas();
         if (identical == 0) {
-            return translator.translate("No replicas could be compared.");
+            return translator.translate("check.no-replicas-compared");
         }
-        return translator.translate(
-                "Some replicas couldn't be compared, so only {0} of {1} {0|is|are} known to match.",
-                identical, totalReplicas());
+        return translator.translate("check.replicas-incomplete", identical, totalReplicas());
     }
 
     /** Unchecked records are reported even if the check failed for a different reason. */
     private List<String> deliveryCaveats() {
         if (acknowledgedRecords() == 0) {
-            return List.of(translator.translate("No records were acknowledged, so the check is inconclusive."));
+            return List.of(translator.translate("check.no-acks"));
         }
 
         List<Event> inconclusive = Stream.concat(deliveryVerdicts.stream(), loadVerdicts.stream())
@@ -266,13 +240,11 @@ final class CheckResults {
         List<String> caveats = new ArrayList<>();
         long unchecked = uncheckedRecords(inconclusive);
         if (unchecked > 0) {
-            caveats.add(translator.translate(
-                    "{0} of {1} acknowledged records could not be checked.", unchecked, acknowledgedRecords()));
+            caveats.add(translator.translate("check.unchecked-count", unchecked, acknowledgedRecords()));
         } else if (count(inconclusive, "acknowledged") > 0) {
-            caveats.add(translator.translate("Not every acknowledged record could be checked."));
+            caveats.add(translator.translate("check.unchecked"));
         } else {
-            return List.of(translator.translate(
-                    "Some clients received no acknowledgements, so the check is inconclusive for them."));
+            return List.of(translator.translate("check.clients-without-acks"));
         }
 
         Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
@@ -297,7 +269,7 @@ final class CheckResults {
             lines.add(recordCountLine("", deliveryVerdicts, lostProducerRecords()));
         }
         if (!loadVerdicts.isEmpty()) {
-            lines.add(recordCountLine(translator.translate("Load test") + ": ", loadVerdicts, lostLoadRecords()));
+            lines.add(recordCountLine(translator.translate("web.load.title") + ": ", loadVerdicts, lostLoadRecords()));
         }
         for (String sentence : passedChecks()) {
             lines.add(new StatusLine(Severity.PASS, sentence));
@@ -309,14 +281,13 @@ final class CheckResults {
         long acknowledged = count(verdicts, "acknowledged");
         String topics = describeTopics(verdicts);
         if (lost > 0) {
-            String text = translator.translate("{0} of {1} {1|record|records} lost in {2}", lost, acknowledged, topics);
+            String text = translator.translate("check.lost-in", lost, acknowledged, topics);
             return new StatusLine(Severity.FAIL, prefix + text);
         }
 
         long unchecked = uncheckedRecords(verdicts);
         Severity severity = unchecked > 0 || acknowledged == 0 ? Severity.INCOMPLETE : Severity.PASS;
-        String text = translator.translate(
-                "{0} of {1} {1|record|records} found in {2}", acknowledged - unchecked, acknowledged, topics);
+        String text = translator.translate("check.found-in", acknowledged - unchecked, acknowledged, topics);
         return new StatusLine(severity, prefix + text);
     }
 
@@ -326,16 +297,14 @@ final class CheckResults {
         long permittedDuplicates = count(deliveryVerdicts, Anomaly.DUPLICATE.field())
                 - count(run.verdicts.with("fail", DELIVERY), Anomaly.DUPLICATE.field());
         if (permittedDuplicates > 0) {
-            sentences.add(translator.translate(
-                    "The log contains {0} duplicate {0|record|records}, which the producer's settings permit.",
-                    permittedDuplicates));
+            sentences.add(translator.translate("check.permitted-duplicates", permittedDuplicates));
         }
 
         for (String topic : topicsWithOutcome("pass")) {
-            sentences.add(translator.translate("The check of topic {0} found no problems.", topic));
+            sentences.add(translator.translate("check.topic-passed", topic));
         }
         if (!run.verdicts.with("pass", WORD).isEmpty()) {
-            sentences.add(translator.translate("The records that the program reported match the log."));
+            sentences.add(translator.translate("check.reported-match"));
         }
         long processedTwice = count(run.verdicts.with("pass", WORD), "saidProcessedTwice");
         if (processedTwice > 0) {
@@ -345,7 +314,7 @@ final class CheckResults {
             sentences.add(describeRepeatedWrites(count(deliveryVerdicts, "equal")));
         }
         if (hasReplicaOutcome("pass")) {
-            sentences.add(translator.translate("All {0} replicas that were compared match.", totalReplicas()));
+            sentences.add(translator.translate("check.replicas-match", totalReplicas()));
         }
         return sentences;
     }
@@ -358,10 +327,10 @@ final class CheckResults {
                 .sorted()
                 .toList();
         if (topics.isEmpty()) {
-            return translator.translate("the log");
+            return translator.translate("check.the-log");
         }
         return topics.size() > MAX_LISTED_TOPICS
-                ? translator.translate("{0} topics", topics.size())
+                ? translator.translate("check.topics", topics.size())
                 : translator.list(topics);
     }
 

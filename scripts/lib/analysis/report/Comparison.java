@@ -18,15 +18,14 @@ final class Comparison {
     Comparison(List<RunSummary> runs, ReportTranslator translator) {
         this.runs = runs;
         this.translator = translator;
-        unknownValue = translator.translate("unknown");
+        unknownValue = translator.translate("web.compare.unknown");
     }
 
     /** Returns a sentence that lists the settings that differ. The size of the load test counts as a setting. */
     String describeSettings() {
         Set<String> names = settingNames();
         if (names.isEmpty()) {
-            return translator.translate(
-                    "The settings of these runs are unknown, because their events don't record them.");
+            return translator.translate("compare.settings-unknown");
         }
 
         List<String> differences = new ArrayList<>(names.stream()
@@ -37,10 +36,10 @@ final class Comparison {
         int brokerDifferences =
                 differingKafkaSettings(Comparison::brokerSettings).size();
         if (brokerDifferences > 0) {
-            differences.add(translator.translate("{0} broker {0|setting|settings}", brokerDifferences));
+            differences.add(translator.translate("compare.broker-settings", brokerDifferences));
         }
         if (!differences.isEmpty()) {
-            return translator.translate("These runs differ in {0}.", translator.list(differences));
+            return translator.translate("compare.differ", translator.list(differences));
         }
 
         boolean areAllKnown =
@@ -48,9 +47,7 @@ final class Comparison {
                         && runs.stream()
                                 .allMatch(run -> run.topicSettings().isPresent()
                                         && brokerSettings(run).isPresent());
-        return areAllKnown
-                ? translator.translate("These runs used the same settings and workload.")
-                : translator.translate("These runs used the same settings and workload, as far as their events show.");
+        return areAllKnown ? translator.translate("compare.same") : translator.translate("compare.same-as-known");
     }
 
     /** Returns a sentence with the values of the broker settings that differ. They are too many for the headline. */
@@ -58,7 +55,7 @@ final class Comparison {
         List<String> differences = differingKafkaSettings(Comparison::brokerSettings);
         return differences.isEmpty()
                 ? Optional.empty()
-                : Optional.of(translator.translate("These broker settings differ: {0}.", translator.list(differences)));
+                : Optional.of(translator.translate("compare.broker-settings-differ", translator.list(differences)));
     }
 
     /** Every cluster that the lab starts changes some settings, so an empty list means that none were recorded. */
@@ -91,7 +88,7 @@ final class Comparison {
                 .filter(setting -> setting.startsWith(name + "="))
                 .map(setting -> setting.substring(name.length() + 1))
                 .findFirst()
-                .orElse(translator.translate("default"));
+                .orElse(translator.translate("compare.default"));
     }
 
     private boolean differ(List<String> values) {
@@ -139,8 +136,7 @@ final class Comparison {
         sentences.addAll(describeAbortedRuns());
         for (RunSummary run : runs) {
             if (run.isRunning()) {
-                sentences.add(translator.translate(
-                        "Run {0} has no verdict yet, so its results may still change.", run.name()));
+                sentences.add(translator.translate("pending.run", run.name()));
             }
         }
         return sentences;
@@ -150,8 +146,7 @@ final class Comparison {
     List<String> describeAbortedRuns() {
         return runs.stream()
                 .filter(RunSummary::aborted)
-                .map(run -> translator.translate(
-                        "Run {0} was aborted, so its results aren't comparable with the others.", run.name()))
+                .map(run -> translator.translate("compare.aborted", run.name()))
                 .toList();
     }
 
@@ -159,7 +154,7 @@ final class Comparison {
         return completed.stream()
                 .flatMap(run -> run.figures().stream()
                         .filter(figure -> figure.heading().equals(label))
-                        .map(figure -> translator.translate("{0} in {1}", figure.value(), run.name())))
+                        .map(figure -> translator.translate("compare.value-in", figure.value(), run.name())))
                 .collect(Collectors.joining(", "));
     }
 }

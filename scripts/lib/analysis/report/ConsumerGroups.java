@@ -145,13 +145,10 @@ final class ConsumerGroups {
         LongestGaps rebalances = rebalances(end);
         page.put("rebalances", rebalances.forPage(seconds));
         if (processed.widthUs() > 1_000_000) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "Processed records are counted in intervals of {0} s.", processed.widthUs() / 1_000_000));
+            summedUp.add(ReportTranslator.Text.of("note.processed-intervals", processed.widthUs() / 1_000_000));
         }
         if (rebalances.leftOut() > 0 || groups.values().stream().anyMatch(ConsumerGroups::isSummedUp)) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run has many rebalances, so the charts show only the longest ones and omit some"
-                            + " assignment changes."));
+            summedUp.add(ReportTranslator.Text.of("note.many-rebalances"));
         }
     }
 

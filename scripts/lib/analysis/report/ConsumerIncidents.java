@@ -73,13 +73,13 @@ final class ConsumerIncidents {
 
         // A consumer can report its last batch shortly after the fault, which doesn't prove a recovery.
         if (progress == RunProgress.RUNNING && first.time() + SIMULTANEOUS_US > run.consumers.processedUntil()) {
-            String remark = translator.translate("the effect on consumers is not known yet");
+            String remark = translator.translate("pending.consumers");
             return new Incident(number, name, state, faultSeconds, wait, remark, true);
         }
 
         String noWaitRemark = first.time() > run.consumers.processedUntil()
-                ? translator.translate("on some partitions, no records were processed after the fault")
-                : translator.translate("no consumer stall lasted a second or longer");
+                ? translator.translate("wait.nothing-processed")
+                : translator.translate("wait.no-consumer-stall");
         return new Incident(number, name, state, faultSeconds, wait, noWaitRemark, false);
     }
 
@@ -108,13 +108,13 @@ final class ConsumerIncidents {
         boolean outlastsNextFault = stall.to() - nextFaultUs > SIMULTANEOUS_US;
         long endUs = outlastsNextFault ? nextFaultUs : stall.to();
         String description = outlastsNextFault
-                ? translator.translate("until the next fault")
-                : translator.translate("until processing resumed");
+                ? translator.translate("wait.next-fault")
+                : translator.translate("wait.processing-resumed");
         Phase afterFault = new Phase("owner", (endUs - stall.from()) / 1e6 - secondsBeforeFault, description);
 
         if (secondsBeforeFault == 0) {
             return List.of(afterFault);
         }
-        return List.of(new Phase("before", secondsBeforeFault, translator.translate("before the fault")), afterFault);
+        return List.of(new Phase("before", secondsBeforeFault, translator.translate("phase-name.before")), afterFault);
     }
 }

@@ -49,11 +49,11 @@ final class ConsumerResults {
         List<String> failures = Stream.of(PROCESSING, CONSUMERS)
                 .map(check -> describeAnomalies(verdicts.with("fail", check), hasDataLoss))
                 .filter(anomalies -> !anomalies.isEmpty())
-                .map(anomalies -> translator.translate("The consumers {0}.", translator.list(anomalies)))
+                .map(anomalies -> translator.translate("consumers.anomalies", translator.list(anomalies)))
                 .distinct()
                 .toList();
         if (failures.isEmpty() && !hasDataLoss) {
-            return List.of(translator.translate("The consumer check failed."));
+            return List.of(translator.translate("consumers.failed"));
         }
         return failures;
     }
@@ -99,32 +99,28 @@ final class ConsumerResults {
     private String describeDeliveryAnomaly(ConsumerAnomaly anomaly, long count) {
         return switch (anomaly) {
             case SKIPPED -> describeProcessingAnomaly(ProcessingAnomaly.SKIPPED, count);
-            case AHEAD -> translator.translate("committed {0} {0|offset|offsets} past the end of the log", count);
+            case AHEAD -> translator.translate("consumers.ahead", count);
             case EXPIRED, TWICE -> describeByLabel(anomaly, count);
         };
     }
 
     private String describeProcessingAnomaly(ProcessingAnomaly anomaly, long count) {
         return switch (anomaly) {
-            case SKIPPED -> translator.translate("skipped {0} {0|record|records}", count);
-            case TWICE -> translator.translate("processed {0} {0|record|records} twice", count);
-            case OUT_OF_ORDER -> translator.translate("processed {0} {0|record|records} out of order", count);
-            case COMMITTED_EARLY ->
-                translator.translate("committed {0} {0|record|records} before processing {0|it|them}", count);
-            case BACKWARDS -> translator.translate("moved a committed offset backwards {0} {0|time|times}", count);
-            case PHANTOM ->
-                translator.translate("processed {0} {0|record that is|records that are} not in the log", count);
-            case WITHOUT_OUTPUT -> translator.translate("wrote no output for {0} {0|record|records}", count);
-            case OUTPUT_TWICE -> translator.translate("wrote the output of {0} {0|record|records} twice", count);
-            case ABORTED_OUTPUT ->
-                translator.translate(
-                        "exposed {0} {0|output|outputs} from {0|an aborted transaction|aborted transactions}", count);
+            case SKIPPED -> translator.translate("consumers.skipped", count);
+            case TWICE -> translator.translate("consumers.twice", count);
+            case OUT_OF_ORDER -> translator.translate("consumers.out-of-order", count);
+            case COMMITTED_EARLY -> translator.translate("consumers.committed-early", count);
+            case BACKWARDS -> translator.translate("consumers.backwards", count);
+            case PHANTOM -> translator.translate("consumers.phantoms", count);
+            case WITHOUT_OUTPUT -> translator.translate("consumers.without-output", count);
+            case OUTPUT_TWICE -> translator.translate("consumers.output-twice", count);
+            case ABORTED_OUTPUT -> translator.translate("consumers.aborted-outputs", count);
             case TWO_OWNERS, LOST_SINCE -> describeByLabel(anomaly, count);
         };
     }
 
     private String describeByLabel(Findings.Kind kind, long count) {
-        return translator.translate("had {0} {0|anomaly|anomalies} of the type '{1}'", count, kind.words());
+        return translator.translate("consumers.other-anomaly", count, kind.words());
     }
 
     /** Returns sentences about the inconclusive checks. */
@@ -136,7 +132,7 @@ final class ConsumerResults {
 
         Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
         List<String> caveats = new ArrayList<>();
-        caveats.add(translator.translate("The consumer check was inconclusive."));
+        caveats.add(translator.translate("consumers.incomplete"));
         caveats.addAll(ReportTranslator.joinReasons(reasons));
         return caveats;
     }
@@ -166,16 +162,15 @@ final class ConsumerResults {
                 .distinct()
                 .toList();
         if (modesWithAnomalies.isEmpty()) {
-            return translator.translate("The consumers didn't skip any records or process any twice.");
+            return translator.translate("consumers.passed");
         }
 
         long skipped = Verdicts.count(processingVerdicts, "skipped");
         long processedTwice = Verdicts.count(processingVerdicts, "processedTwice");
         return translator.translate(
-                "The consumers skipped {0} {4|record|records} and processed {1} twice,"
-                        + " as {2} {3|mode permits|modes permit}.",
-                skipped == 0 ? translator.translate("no") : skipped,
-                processedTwice == 0 ? translator.translate("none") : processedTwice,
+                "consumers.permitted",
+                skipped == 0 ? translator.translate("consumers.no") : skipped,
+                processedTwice == 0 ? translator.translate("consumers.none") : processedTwice,
                 translator.list(modesWithAnomalies),
                 modesWithAnomalies.size(),
                 skipped);
@@ -184,10 +179,8 @@ final class ConsumerResults {
     private String describeDelivery(List<Event> witnessVerdicts) {
         long redelivered = Verdicts.count(witnessVerdicts, ConsumerAnomaly.TWICE.field());
         String firstClause = redelivered == 0
-                ? translator.translate("No record was delivered to the consumers twice")
-                : translator.translate(
-                        "{0} {0|record was|records were} delivered to the consumers more than once", redelivered);
-        return firstClause
-                + translator.translate(", and they committed offsets only for records that they had received.");
+                ? translator.translate("consumers.no-redelivery")
+                : translator.translate("consumers.redelivered", redelivered);
+        return firstClause + translator.translate("consumers.commits-valid");
     }
 }

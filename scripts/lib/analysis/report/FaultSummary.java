@@ -25,23 +25,23 @@ final class FaultSummary {
     String describeStateAfter(Outage.Fault fault) {
         InjectedFault first = fault.first();
         if (first.isPartition()) {
-            return translator.translate("during a network partition");
+            return translator.translate("impact.partition");
         }
         if (first.links() != null) {
-            return translator.translate("when links between nodes were slowed by {0} ms", fault.delayMs());
+            return translator.translate("impact.slow-links", fault.delayMs());
         }
 
         long faulted = run.timeline
                 .activeAt(Event.micros(fault.completed()) + SIMULTANEOUS_US)
                 .size();
         if (!(run.setup.get("nodes") instanceof Number total)) {
-            return translator.translate("when {0} {0|node was|nodes were} down or unresponsive", faulted);
+            return translator.translate("impact.nodes-faulted", faulted);
         }
 
         boolean isUnresponsive = first.kind().isPresent() && !first.endsProcess();
         return isUnresponsive
-                ? translator.translate("when {0} of {1} {1|node|nodes} {0|was|were} unresponsive", faulted, total)
-                : translator.translate("when {0} of {1} {1|node|nodes} {0|was|were} down", faulted, total);
+                ? translator.translate("impact.nodes-unresponsive", faulted, total)
+                : translator.translate("impact.nodes-down", faulted, total);
     }
 
     /** Summarizes the node faults. A run without any gets a summary of its link faults or, lastly, consumer faults. */
@@ -68,15 +68,14 @@ final class FaultSummary {
                 faults.stream().map(ConsumerGroups.Fault::kind).distinct().toList();
         String label = kinds.size() == 1
                 ? kinds.get(0).text(translator.messages, "summary", total)
-                : translator.translate("{0|consumer|consumers} killed or paused", total);
+                : translator.translate("faults.mixed-consumers", total);
         return translator.number(total) + " " + label;
     }
 
     private String describeLinkFaults(List<Outage> outages) {
         int total = outages.size();
         if (total > 1) {
-            return translator.number(total) + " "
-                    + translator.translate("network {0|fault|faults} between nodes", total);
+            return translator.number(total) + " " + translator.translate("faults.network", total);
         }
 
         return total + " "
@@ -96,7 +95,7 @@ final class FaultSummary {
                 && !outages.isEmpty()
                 && outages.stream().allMatch(outage -> outage.moments().inSync() != null);
         return isInSync
-                ? new StatusLine(Severity.PASS, text + translator.translate(" and in sync"))
+                ? new StatusLine(Severity.PASS, text + translator.translate("faults.in-sync"))
                 : new StatusLine(Severity.NONE, text);
     }
 
@@ -105,14 +104,14 @@ final class FaultSummary {
         boolean areAllControllers = faults.stream().allMatch(fault -> run.controllersOnly.contains(fault.node()));
         if (total > nodes) {
             String label = areAllControllers
-                    ? translator.translate("{0|fault|faults} on {1} {1|controller|controllers}", total, nodes)
-                    : translator.translate("{0|fault|faults} on {1} {1|node|nodes}", total, nodes);
+                    ? translator.translate("faults.on-controllers", total, nodes)
+                    : translator.translate("faults.on-nodes", total, nodes);
             return translator.number(total) + " " + label;
         }
 
         String noun = areAllControllers
-                ? translator.translate("{0|controller|controllers}", nodes)
-                : translator.translate("{0|node|nodes}", nodes);
+                ? translator.translate("faults.controllers", nodes)
+                : translator.translate("faults.nodes", nodes);
         boolean isOneMode = faults.stream().map(InjectedFault::mode).distinct().count() == 1;
 
         // The English texts ignore the node count, but translations need it to inflect the verb.
@@ -120,20 +119,22 @@ final class FaultSummary {
                 .text(translator.messages, "summary", nodes)
                 .filter(verb -> isOneMode)
                 .map(verb -> noun + " " + verb)
-                .orElse(translator.translate("{1} disrupted", nodes, noun));
+                .orElse(translator.translate("faults.disrupted", nodes, noun));
         return translator.number(nodes) + " " + label;
     }
 
     private String describeRecovery(long faulted, long restored) {
         if (restored == 0) {
-            return translator.translate(", not restored", faulted);
+            return translator.translate("faults.not-restored", faulted);
         }
         if (restored < faulted) {
-            return translator.translate(", {0} of them restored", restored);
+            return translator.translate("faults.some-restored", restored);
         }
         if (faulted == 1) {
-            return translator.translate(", later restored");
+            return translator.translate("faults.restored");
         }
-        return faulted == 2 ? translator.translate(", both restored") : translator.translate(", all restored");
+        return faulted == 2
+                ? translator.translate("faults.both-restored")
+                : translator.translate("faults.all-restored");
     }
 }

@@ -26,13 +26,12 @@ record GivenAnswer(String question, String answer, boolean isCorrect, String sol
             list.add(answer.renderItem(translator));
         }
         return Html.of("section")
-                .add(Html.of("h2", translator.translate("Answers to the mystery")))
+                .add(Html.of("h2", translator.translate("answer.title")))
                 .add(list);
     }
 
     private Html renderItem(ReportTranslator translator) {
-        String correction =
-                isCorrect || solution.isEmpty() ? "" : translator.translate("Correct answer: {0}.", solution);
+        String correction = isCorrect || solution.isEmpty() ? "" : translator.translate("answer.correct", solution);
         String explanation = ReportTranslator.paragraph(List.of(correction, reason));
 
         return Html.of("li")
@@ -52,11 +51,11 @@ record GivenAnswer(String question, String answer, boolean isCorrect, String sol
 
     private String describeOutcome(ReportTranslator translator) {
         if (answer.isEmpty()) {
-            return translator.translate("not answered");
+            return translator.translate("answer.missing");
         }
         if (isCorrect) {
-            return translator.translate("right");
+            return translator.translate("answer.right");
         }
-        return solution.isEmpty() ? translator.translate("not graded") : translator.translate("wrong");
+        return solution.isEmpty() ? translator.translate("pending.not-graded") : translator.translate("answer.wrong");
     }
 }

@@ -39,7 +39,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
             lines.addAll(results.statusLines());
             lines.addAll(toStatusLines(Severity.INCOMPLETE, results.caveats(RunProgress.RUNNING)));
         }
-        return new Headline(Severity.NONE, translator.translate("The verdict is pending."), List.of(), lines);
+        return new Headline(Severity.NONE, translator.translate("web.pending.verdict"), List.of(), lines);
     }
 
     /** Appends status lines. If the explanation is empty, the impact of the faults replaces it. */
@@ -70,7 +70,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         if (!caveats.isEmpty()) {
             List<String> explanation = new ArrayList<>(allButFirst(caveats));
             if (results.isDeliveryChecked()) {
-                explanation.add(translator.translate("No lost records were found."));
+                explanation.add(translator.translate("headline.no-loss-found"));
             }
             return new Headline(Severity.INCOMPLETE, caveats.get(0), explanation, results.statusLines());
         }
@@ -100,8 +100,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
     private static Headline withoutVerdict(RunModel run, ReportTranslator translator) {
         OptionalInt unfinishedStep = firstUnfinishedStep(run);
         if (unfinishedStep.isEmpty()) {
-            String sentence =
-                    translator.translate("This run has no verdict, because its events contain no check results.");
+            String sentence = translator.translate("headline.no-verdict");
             return new Headline(Severity.NONE, sentence, List.of(), List.of());
         }
 
@@ -128,13 +127,13 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
 
     private static String describeAbort(RunModel run, int stepIndex, ReportTranslator translator) {
         return run.isChecked()
-                ? translator.translate("Step {0} did not finish, so the run is incomplete.", stepIndex + 1)
-                : translator.translate("The run was aborted in step {0}, so nothing was checked.", stepIndex + 1);
+                ? translator.translate("headline.step-unfinished", stepIndex + 1)
+                : translator.translate("headline.aborted", stepIndex + 1);
     }
 
     private static String describeStep(RunModel run, int stepIndex, ReportTranslator translator) {
         String name = run.steps.get(stepIndex).name();
-        return translator.translate("Step {0}: {1}.", stepIndex + 1, name);
+        return translator.translate("headline.step", stepIndex + 1, name);
     }
 
     private static Severity severityOf(VerdictFile verdictFile) {

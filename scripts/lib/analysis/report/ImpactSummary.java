@@ -32,10 +32,10 @@ final class ImpactSummary {
 
         List<String> sentences = new ArrayList<>();
         if (!writeStalls.isEmpty()) {
-            sentences.add(translator.translate("Writes stalled {0}.", describeStalls(writeStalls)));
+            sentences.add(translator.translate("impact.writes", describeStalls(writeStalls)));
         }
         if (!consumerStalls.isEmpty()) {
-            sentences.add(translator.translate("Consumers stalled {0}.", describeStalls(consumerStalls)));
+            sentences.add(translator.translate("impact.consumers", describeStalls(consumerStalls)));
         }
         return sentences;
     }
@@ -56,20 +56,19 @@ final class ImpactSummary {
             return describeStall(stalls.get(0));
         }
         if (stalls.size() == 2) {
-            return translator.translate(
-                    "twice: {0}, and {1}", describeStall(stalls.get(0)), describeStall(stalls.get(1)));
+            return translator.translate("impact.twice", describeStall(stalls.get(0)), describeStall(stalls.get(1)));
         }
 
         Incident longest = stalls.stream()
                 .max(Comparator.comparingDouble(Incident::seconds))
                 .orElseThrow();
-        return translator.translate("{0} {0|time|times}, in the worst case {1}", stalls.size(), describeStall(longest));
+        return translator.translate("impact.times", stalls.size(), describeStall(longest));
     }
 
     private String describeStall(Incident stall) {
         String duration = translator.duration(stall.seconds());
         return stall.isOver()
-                ? translator.translate("for up to {0} {1}", duration, stall.state())
-                : translator.translate("for at least {0} {1}", duration, stall.state());
+                ? translator.translate("impact.up-to", duration, stall.state())
+                : translator.translate("impact.at-least", duration, stall.state());
     }
 }

@@ -52,13 +52,13 @@ public record Incident(
     /** Returns the short name of a kind of phase, for legends and chart labels. */
     static String phaseName(String kind, ReportTranslator translator) {
         return switch (kind) {
-            case "before" -> translator.translate("before the fault");
-            case "quorum" -> translator.translate("no quorum");
-            case "elect" -> translator.translate("election");
-            case "lead" -> translator.translate("new leaders");
-            case "ack" -> translator.translate("first acknowledgement");
-            case "owner" -> translator.translate("waiting for a consumer");
-            default -> translator.translate("still stalled");
+            case "before" -> translator.translate("phase-name.before");
+            case "quorum" -> translator.translate("web.phase-name.quorum");
+            case "elect" -> translator.translate("phase-name.elect");
+            case "lead" -> translator.translate("phase-name.lead");
+            case "ack" -> translator.translate("phase-name.ack");
+            case "owner" -> translator.translate("phase-name.owner");
+            default -> translator.translate("phase-name.open");
         };
     }
 

@@ -24,9 +24,9 @@ final class IncidentBars {
     }
 
     Html render(RunSummary run) {
-        Html heading = Html.of(headingTag, translator.translate("Where the time went") + " ");
+        Html heading = Html.of(headingTag, translator.translate("header.time-spent") + " ");
         if (fullWidthSeconds > 0) {
-            heading.add(Html.of("small", translator.translate("for the partition that stalled longest")));
+            heading.add(Html.of("small", translator.translate("bars.worst-partition")));
         }
 
         List<Incident> shown = Incident.worst(run.incidents());
@@ -72,9 +72,9 @@ final class IncidentBars {
     private String describeTotal(Incident incident) {
         String duration = translator.duration(incident.seconds());
         if (!incident.isOver()) {
-            return translator.translate("at least {0}", duration);
+            return translator.translate("web.bars.at-least", duration);
         }
-        return incident.isProvisional() ? translator.translate("{0} so far", duration) : duration;
+        return incident.isProvisional() ? translator.translate("pending.so-far", duration) : duration;
     }
 
     private Html renderPhase(Incident.Phase phase, double totalSeconds) {
@@ -111,11 +111,11 @@ final class IncidentBars {
 
     private String describeOmitted(List<Incident> all, List<Incident> shown) {
         String selection = translator.translate(
-                "The run had {1} faults, and only the {0} with the longest stalls are shown.",
+                "bars.limit",
                 shown.stream().filter(Incident::isFault).count(),
                 all.stream().filter(Incident::isFault).count());
         if (all.stream().anyMatch(incident -> incident.isProvisional() && !shown.contains(incident))) {
-            return selection + " " + translator.translate("The effect of some other faults is not known yet.");
+            return selection + " " + translator.translate("pending.other-faults");
         }
 
         double longestOmittedSeconds = all.stream()
@@ -124,9 +124,8 @@ final class IncidentBars {
                 .max()
                 .orElse(0);
         String omitted = longestOmittedSeconds == 0
-                ? translator.translate("The other faults caused no stalls.")
-                : translator.translate(
-                        "No other fault caused a stall longer than {0}.", translator.duration(longestOmittedSeconds));
+                ? translator.translate("bars.others-no-stalls")
+                : translator.translate("bars.others-shorter", translator.duration(longestOmittedSeconds));
         return selection + " " + omitted;
     }
 

@@ -61,9 +61,7 @@ final class Incidents {
         String name = outage.fault().in(translator.messages);
         String state = new FaultSummary(run, translator).describeStateAfter(outage.fault());
         boolean isProvisional = isProvisional(outage);
-        String remark = isProvisional
-                ? translator.translate("the effect on writes is not known yet")
-                : noWaitRemark(outage, faultSeconds);
+        String remark = isProvisional ? translator.translate("pending.writes") : noWaitRemark(outage, faultSeconds);
         incidents.add(new Incident(outage.number(), name, state, faultSeconds, wait, remark, isProvisional));
     }
 
@@ -98,8 +96,8 @@ final class Incidents {
         }
 
         String description = outage.hasRemark(Outage.Note.NO_QUORUM)
-                ? translator.translate("without a quorum, and still stalled")
-                : translator.translate("without an acknowledgement so far");
+                ? translator.translate("wait.open-quorum")
+                : translator.translate("wait.no-ack-yet");
         return new Wait(lastAckSeconds.get(), List.of(new Phase("open", stallSeconds, description)));
     }
 
@@ -120,21 +118,21 @@ final class Incidents {
     private String describePhase(Gap.Phase phase, Outage outage) {
         InjectedFault fault = outage.fault().first();
         return switch (phase) {
-            case BEFORE -> translator.translate("before the fault");
+            case BEFORE -> translator.translate("phase-name.before");
             case QUORUM ->
                 fault.isPartition()
-                        ? translator.translate("without a quorum, until the links were restored")
-                        : translator.translate("without a quorum, until a node was restored");
-            case ELECT -> translator.translate("to elect a controller");
+                        ? translator.translate("wait.quorum-until-healed")
+                        : translator.translate("wait.quorum-until-restored");
+            case ELECT -> translator.translate("wait.election");
             case LEAD -> describeWaitForLeaders(outage.moments(), fault);
             case ACK ->
                 outage.isWorstALaterWait()
-                        ? translator.translate("in another stall, after writes had resumed")
-                        : translator.translate("until the first acknowledgement");
+                        ? translator.translate("wait.later-stall")
+                        : translator.translate("wait.first-ack");
             case OPEN, COMMIT, OWNER, RECORD ->
                 outage.hasRemark(Outage.Note.NO_QUORUM)
-                        ? translator.translate("without a quorum, and still stalled")
-                        : translator.translate("and still stalled");
+                        ? translator.translate("wait.open-quorum")
+                        : translator.translate("wait.open");
         };
     }
 
@@ -145,39 +143,36 @@ final class Incidents {
                 && moments.restored().isBefore(moments.firstAck());
         if (wasRestoredFirst) {
             return fault.has(Effect.PARTITION)
-                    ? translator.translate("until the links were restored")
-                    : translator.translate("until the partitions had leaders again");
+                    ? translator.translate("wait.links-restored")
+                    : translator.translate("wait.leaders-back");
         }
 
-        return fault.effect()
-                .flatMap(this::describeFailover)
-                .orElse(translator.translate("until the partitions had new leaders"));
+        return fault.effect().flatMap(this::describeFailover).orElse(translator.translate("wait.new-leaders"));
     }
 
     private Optional<String> describeFailover(Effect effect) {
         return switch (effect) {
-            case PARTITION -> Optional.of(translator.translate("until the unreachable replicas left the ISRs"));
-            case CRASH, POWER_LOSS -> Optional.of(translator.translate("until the dead broker was fenced"));
-            case UNRESPONSIVE -> Optional.of(translator.translate("until the unresponsive broker was fenced"));
+            case PARTITION -> Optional.of(translator.translate("wait.left-isr"));
+            case CRASH, POWER_LOSS -> Optional.of(translator.translate("wait.dead-fenced"));
+            case UNRESPONSIVE -> Optional.of(translator.translate("wait.unresponsive-fenced"));
             case SHUTDOWN, SLOWDOWN, CLIENT -> Optional.empty();
         };
     }
 
     private String noWaitRemark(Outage outage, double faultSeconds) {
         if (lastAckSeconds.isEmpty()) {
-            return translator.translate(
-                    "the effect on writes is unknown, because no producer reported an acknowledgement");
+            return translator.translate("wait.no-producer");
         }
         if (lastAckSeconds.get() < faultSeconds) {
-            return translator.translate("no write was acknowledged after the fault");
+            return translator.translate("wait.no-ack-after");
         }
         if (progress == RunProgress.RUNNING) {
             // The live analysis sees only the stalls that producers report.
-            return translator.translate("no write stall lasted {0} s or longer", run.leastGap());
+            return translator.translate("pending.no-long-stall", run.leastGap());
         }
         return outage.hasRemark("note.only-back")
-                ? translator.translate("writes didn't stall before the fault was reverted")
-                : translator.translate("writes didn't stall");
+                ? translator.translate("wait.stall-after-revert")
+                : translator.translate("wait.no-stall");
     }
 
     /** Adds the stall only if it is longer than every stall that a fault caused, because the verdict then cites it. */
@@ -190,11 +185,11 @@ final class Incidents {
 
         double startSeconds = run.seconds(Event.micros(stall.from()));
         Phase phase = stall.ended()
-                ? new Phase("ack", seconds, translator.translate("until the first acknowledgement"))
-                : new Phase("open", seconds, translator.translate("and still stalled"));
+                ? new Phase("ack", seconds, translator.translate("wait.first-ack"))
+                : new Phase("open", seconds, translator.translate("wait.open"));
         Wait wait = new Wait(startSeconds, List.of(phase));
 
-        String state = translator.translate("with no known cause");
+        String state = translator.translate("wait.unexplained");
         String title = stall.name() + ", " + state;
         incidents.add(new Incident(Incident.NO_FAULT, title, state, startSeconds, wait, "", false));
     }

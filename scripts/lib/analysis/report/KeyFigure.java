@@ -29,23 +29,22 @@ record KeyFigure(String value, String label, String heading) {
             long lost = results.lostRecords();
             figures.add(new KeyFigure(
                     translator.number(lost),
-                    translator.translate("{0|record|records} lost", lost),
-                    translator.translate("{0|record|records} lost", MANY)));
+                    translator.translate("figure.lost", lost),
+                    translator.translate("figure.lost", MANY)));
         } else if (acknowledged > 0) {
-            String label = translator.translate("{0|record|records} acknowledged", acknowledged);
+            String label = translator.translate("figure.acknowledged", acknowledged);
             figures.add(new KeyFigure(
-                    translator.number(acknowledged),
-                    label,
-                    translator.translate("{0|record|records} acknowledged", MANY)));
+                    translator.number(acknowledged), label, translator.translate("figure.acknowledged", MANY)));
         }
 
         if (run.timeline.nodeFaults().isEmpty() && !run.consumers.faults().isEmpty()) {
             double stallSeconds = run.consumers.longestStall();
-            String value = stallSeconds == 0 ? translator.translate("unknown") : translator.duration(stallSeconds);
-            figures.add(new KeyFigure(value, translator.translate("longest consumer stall")));
+            String value =
+                    stallSeconds == 0 ? translator.translate("web.compare.unknown") : translator.duration(stallSeconds);
+            figures.add(new KeyFigure(value, translator.translate("figure.consumer-stall")));
         } else if (acknowledged > 0) {
             String value = formatLongestWriteStall(run, translator);
-            figures.add(new KeyFigure(value, translator.translate("longest time without any acknowledgement")));
+            figures.add(new KeyFigure(value, translator.translate("figure.write-stall")));
         }
         return figures;
     }
@@ -61,6 +60,8 @@ record KeyFigure(String value, String label, String heading) {
         long longestUs = Math.max(longestCompletedUs, run.producers.silence(run.to));
 
         boolean isReported = longestCompletedUs >= MIN_COMPLETED_STALL_US || longestUs >= run.leastGap() * 1e6;
-        return isReported ? translator.duration(longestUs / 1e6) : translator.translate("under {0} s", run.leastGap());
+        return isReported
+                ? translator.duration(longestUs / 1e6)
+                : translator.translate("web.figure.under", run.leastGap());
     }
 }

@@ -113,11 +113,7 @@ public final class LatencyFile {
 
     /** Returns what is to be said of that: a wrong unit would not show in the figures. */
     public Optional<ReportTranslator.Text> remark() {
-        return assumedUnit()
-                .map(assumed -> ReportTranslator.Text.of(
-                        "The file doesn't declare a unit, so its values are assumed to be in {0}. Use --unit to"
-                                + " specify another unit",
-                        assumed));
+        return assumedUnit().map(assumed -> ReportTranslator.Text.of("note.assumed-unit", assumed));
     }
 
     // ---- Lines ----

@@ -144,7 +144,7 @@ public final class LivePage implements Closeable {
             try {
                 run.readNew();
             } catch (IOException e) {
-                run.note("Some of the run's data couldn't be read ({0}).", OwnFiles.reason(e));
+                run.note("note.unreadable", OwnFiles.reason(e));
             }
             sum += run.version();
         }

@@ -34,13 +34,13 @@ final class LoadTestResults {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < Math.min(summaries.size(), MAX_LISTED_TESTS); i++) {
             String name = summaries.size() == 1
-                    ? translator.translate("Load test")
-                    : translator.translate("Load test {0}", i + 1);
+                    ? translator.translate("web.load.title")
+                    : translator.translate("load-test.title", i + 1);
             lines.add(name + ": " + describe(summaries.get(i)));
         }
 
         if (summaries.size() > MAX_LISTED_TESTS) {
-            lines.add(translator.translate("Only the first {0} load tests are listed", MAX_LISTED_TESTS));
+            lines.add(translator.translate("load-test.limit", MAX_LISTED_TESTS));
         }
         return lines.stream().map(line -> new StatusLine(Severity.NONE, line)).toList();
     }
@@ -51,11 +51,11 @@ final class LoadTestResults {
 
     private String describe(Event summary) {
         if (summary.number("records") == 0) {
-            return translator.translate("no records were acknowledged");
+            return translator.translate("load-test.no-acks");
         }
 
         String figures = translator.translate(
-                "{0} records/s ({1} MB/s), average latency {2} ms, 99th percentile {3} ms",
+                "load-test.result",
                 translator.decimal(summary.number("recordsPerSec"), 0),
                 translator.decimal(summary.number("mbPerSec"), 2),
                 translator.decimal(summary.number("avgMs"), 2),
@@ -63,12 +63,12 @@ final class LoadTestResults {
 
         long failed = Math.round(summary.number("failed"));
         if (failed > 0) {
-            figures += "; " + translator.translate("{0} {0|send|sends} failed", failed);
+            figures += "; " + translator.translate("load-test.failed", failed);
         }
 
         long outstanding = summary.value("outstanding") instanceof Number count ? count.longValue() : 0;
         if (outstanding > 0) {
-            figures += "; " + translator.translate("{0} {0|send|sends} got no response", outstanding);
+            figures += "; " + translator.translate("load-test.unanswered", outstanding);
         }
         return figures;
     }

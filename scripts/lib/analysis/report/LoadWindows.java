@@ -55,14 +55,9 @@ final class LoadWindows {
     Map<String, Object> forPage(List<ReportTranslator.Text> summedUp, LongToDoubleFunction seconds) {
         windows.sort(Comparator.comparingLong(Window::end));
         if (warmup > 0) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The load test starts with {0} warm-up {0|interval|intervals}, which {0|doesn't|don't}"
-                            + " count toward any SLO.",
-                    warmup));
+            summedUp.add(ReportTranslator.Text.of("note.warm-up", warmup));
         }
-        if (merged > 1)
-            summedUp.add(ReportTranslator.Text.of(
-                    "Each point in the load test charts combines {0} reporting intervals.", merged));
+        if (merged > 1) summedUp.add(ReportTranslator.Text.of("note.combined-intervals", merged));
         return Map.of(
                 "x", column(window -> seconds.applyAsDouble(window.end())),
                 "from", column(window -> seconds.applyAsDouble((long) window.begin())),

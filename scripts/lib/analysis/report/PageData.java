@@ -62,9 +62,7 @@ public final class PageData {
         page.put("curves", curves());
         page.put("outages", run.costs.forPage(words, run::seconds));
         if (run.costs.isFull()) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run is too large to analyze in full, so the impact of the faults is calculated from"
-                            + " only the earliest events."));
+            summedUp.add(ReportTranslator.Text.of("note.too-large"));
         }
         page.put("cluster", source.cluster());
         page.put("summed", summedUp.stream().map(words::translate).toList());
@@ -139,8 +137,7 @@ public final class PageData {
         page.put("lostRecords", run.losses.toReportJson(lost, run::seconds));
         page.put("processing", groups.isEmpty() ? null : groups.get(0).fields());
         if (groups.size() > 1) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run has {0} consumer verdicts, and the metrics come from the worst one.", groups.size()));
+            summedUp.add(ReportTranslator.Text.of("note.consumer-verdicts", groups.size()));
         }
     }
 
@@ -168,9 +165,7 @@ public final class PageData {
                                         replicas, state -> state.online().of()),
                         "frozen", frozen(replicas)));
         if (run.controllers.isThinned() || run.replicas.isThinned()) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The controller and replica charts show only the worst state and the last state in each"
-                            + " interval."));
+            summedUp.add(ReportTranslator.Text.of("note.state-intervals"));
         }
     }
 
@@ -202,8 +197,7 @@ public final class PageData {
         page.put("leastGap", run.leastGap());
         if (run.gaps.leftOut() > 0) {
             long all = run.gaps.leftOut() + RunModel.DRAWN_GAPS;
-            summedUp.add(ReportTranslator.Text.of(
-                    "The charts show only the longest {1} of {0} write stalls.", all, RunModel.DRAWN_GAPS));
+            summedUp.add(ReportTranslator.Text.of("note.longest-stalls", all, RunModel.DRAWN_GAPS));
         }
         page.put("partitions", run.partitions.forPage(run.replicas.inOrder(), summedUp, run::seconds));
     }
@@ -216,8 +210,7 @@ public final class PageData {
                         .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node(), "mode", ""))
                         .toList());
         if (run.marksLeftOut > 0) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The charts omit {0} {0|fault or recovery|faults and recoveries}.", run.marksLeftOut));
+            summedUp.add(ReportTranslator.Text.of("note.omitted-faults", run.marksLeftOut));
         }
         page.put("controllersOnly", run.controllersOnly);
         page.put("phases", run.steps.stream().map(this::step).toList());

@@ -99,8 +99,7 @@ final class PartitionTimelines {
                 .sorted(BY_NAME)
                 .toList();
         if (drawn.size() < timelines.size()) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The partition chart shows only {1} of {0} partitions.", timelines.size(), drawn.size()));
+            summedUp.add(ReportTranslator.Text.of("note.partition-limit", timelines.size(), drawn.size()));
         }
         return drawn.stream()
                 .map(timeline -> forPage(timeline, replicas, seconds))

@@ -79,7 +79,7 @@ final class ReportHeader {
     private Html renderBrokerSettings(List<String> settings) {
         return Html.of("details")
                 .with("class", "of")
-                .add(Html.of("summary", translator.translate("Broker settings that differ from Kafka's defaults")))
+                .add(Html.of("summary", translator.translate("setting.broker-settings")))
                 .add(Html.of("p", String.join(", ", settings)));
     }
 

@@ -120,7 +120,7 @@ public final class ReportPage {
     }
 
     /** Returns the words of the language that all runs have; English ones if they differ. */
-    private static ReportTranslator wordsOf(List<ReportRun> runs) throws IOException {
+    private static ReportTranslator wordsOf(List<ReportRun> runs) {
         boolean areRussian = runs.stream().allMatch(run -> run.language().equals("ru"));
         return ReportTranslator.of(areRussian ? "ru" : "en");
     }
@@ -151,7 +151,7 @@ public final class ReportPage {
                 "$LANGUAGE",
                 words.language,
                 "$WORDS",
-                json(words.translations),
+                json(words.messages.templates("web.")),
                 "$HASHES",
                 hash(uplot) + " " + hash(script),
                 "$TITLE",
@@ -201,7 +201,7 @@ public final class ReportPage {
     }
 
     /** Returns JSON in which no character can end a script element. */
-    private static String json(Map<String, Object> page) throws IOException {
+    private static String json(Map<String, ?> page) throws IOException {
         String json = JSON.std.with(JSON.Feature.WRITE_NULL_PROPERTIES).asString(page);
         return UNSAFE.matcher(json).replaceAll(match -> escaped(match.group().charAt(0)));
     }

@@ -166,8 +166,8 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
     }
 
     /** Adds something that the reader of the page has to know about the files. */
-    public void note(String english, Object... parts) {
-        notes.add(ReportTranslator.Text.of(english, parts));
+    public void note(String key, Object... parts) {
+        notes.add(ReportTranslator.Text.of(key, parts));
     }
 
     // ---- Reading ----
@@ -189,9 +189,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
             files.add(file);
         } else {
             files.remove(file);
-            note(
-                    "{0} was skipped because it isn't a regular file. To read it, pass it as an argument.",
-                    Cli.printable(file.getFileName()));
+            note("note.not-a-file", Cli.printable(file.getFileName()));
         }
     }
 
@@ -291,11 +289,11 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
             latencies = LatencyFile.unreadable();
         }
         if (latencies.state() == LatencyFile.State.NO_UNIT) {
-            note("{0} was skipped because it doesn't declare a unit. Specify ns, us, ms or s with --unit.", fileName);
+            note("note.no-unit", fileName);
         } else if (latencies.state() != LatencyFile.State.WHOLE) {
-            note("{0} is damaged or truncated, so only the latencies before the damage are included.", fileName);
+            note("note.damaged-file", fileName);
         }
-        latencies.remark().ifPresent(remark -> note("{0}: {1}.", fileName, remark));
+        latencies.remark().ifPresent(remark -> note("note.about-file", fileName, remark));
         latencies
                 .byTag()
                 .forEach((tag, histogram) -> latency.computeIfAbsent(Event.shortened(tag), t -> new Histogram(3))

@@ -29,21 +29,23 @@ record RunSetting(String name, String value, String description) {
 
         return Stream.of(
                         new RunSetting(
-                                translator.translate("scenario"),
+                                translator.translate("setting.scenario"),
                                 scenario,
-                                translator.translate("scenario {0}", scenario)),
-                        new RunSetting(translator.translate("cluster size"), nodes, nodes),
+                                translator.translate("setting.scenario-value", scenario)),
+                        new RunSetting(translator.translate("setting.cluster-size"), nodes, nodes),
                         new RunSetting("Kafka", kafkaVersion, "Kafka " + kafkaVersion),
                         new RunSetting(
-                                translator.translate("timeouts"),
+                                translator.translate("setting.timeouts"),
                                 timeouts,
-                                translator.translate("{0} timeouts", timeouts)),
+                                translator.translate("setting.timeouts-value", timeouts)),
                         new RunSetting("acks", acks, "acks=" + acks),
                         new RunSetting("min ISR", minIsr, "min ISR " + minIsr),
                         new RunSetting(
-                                translator.translate("batched replication"), describeBatching(run, translator), ""),
-                        new RunSetting(translator.translate("load test size"), describeLoad(run, translator), ""),
-                        new RunSetting(translator.translate("producer rate"), describeRate(setup, translator), ""))
+                                translator.translate("compare.batched-replication"),
+                                describeBatching(run, translator),
+                                ""),
+                        new RunSetting(translator.translate("setting.load-size"), describeLoad(run, translator), ""),
+                        new RunSetting(translator.translate("setting.rate"), describeRate(setup, translator), ""))
                 .filter(setting -> !setting.value.isEmpty())
                 .toList();
     }
@@ -61,11 +63,11 @@ record RunSetting(String name, String value, String description) {
             return "";
         }
         if (controllers == 0) {
-            return translator.translate("{0} {0|node|nodes}", nodes);
+            return translator.translate("setting.nodes", nodes);
         }
 
         long brokers = nodes - controllers;
-        return translator.translate("{0} {0|broker|brokers} and {1} {1|controller|controllers}", brokers, controllers);
+        return translator.translate("setting.brokers-and-controllers", brokers, controllers);
     }
 
     private static String describeBatching(RunModel run, ReportTranslator translator) {
@@ -75,11 +77,11 @@ record RunSetting(String name, String value, String description) {
 
         boolean isBatched =
                 run.brokerSettings.stream().anyMatch(setting -> setting.startsWith("replica.fetch.min.bytes="));
-        return isBatched ? translator.translate("on") : translator.translate("off");
+        return isBatched ? translator.translate("compare.on") : translator.translate("compare.off");
     }
 
     private static String describeRate(Event setup, ReportTranslator translator) {
-        return setup.value("rate") instanceof Number rate ? translator.translate("{0}/s", rate) : "";
+        return setup.value("rate") instanceof Number rate ? translator.translate("setting.per-second", rate) : "";
     }
 
     private static String describeLoad(RunModel run, ReportTranslator translator) {
@@ -92,6 +94,6 @@ record RunSetting(String name, String value, String description) {
 
         List<Event> verdicts = run.verdicts.of(Verdicts.Check.LOAD);
         long records = verdicts.isEmpty() ? sent : Verdicts.count(verdicts, "acknowledged");
-        return records == 0 ? "" : translator.translate("{0} {0|record|records}", records);
+        return records == 0 ? "" : translator.translate("web.setting.records", records);
     }
 }

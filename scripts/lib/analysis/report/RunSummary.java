@@ -86,8 +86,7 @@ record RunSummary(
 
         if (run.busyMs > 0) {
             String duration = translator.duration(run.busyMs / 1000);
-            String text = translator.translate(
-                    "The machine was overloaded for {0}, so the timings are unreliable.", duration);
+            String text = translator.translate("impact.overloaded", duration);
             lines.add(new StatusLine(Severity.INCOMPLETE, text));
         }
         return lines;
@@ -101,8 +100,8 @@ record RunSummary(
 
         String title = run.steps.get(number - 1).name();
         return number <= run.plannedSteps
-                ? translator.translate("Step {0} of {1}: {2}", number, run.plannedSteps, title)
-                : translator.translate("Step {0}: {1}", number, title);
+                ? translator.translate("pending.step-of", number, run.plannedSteps, title)
+                : translator.translate("pending.step", number, title);
     }
 
     private static String describeOrigin(Event setup, ReportTranslator translator) {
@@ -110,7 +109,7 @@ record RunSummary(
             return "";
         }
 
-        String runAndMachine = translator.translate("run {0} on {1}", setup.text("run"), setup.text("machine", "?"));
+        String runAndMachine = translator.translate("compare.run-on", setup.text("run"), setup.text("machine", "?"));
         return setup.has("student") ? setup.text("student") + ": " + runAndMachine : runAndMachine;
     }
 

@@ -76,8 +76,8 @@ final class TimelineMarkers {
                 .map(String::valueOf)
                 .collect(Collectors.joining(", "));
         return restorations.stream().allMatch(this::followsPause)
-                ? translator.translate("resume {0|node|nodes} {1}", restorations.size(), nodeIds)
-                : translator.translate("start {0|node|nodes} {1}", restorations.size(), nodeIds);
+                ? translator.translate("marker.resume", restorations.size(), nodeIds)
+                : translator.translate("marker.start", restorations.size(), nodeIds);
     }
 
     /** Returns true if the node's latest fault before the restoration suspended its process. */
@@ -94,6 +94,6 @@ final class TimelineMarkers {
         }
 
         long healedUs = Event.micros(outage.moments().restored());
-        outage.fault().links().ifPresent(links -> addRecovery(healedUs, translator.translate("heal {0}", links)));
+        outage.fault().links().ifPresent(links -> addRecovery(healedUs, translator.translate("marker.heal", links)));
     }
 }

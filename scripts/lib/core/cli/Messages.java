@@ -3,6 +3,7 @@ package scripts.lib.core.cli;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ public final class Messages {
     private static final Pattern PLURAL_FORMS = Pattern.compile("\\{(\\d)\\|([^}]*)}");
 
     public final String language;
-    private final Locale locale;
+    public final Locale locale;
     private final Map<String, String> texts = new HashMap<>();
 
     private Messages(String language) {
@@ -47,12 +48,26 @@ public final class Messages {
 
     /** Returns a text with its parts filled in: moments to milliseconds, as people read them. */
     public String text(String key, Object... args) {
+        return format(key, arg -> arg instanceof Instant moment ? moment.truncatedTo(ChronoUnit.MILLIS) : arg, args);
+    }
+
+    /** Converts each argument before inserting it. Plural forms are selected by the original arguments. */
+    public String format(String key, UnaryOperator<Object> converter, Object... args) {
         String text = texts.get(key);
-        if (text == null) throw new MissingResourceException("No text for " + key, "Messages", key);
-        Object[] parts = Stream.of(args)
-                .map(arg -> arg instanceof Instant moment ? moment.truncatedTo(ChronoUnit.MILLIS) : arg)
-                .toArray();
-        return String.format(locale, withPluralForms(text, args), parts);
+        if (text == null) {
+            throw new MissingResourceException("No text for " + key, "Messages", key);
+        }
+        return String.format(
+                locale,
+                withPluralForms(text, args),
+                Stream.of(args).map(converter).toArray());
+    }
+
+    /** Returns the messages whose keys start with the prefix, with their placeholders intact. */
+    public Map<String, String> templates(String keyPrefix) {
+        Map<String, String> templates = new TreeMap<>(texts);
+        templates.keySet().removeIf(key -> !key.startsWith(keyPrefix));
+        return templates;
     }
 
     private String withPluralForms(String text, Object[] args) {

@@ -1,7 +1,8 @@
 // Computes the figures that appear in the report's collapsed section and in the table that compares runs.
 
 /** Each entry is a field of the delivery verdict and its label. */
-const MAIN_ANOMALIES = [['duplicates', translate('Duplicated')], ['reordered', translate('Reordered')]];
+const MAIN_ANOMALIES =
+  [['duplicates', translate('web.metric.duplicated')], ['reordered', translate('web.metric.reordered')]];
 
 /**
  * Returns all figures of a run that have a value.
@@ -38,15 +39,15 @@ const costFigure = (label, value, format) => ({ ...neutralFigure(label, value, f
  */
 function deliveryFigures({ verdict, load, acks }) {
   if (!verdict) {
-    return [neutralFigure(translate('Acknowledged'), acks || null, num)];
+    return [neutralFigure(translate('web.metric.acknowledged'), acks || null, num)];
   }
 
   const lostLoadRecords = (load?.lost ?? 0) + (load?.inconsistent ?? 0);
   return [
-    neutralFigure(translate('Acknowledged'), verdict.acknowledged + (load?.acknowledged ?? 0), num),
-    costFigure(translate('Lost'), verdict.lost + lostLoadRecords, num),
+    neutralFigure(translate('web.metric.acknowledged'), verdict.acknowledged + (load?.acknowledged ?? 0), num),
+    costFigure(translate('web.metric.lost'), verdict.lost + lostLoadRecords, num),
     ...MAIN_ANOMALIES.map(([field, label]) => costFigure(label, verdict[field], num)),
-    costFigure(translate('Sends with unknown outcome'), verdict.indeterminate, num),
+    costFigure(translate('web.metric.indeterminate'), verdict.indeterminate, num),
   ];
 }
 
@@ -56,15 +57,15 @@ function deliveryFigures({ verdict, load, acks }) {
  */
 function processingFigures({ processing, records }) {
   if (!processing) {
-    return [neutralFigure(translate('Processed'), records || null, num)];
+    return [neutralFigure(translate('web.metric.processed'), records || null, num)];
   }
 
   const wasProcessingObserved = processing.processed != null;
   const processedTwice = wasProcessingObserved ? processing.processedTwice ?? 0 : null;
   return [
-    neutralFigure(translate('Processed'), processing.processed, num),
-    costFigure(translate('Skipped'), processing.skipped ?? 0, num),
-    costFigure(translate('Processed twice'), processedTwice, num),
+    neutralFigure(translate('web.metric.processed'), processing.processed, num),
+    costFigure(translate('web.metric.skipped'), processing.skipped ?? 0, num),
+    costFigure(translate('web.metric.processed-twice'), processedTwice, num),
   ];
 }
 
@@ -95,16 +96,16 @@ function clientFigures(run) {
   const sendErrors = run.errors.reduce((sum, error) => sum + error.n, 0);
 
   /** @param {number} seconds */
-  const formatGap = seconds => seconds ? dur(seconds) : translate('under {0} s', run.leastGap);
+  const formatGap = seconds => seconds ? dur(seconds) : translate('web.figure.under', run.leastGap);
 
   return [
-    costFigure(translate('Longest write stall'), run.acks ? longestGap(run) : null, formatGap),
-    costFigure(translate('Longest consumer stall'), run.records ? run.longestStall : null, dur),
-    costFigure(translate('Send errors'), run.acks ? sendErrors : null, num),
-    neutralFigure(translate('Fewest in-sync replicas'), run.isr.x.length ? lowest(run) : null, num),
-    costFigure(translate('Median ack latency'), p50, ms),
-    costFigure(translate('Median excluding stalls'), medianLatencyWithoutStallsMs(run), ms),
-    costFigure(translate('p99 ack latency'), p99, ms),
+    costFigure(translate('web.metric.write-stall'), run.acks ? longestGap(run) : null, formatGap),
+    costFigure(translate('web.metric.consumer-stall'), run.records ? run.longestStall : null, dur),
+    costFigure(translate('web.metric.send-errors'), run.acks ? sendErrors : null, num),
+    neutralFigure(translate('web.metric.fewest-in-sync'), run.isr.x.length ? lowest(run) : null, num),
+    costFigure(translate('web.metric.median'), p50, ms),
+    costFigure(translate('web.metric.median-without-stalls'), medianLatencyWithoutStallsMs(run), ms),
+    costFigure(translate('web.metric.p99'), p99, ms),
   ];
 }
 
@@ -114,7 +115,7 @@ function clientFigures(run) {
  */
 function loadFigures(summary) {
   return [
-    neutralFigure(translate('Load test records/s'), summary.recordsPerSec, num),
-    costFigure(translate('Load test p99 latency'), summary.p99Ms, ms),
+    neutralFigure(translate('web.metric.load-rate'), summary.recordsPerSec, num),
+    costFigure(translate('web.metric.load-p99'), summary.p99Ms, ms),
   ];
 }

@@ -88,7 +88,7 @@ class Connection {
     const isLost = this.hasEnded || Date.now() - heardAt > CONNECTION_TIMEOUT_MS;
     this.lamp.classList.toggle('off', isLost);
     const isOver = !byId('top').querySelector('[data-now]');
-    const state = isOver ? translate('The run has ended.') : translate('Live');
+    const state = isOver ? translate('web.live.ended') : translate('web.live.label');
     this.text.textContent = isLost ? this.whyLost(isOver) : state;
   }
 
@@ -96,12 +96,11 @@ class Connection {
   whyLost(isOver) {
     const since = new Date(heardAt).toISOString().slice(11, 19);
     if (isOver) {
-      return translate('The run has ended. To see the HTML report, open report.html in the run\'s directory.');
+      return translate('web.live.open-report');
     }
     return this.hasEnded
-      ? translate('The dashboard stopped at {0} UTC. This page shows the state at that time.', since)
-      : translate('The connection was lost at {0} UTC. This page shows the state at that time. Reconnecting...',
-      since);
+      ? translate('web.live.stopped', since)
+      : translate('web.live.disconnected', since);
   }
 }
 

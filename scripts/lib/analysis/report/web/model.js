@@ -75,7 +75,7 @@ function frozenAt(run, t) {
     return null;
   }
   const time = clock(run, frozen[0]).slice(0, 8);
-  return wasFrozenFirst(run) ? translate('last updated before {0}', time) : translate('as of {0}', time);
+  return wasFrozenFirst(run) ? translate('web.live.updated-before', time) : translate('web.live.as-of', time);
 }
 
 /** Returns whether the metadata was frozen all the time, so that nobody saw since when. @param {Run} run */
@@ -88,7 +88,7 @@ const longestGap = run => max(run.gaps.map(([from, to]) => to - from));
 /** @param {Run} run @param {number} t */
 function gapAt(run, t) {
   const gap = run.gaps.find(([from, to]) => t >= from && t < to);
-  return gap ? translate('{0} write stall starting at {1}', dur(gap[1] - gap[0]), clock(run, gap[0])) : null;
+  return gap ? translate('web.live.stall', dur(gap[1] - gap[0]), clock(run, gap[0])) : null;
 }
 
 /** @param {Step} step @param {Run} run */

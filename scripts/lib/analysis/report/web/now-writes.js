@@ -14,7 +14,7 @@ const awaitsFirstAck = ({ lastAck, producer }) => lastAck == null || (producer !
  */
 function describeUnconfirmedWrites(run) {
   if (awaitsFirstAck(run)) {
-    return translate('Waiting for the first acknowledgement.');
+    return translate('web.now.awaiting-first-ack');
   }
 
   const writes = run.pending?.writes;
@@ -22,10 +22,9 @@ function describeUnconfirmedWrites(run) {
     return '';
   }
   if (writes.confirmed === 0) {
-    return translate('Waiting to see whether new writes are acknowledged.');
+    return translate('web.now.awaiting-writes');
   }
-  return translate('{0} of {1} partitions {0|has|have} acknowledged a write since {2} UTC.',
-    writes.confirmed, writes.total, timeOfDay(run, writes.since));
+  return translate('web.now.partitions-written', writes.confirmed, writes.total, timeOfDay(run, writes.since));
 }
 
 /**
@@ -36,19 +35,18 @@ function describeUnconfirmedWrites(run) {
 function describeWrites(run) {
   if (isWriting(run)) {
     return describeUnconfirmedWrites(run)
-      || translate('The last acknowledgement was at {0} UTC.', timeOfDay(run, run.lastAck ?? 0));
+      || translate('web.now.last-ack', timeOfDay(run, run.lastAck ?? 0));
   }
   if (run.producer || run.acks) {
-    return translate('No producer is writing now.');
+    return translate('web.now.no-producer');
   }
 
-  const unknown = translate('The dashboard has no events from a producer, so it can\'t tell whether writes '
-    + 'are being acknowledged.');
+  const unknown = translate('web.now.no-producer-events');
   const joinedRunningCluster = run.cluster && !run.phases.length && !frozenSince(run);
   if (!joinedRunningCluster) {
     return unknown;
   }
 
   const startTime = timeOfDay(run, 0);
-  return unknown + ' ' + translate('The dashboard started at {0} UTC and has no earlier data.', startTime);
+  return unknown + ' ' + translate('web.now.dashboard-start', startTime);
 }

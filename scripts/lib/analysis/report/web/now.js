@@ -56,7 +56,7 @@ function updateOngoingStall(runSection, run) {
     barLabel.textContent = duration;
   });
   runSection.querySelectorAll('li:has(.open:only-child) p .of').forEach(total => {
-    total.textContent = translate('at least {0}', duration);
+    total.textContent = translate('web.bars.at-least', duration);
   });
 }
 
@@ -83,21 +83,21 @@ function liveStatus(run) {
   const controllerId = last(run.controller.node);
   if (controllerId < 0) {
     const details = [describeReplicas(run), describeWrites(run)];
-    return { severity: 'incomplete', headline: translate('No active controller.'), details };
+    return { severity: 'incomplete', headline: translate('web.live.no-controller'), details };
   }
 
   const failure = run.pending?.failures[0];
   if (failure && !isWriting(run)) {
-    return { severity: 'fail', headline: failure, details: [translate('Other results are still pending.')] };
+    return { severity: 'fail', headline: failure, details: [translate('web.pending.others')] };
   }
 
   if (controllerId == null && !run.acks) {
-    const waiting = run.events ? translate('Waiting for a controller.') : translate('Waiting for events.');
+    const waiting = run.events ? translate('web.live.awaiting-controller') : translate('web.live.awaiting-events');
     return { severity: 'none', headline: waiting, details: [describeReplicas(run)] };
   }
 
   if (isStale(run)) {
-    const headline = translate('No new events since {0} UTC.', timeOfDay(run, run.end));
+    const headline = translate('web.live.no-events', timeOfDay(run, run.end));
     return { severity: 'none', headline, details: [describeCluster(run), describeWrites(run)] };
   }
   return statusOfAvailableCluster(run, controllerId);
@@ -117,12 +117,12 @@ function statusOfAvailableCluster(run, controllerId) {
     const unconfirmed = describeUnconfirmedWrites(run);
     return unconfirmed
       ? { severity: isDegraded ? 'incomplete' : 'none', headline: unconfirmed, details }
-      : { severity, headline: translate('Writes are being acknowledged.'), details };
+      : { severity, headline: translate('web.live.acknowledging'), details };
   }
 
   const isLab = run.phases.length > 0;
   if (isLab && run.acks) {
-    return { severity: 'none', headline: translate('The verdict is pending.'), details };
+    return { severity: 'none', headline: translate('web.pending.verdict'), details };
   }
 
   const writes = isLab ? '' : describeWrites(run);
@@ -164,7 +164,7 @@ function stalledProducers(run) {
 const earliestStallStart = stalled => min(stalled.map(([waitingSince]) => waitingSince));
 
 /** @type {(seconds: number) => string} */
-const formatStall = seconds => seconds < 60 ? translate('{0} s', Math.floor(seconds)) : dur(seconds);
+const formatStall = seconds => seconds < 60 ? translate('web.format.seconds', Math.floor(seconds)) : dur(seconds);
 
 /**
  * @param {Run} run
@@ -175,9 +175,8 @@ function describeStall(run, stalled) {
   // No-break spaces keep a narrow screen from separating the number and its unit.
   const duration = formatStall(Math.floor(currentSeconds(run) - earliestStallStart(stalled))).replace(/ /g, '\u00a0');
   return stalled.length === run.waiting.length
-    ? translate('No write acknowledged for {0}.', duration)
-    : translate('{0} of {1} producers {0|has|have} received no acknowledgement for {2}.',
-      stalled.length, run.waiting.length, duration);
+    ? translate('web.live.no-ack', duration)
+    : translate('web.live.stalled-producers', stalled.length, run.waiting.length, duration);
 }
 
 /**
@@ -188,8 +187,8 @@ function describeStall(run, stalled) {
 function describeStallStart(run, stalled) {
   const time = timeOfDay(run, earliestStallStart(stalled));
   return awaitsFirstAck(run)
-    ? translate('The producer started at {0} UTC.', time)
-    : translate('The last acknowledgement was at {0} UTC.', time);
+    ? translate('web.live.producer-started', time)
+    : translate('web.now.last-ack', time);
 }
 
 /**
@@ -203,9 +202,8 @@ function describeCauseOfStall(run) {
     return describeCluster(run);
   }
   return cluster.answering
-    ? translate('Only {0} of {1} controllers {0|is|are} responding, so there is no quorum.',
-      cluster.answering, cluster.voters)
-    : translate('No controller is responding, so there is no quorum.');
+    ? translate('web.now.few-controllers', cluster.answering, cluster.voters)
+    : translate('web.now.no-controllers');
 }
 
 /**
@@ -236,19 +234,19 @@ function isResponsive(run, nodeId) {
 function describeController(run) {
   const controllerId = last(run.controller.node);
   if (controllerId == null) {
-    return translate('The events don\'t show which node is the active controller.');
+    return translate('web.now.controller-unknown');
   }
   if (controllerId < 0) {
-    return translate('No active controller.');
+    return translate('web.live.no-controller');
   }
   if (!isResponsive(run, controllerId)) {
-    return translate('Node {0} was the active controller, but it isn\'t responding.', controllerId);
+    return translate('web.now.controller-silent', controllerId);
   }
 
   const epoch = String(last(run.controller.epoch));
   return isStale(run)
-    ? translate('Node {0} was the active controller in epoch {1}.', controllerId, epoch)
-    : translate('Node {0} is the active controller in epoch {1}.', controllerId, epoch);
+    ? translate('web.now.controller-was', controllerId, epoch)
+    : translate('web.now.controller-is', controllerId, epoch);
 }
 
 /**
@@ -263,10 +261,9 @@ function describeReplicas(run) {
   const [inSync, replicas] = [last(run.isr.inSync), last(run.isr.replicas)];
   const brokers = unresponsiveBrokers(run);
   if (inSync === replicas && brokers.length) {
-    return translate('The metadata still lists all {0} replicas as in sync, although {1|node|nodes} {2} '
-      + '{1|isn\'t|aren\'t} responding.', replicas, brokers.length, brokers.join(', '));
+    return translate('web.now.stale-isr', replicas, brokers.length, brokers.join(', '));
   }
-  return translate('{0} of {1} {1|replica|replicas} {0|is|are} in sync.', inSync, replicas);
+  return translate('web.now.in-sync', inSync, replicas);
 }
 
 /** @type {(run: Run) => number[]} */
@@ -287,8 +284,8 @@ function frozenSince(run) {
       return liveTime;
     }
     return cluster.frozenBefore
-      ? translate('before {0} UTC, when this dashboard started', liveTime)
-      : translate('{0} UTC', liveTime);
+      ? translate('web.now.before-dashboard', liveTime)
+      : translate('web.now.utc', liveTime);
   }
 
   const isFrozen = last(isr.frozen) >= 0;
@@ -298,8 +295,8 @@ function frozenSince(run) {
 
   const time = clock(run, last(isr.frozen));
   return wasFrozenFirst(run)
-    ? translate('before {0} UTC, when monitoring started', time)
-    : translate('{0} UTC', time);
+    ? translate('web.now.before-monitoring', time)
+    : translate('web.now.utc', time);
 }
 
 /**
@@ -308,9 +305,8 @@ function frozenSince(run) {
  */
 function describeQuorumLoss(cluster) {
   return cluster
-    ? translate('The quorum is lost. {0} of {1} {1|voter|voters} {0|is|are} responding.',
-      cluster.answering, cluster.voters)
-    : translate('The quorum is lost, so there is no active controller.');
+    ? translate('web.now.quorum-lost-voters', cluster.answering, cluster.voters)
+    : translate('web.now.quorum-lost');
 }
 
 /**
@@ -321,9 +317,8 @@ function describeFrozenMetadata(run) {
   const { isr } = run;
   const time = frozenSince(run) ?? '';
   if (!isr.x.length) {
-    return translate('The metadata has been frozen since {0}.', time);
+    return translate('web.now.frozen', time);
   }
 
-  return translate('The metadata has been frozen since {0}, and still lists {1} of {2} replicas as in sync.',
-    time, last(isr.inSync), last(isr.replicas));
+  return translate('web.now.frozen-isr', time, last(isr.inSync), last(isr.replicas));
 }

@@ -35,11 +35,11 @@ function fillWords() {
   fill('now', data.runs.flatMap(clusterTable));
   const isPending = data.runs.some(run => run.pending);
   fill('figures', [
-    isPending ? paragraph(translate('These metrics aren\'t final yet.')) : null,
+    isPending ? paragraph(translate('web.pending.metrics')) : null,
     several ? differences(data.runs) : figureList(data.runs[0]),
   ]);
   fill('faults', data.runs.filter(hasFaults).flatMap(run =>
-    [el('h2', {}, translate('Impact of each fault') + nameOf(run)), faultTable(run)]));
+    [el('h2', {}, translate('web.page.fault-impact') + nameOf(run)), faultTable(run)]));
   fill('tables', data.runs.flatMap(run => [several ? el('h2', {}, run.name) : null, latencyTable(run)]));
   fill('errors', data.runs.flatMap(errorTable));
   hideWithoutContent();
@@ -67,25 +67,24 @@ function figureList(run) {
 function sourceOf(run) {
   const unknown = Object.entries(run.undrawn).map(([type, n]) => type + ' (' + n + ')').join(', ');
   const sentences = [
-    translate('This report is based on {0} {0|event|events}.', run.events),
+    translate('web.footer.events', run.events),
     run.damaged
-      ? translate('{0} damaged {0|line was|lines were} skipped (first error: {1}).', run.damaged, run.firstDamage)
+      ? translate('web.footer.damaged-lines', run.damaged, run.firstDamage)
       : '',
     ...run.summed,
-    unknown ? translate('The charts don\'t show events of these types: {0}.', unknown) : '',
+    unknown ? translate('web.footer.unknown-events', unknown) : '',
   ];
   return (hasSeveralRuns() ? run.name + ': ' : '') + sentences.filter(Boolean).join(' ');
 }
 
 function legend() {
   return [
-    translate('All times are in UTC and come from the clock of the machine that wrote each event.'),
+    translate('web.footer.clocks'),
     data.aligned
-      ? translate('The time axis shows minutes and seconds since the first fault.')
-      : translate('The time axis shows minutes and seconds since the run\'s first event.'),
-    translate('In the timeline, a write stall is a period of at least a second without any acknowledgement.'),
-    translate('Drag to zoom in, and double-click to reset. When the timeline has focus, you can also use '
-      + 'the arrows, +, - and 0.'),
+      ? translate('web.footer.since-fault')
+      : translate('web.footer.since-start'),
+    translate('web.footer.stall-definition'),
+    translate('web.zoom.help'),
   ].join(' ');
 }
 
@@ -114,19 +113,19 @@ const storyPlaces = () => [...byId('top').querySelectorAll('.story')].map(place 
 function addTools() {
   /** @type {(text: string, label: string, onclick: () => void) => HTMLElement} */
   const button = (text, label, onclick) => el('button', { 'aria-label': label, title: label, onclick }, text);
-  const follow = button(translate('Last minute'), translate('Follow the last minute'), () => {
+  const follow = button(translate('web.zoom.last-minute'), translate('web.zoom.follow'), () => {
     followedSeconds = 60;
     showNewest();
   });
   byId('tools').append(
-    button(translate('Whole run'), translate('Show the whole run'), () => {
+    button(translate('web.zoom.whole-run'), translate('web.zoom.show-whole-run'), () => {
       followedSeconds = 0;
       zoom(...whole());
     }),
-    button(MINUS, translate('Zoom out'), () => magnify(2)),
-    button('+', translate('Zoom in'), () => magnify(.5)),
-    button('\u2190', translate('Earlier'), () => move(-.4)),
-    button('\u2192', translate('Later'), () => move(.4)),
+    button(MINUS, translate('web.zoom.out'), () => magnify(2)),
+    button('+', translate('web.zoom.in'), () => magnify(.5)),
+    button('\u2190', translate('web.zoom.earlier'), () => move(-.4)),
+    button('\u2192', translate('web.zoom.later'), () => move(.4)),
     ...(LIVE ? [follow] : []),
     el('output', { id: 'where' }));
   byId('timeline').addEventListener('keydown', keyPressed);

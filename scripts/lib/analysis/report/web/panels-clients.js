@@ -20,7 +20,7 @@ const BURST_AXIS = {
 function perSecond(binsOf) {
   const isBursting = () => data.runs.some(run => hasBurst(binsOf(run)));
   return {
-    unit: () => isBursting() ? translate('per second, log scale above 10') : translate('per second'),
+    unit: () => isBursting() ? translate('web.writes.log-rate') : translate('web.writes.rate'),
     scale: () => isBursting() ? ASINH : LINEAR,
     axis: () => isBursting() ? BURST_AXIS : {},
     data: run => dense(binsOf(run)),
@@ -41,8 +41,8 @@ function countAt(bins, t) {
 function rateAt(bins, t) {
   const count = countAt(bins, t);
   return bins.width === 1
-    ? translate('{0} in this second', count)
-    : translate('{0}/s over {1} s', count / bins.width, bins.width);
+    ? translate('web.writes.this-second', count)
+    : translate('web.writes.rate-over', count / bins.width, bins.width);
 }
 
 /** Microseconds as milliseconds that a logarithmic scale can show. @param {number[]} list */
@@ -50,8 +50,8 @@ const drawable = list => list.map(us => Math.max(us, 1) / 1000);
 
 /** @type {Panel} */
 const latencyPanel = {
-  title: translate('Acknowledgement latency'),
-  unit: () => translate('log scale'),
+  title: translate('web.writes.latency-title'),
+  unit: () => translate('web.latency.log-scale'),
   hasGaps: true,
   scale: () => LOGARITHMIC,
   has: run => run.acks > 0,
@@ -82,19 +82,21 @@ const latencyPanel = {
 
   rest(run) {
     const curve = run.curves.acknowledgements;
-    return [translate('median {0}', ms(curve.p50)), 'p99 ' + ms(curve.p99), translate('maximum {0}', ms(curve.max))];
+    const maximum = translate('web.latency.maximum-value', ms(curve.max));
+    return [translate('web.latency.median', ms(curve.p50)), 'p99 ' + ms(curve.p99), maximum];
   },
 
   key: run => run.single
     ? []
-    : [[C.lines[1], translate('maximum')], [C.lines[0], translate('mean per {0}', ms(run.delays.width * 1000))]],
+    : [[C.lines[1], translate('web.latency.maximum')],
+      [C.lines[0], translate('web.latency.mean-per', ms(run.delays.width * 1000))]],
 };
 
 /** @param {NonNullable<Run['single']>} single @param {number} t */
 function singleInWords(single, t) {
   const i = nearest(single.x, t);
   const at = rel(single.x[i], .05);
-  const message = translate('record {0}, partition {1}, at {2}', String(single.seq[i]), String(single.p[i]), at);
+  const message = translate('web.latency.record', String(single.seq[i]), String(single.p[i]), at);
   return [ms(single.us[i] / 1000), message];
 }
 
@@ -102,9 +104,9 @@ function singleInWords(single, t) {
 function summedInWords(delays, t) {
   const i = nearest(delays.x, t);
   return [
-    translate('mean {0}', ms(delays.mean[i] / 1000)),
-    translate('maximum {0}', ms(delays.max[i] / 1000)),
-    translate('{0} {0|ack|acks} in {1}', delays.n[i], ms(delays.width * 1000)),
+    translate('web.latency.mean', ms(delays.mean[i] / 1000)),
+    translate('web.latency.maximum-value', ms(delays.max[i] / 1000)),
+    translate('web.latency.acks', delays.n[i], ms(delays.width * 1000)),
   ];
 }
 
@@ -152,8 +154,8 @@ function windowBegin(windows, i, previous) {
 
 /** @type {Panel} */
 const loadPanel = {
-  title: translate('Load test'),
-  unit: () => translate('records per second'),
+  title: translate('web.load.title'),
+  unit: () => translate('web.load.unit'),
   has: run => run.windows.x.length > 0,
   times: run => [run.windows.from[0], last(run.windows.x)],
   height: () => 100,
@@ -164,12 +166,12 @@ const loadPanel = {
   read(run, t) {
     const { rate, from, x } = run.windows;
     const i = windowAt(run, t);
-    return [translate('{0} records/s', rate[i]), translate('from {0} to {1}', rel(from[i], .5), rel(x[i], .5))];
+    return [translate('web.load.rate', rate[i]), translate('web.load.range', rel(from[i], .5), rel(x[i], .5))];
   },
 
   rest(run) {
     const { x, rate } = run.windows;
-    return [translate('{0} {0|interval|intervals}', x.length), translate('peak {0} records/s', max(rate))];
+    return [translate('web.load.intervals', x.length), translate('web.load.peak', max(rate))];
   },
 
   key: () => [],
@@ -177,8 +179,8 @@ const loadPanel = {
 
 /** @type {Panel} */
 const loadLatencyPanel = {
-  title: translate('Load test latency'),
-  unit: () => translate('log scale'),
+  title: translate('web.load.latency-title'),
+  unit: () => translate('web.latency.log-scale'),
   scale: () => LOGARITHMIC,
   has: run => run.windows.x.length > 0,
   times: run => [run.windows.from[0], last(run.windows.x)],
@@ -195,9 +197,10 @@ const loadLatencyPanel = {
   read(run, t) {
     const { p50, p99, max } = run.windows;
     const i = windowAt(run, t);
-    return ['p50 ' + ms(p50[i]), 'p99 ' + ms(p99[i]), translate('maximum {0}', ms(max[i]))];
+    return ['p50 ' + ms(p50[i]), 'p99 ' + ms(p99[i]), translate('web.latency.maximum-value', ms(max[i]))];
   },
 
   rest: () => [],
-  key: () => [[asLine(C.lines[0]), 'p50'], [asLine(C.lines[1]), 'p99'], [asLine(C.lines[2]), translate('maximum')]],
+  key: () =>
+    [[asLine(C.lines[0]), 'p50'], [asLine(C.lines[1]), 'p99'], [asLine(C.lines[2]), translate('web.latency.maximum')]],
 };

@@ -2,7 +2,7 @@
 
 /** @type {Panel} */
 const nodesPanel = {
-  title: translate('Nodes and active controller'),
+  title: translate('web.nodes.title'),
   top: 22,
   isOfOneRun: true,
   has: run => nodesOf(run).length > 0,
@@ -15,7 +15,7 @@ const nodesPanel = {
     const ids = nodesOf(run);
     return {
       splits: () => ids.map((id, i) => i),
-      values: () => ids.slice().reverse().map(id => translate('node {0}', String(id))),
+      values: () => ids.slice().reverse().map(id => translate('web.answer.node', String(id))),
       grid: { show: false },
     };
   },
@@ -47,14 +47,14 @@ const nodesPanel = {
     const active = run.controller.node.filter(node => node >= 0);
     const changes = active.filter((node, i) => i && node !== active[i - 1]).length;
     if (!active.length) {
-      return [translate('no active controller was observed')];
+      return [translate('web.nodes.no-controller-seen')];
     }
     if (changes) {
-      return [translate('{0} controller {0|change|changes}, most recently to node {1}', changes, last(active))];
+      return [translate('web.nodes.changes', changes, last(active))];
     }
     return run.controller.node.includes(NO_LEADER)
-      ? [translate('node {0} was the only active controller observed', active[0])]
-      : [translate('node {0} was the controller throughout', active[0])];
+      ? [translate('web.nodes.only-controller', active[0])]
+      : [translate('web.nodes.same-controller', active[0])];
   },
 
   key(run) {
@@ -62,10 +62,10 @@ const nodesPanel = {
     /** @param {number} state */
     const wasAny = state => ids.some(id => nodeStates(run, id).some(known => known[1] === state));
     return [
-      [asLine(C.ink), translate('active controller')],
-      ...(wasAny(DOWN) ? [[C.bad, translate('down')]] : []),
-      ...(run.faults.some(fault => fault.isPowerLoss) ? [[C.ink, translate('no power')]] : []),
-      ...(wasAny(SILENT) ? [[C.warn, translate('unresponsive (paused or isolated)')]] : []),
+      [asLine(C.ink), translate('web.nodes.active-controller')],
+      ...(wasAny(DOWN) ? [[C.bad, translate('web.status.down')]] : []),
+      ...(run.faults.some(fault => fault.isPowerLoss) ? [[C.ink, translate('web.nodes.no-power')]] : []),
+      ...(wasAny(SILENT) ? [[C.warn, translate('web.nodes.unresponsive')]] : []),
     ];
   },
 };
@@ -95,7 +95,7 @@ function drawBroken(pen, run, id, area, state) {
     return;
   }
   pen.rect(area, C.ink, .8);
-  pen.text(translate('no power'), { ...area, y: (area.top + area.bottom) / 2 }, C.bg);
+  pen.text(translate('web.nodes.no-power'), { ...area, y: (area.top + area.bottom) / 2 }, C.bg);
 }
 
 /** @param {Pen} pen @param {number} from @param {number} to @param {NodeRows} rows */
@@ -104,7 +104,7 @@ function drawNoController(pen, from, to, rows) {
   const top = rows.y(0) - rows.half * 1.4;
   const bottom = rows.y(lowest) + rows.half * 1.4;
   pen.rect({ from, to, top, bottom }, C.gap, .13);
-  pen.text(translate('no controller'), { from, to, y: top - 6 * pen.px }, C.bad, 2);
+  pen.text(translate('web.nodes.no-controller'), { from, to, y: top - 6 * pen.px }, C.bad, 2);
 }
 
 /** @param {Pen} pen @param {Run} run @param {number} k @param {Span} span @param {NodeRows} rows */
@@ -118,7 +118,7 @@ function drawController(pen, run, k, [from, to], rows) {
   }
   if (epoch[k] >= 0) {
     const place = { from, to, y: y - rows.half - 1 };
-    pen.firstText([translate('epoch {0}', String(epoch[k])), '' + epoch[k]], place, C.ink, 3);
+    pen.firstText([translate('web.nodes.epoch', String(epoch[k])), '' + epoch[k]], place, C.ink, 3);
   }
 }
 
@@ -129,20 +129,20 @@ function controllerAt(run, t) {
     return null;
   }
   if (node < 0) {
-    return translate('no controller');
+    return translate('web.nodes.no-controller');
   }
   return isBrokenAt(run, node, t)
-    ? translate('last known controller: node {0}', node)
-    : translate('controller {0}, epoch {1}', node, String(holds(run.controller, 'epoch', t)));
+    ? translate('web.nodes.last-controller', node)
+    : translate('web.nodes.controller', node, String(holds(run.controller, 'epoch', t)));
 }
 
 /** @param {Run} run @param {number} id @param {number} t */
 function troubleAt(run, id, t) {
   const state = last(nodeStates(run, id).filter(([from]) => from <= t))?.[1];
   if (state === SILENT) {
-    return translate('node {0} unresponsive', id);
+    return translate('web.nodes.node-unresponsive', id);
   }
-  return state === DOWN ? translate('node {0} down', id) : null;
+  return state === DOWN ? translate('web.nodes.node-down', id) : null;
 }
 
 /** @param {Run} run */
@@ -155,14 +155,14 @@ const mostReplicas = run => Math.max(1, max(run.isr.replicas));
 function drawFrozen(pen, run) {
   for (const [from, to] of frozenTimes(run)) {
     pen.hatch(pen.column(from, to), C.soft);
-    pen.text(translate('stale (no quorum)'), { from, to, y: pen.bottom - 9 * pen.px }, C.soft);
+    pen.text(translate('web.nodes.stale'), { from, to, y: pen.bottom - 9 * pen.px }, C.soft);
   }
 }
 
 /** @type {Panel} */
 const isrPanel = {
-  title: translate('In-sync replicas'),
-  unit: () => translate('across all partitions'),
+  title: translate('web.isr.title'),
+  unit: () => translate('web.isr.all-partitions'),
   has: run => run.isr.x.length > 0 && (LIVE || lowest(run) < max(run.isr.replicas)),
   height: () => 112,
   data: run => extended(run, run.isr, 'inSync', 'replicas'),
@@ -186,9 +186,9 @@ const isrPanel = {
     const { x, inSync, replicas, urp, partitions } = run.isr;
     const i = before(x, t);
     return i < 0 ? [] : [
-      translate('{0} of {1}', inSync[i], replicas[i]),
-      translate('{0} of {1} {1|partition|partitions} under-replicated', urp[i], partitions[i]),
-      translate('{0} offline', offline(run)[i]),
+      translate('web.isr.count', inSync[i], replicas[i]),
+      translate('web.isr.under-replicated', urp[i], partitions[i]),
+      translate('web.isr.offline-count', offline(run)[i]),
       frozenAt(run, t),
     ];
   },
@@ -196,15 +196,15 @@ const isrPanel = {
   rest(run) {
     const all = max(run.isr.replicas);
     const latest = last(run.isr.inSync);
-    const latestInWords = run.pending ? translate('{0} now', latest) : translate('{0} at the end', latest);
+    const latestInWords = run.pending ? translate('web.pending.now', latest) : translate('web.isr.at-end', latest);
     return lowest(run) === all && latest === all
-      ? [translate('always {0} of {1}', all, all)]
-      : [translate('minimum {0} of {1}', lowest(run), all), latestInWords];
+      ? [translate('web.isr.always', all, all)]
+      : [translate('web.isr.minimum', lowest(run), all), latestInWords];
   },
 
   key: run => [
-    [asLine(C.lines[3]), translate('in sync')],
-    [asDashes(C.soft), translate('all replicas')],
-    ...(max(offline(run)) ? [[C.bad + '40', translate('some partitions offline')]] : []),
+    [asLine(C.lines[3]), translate('web.isr.in-sync')],
+    [asDashes(C.soft), translate('web.isr.all-replicas')],
+    ...(max(offline(run)) ? [[C.bad + '40', translate('web.isr.some-offline')]] : []),
   ],
 };

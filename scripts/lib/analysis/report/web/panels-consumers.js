@@ -11,21 +11,21 @@ const memberColour = member => ownerColour(member + 3);
 /** Says in words how long the longest of some rebalances took. @param {Run} run */
 function rebalancesInWords({ rebalances }) {
   if (!rebalances.length) {
-    return translate('no rebalances');
+    return translate('web.group.no-rebalances');
   }
   const longest = dur(max(rebalances.map(([from, to]) => to - from)));
-  return translate('{0} {0|rebalance|rebalances} ({0|took|longest} {1})', rebalances.length, longest);
+  return translate('web.group.rebalances', rebalances.length, longest);
 }
 
 /** @param {Run} run */
-const stallInWords = run => translate('longest stall {0}', dur(run.longestStall));
+const stallInWords = run => translate('web.group.longest-stall', dur(run.longestStall));
 
-const REBALANCE_KEY = () => [C.warn + '2b', translate('rebalance (some partitions unassigned)')];
+const REBALANCE_KEY = () => [C.warn + '2b', translate('web.group.rebalance')];
 
 /** @type {Panel} */
 const processedPanel = {
   ...perSecond(run => run.processed),
-  title: translate('Processed records'),
+  title: translate('web.group.processed-title'),
   hasRebalances: true,
   has: run => run.records > 0 && !storyShowsConsumers(run),
   height: () => 120,
@@ -42,24 +42,24 @@ const processedPanel = {
     const rebalance = run.rebalances.find(([from, to]) => t >= from && t < to);
     return [
       rateAt(run.processed, t),
-      refused ? translate('{0} {0|commit|commits} rejected', refused) : null,
+      refused ? translate('web.group.commits-rejected', refused) : null,
       rebalance
-        ? translate('{0} rebalance starting at {1}', dur(rebalance[1] - rebalance[0]), clock(run, rebalance[0]))
+        ? translate('web.group.rebalance-at', dur(rebalance[1] - rebalance[0]), clock(run, rebalance[0]))
         : null,
     ];
   },
 
-  rest: run => [translate('{0} processed', run.records), stallInWords(run), rebalancesInWords(run)],
+  rest: run => [translate('web.group.processed', run.records), stallInWords(run), rebalancesInWords(run)],
   key: run => [
     ...(run.rebalances.length ? [REBALANCE_KEY()] : []),
-    ...(run.refusedCommits.x.length ? [[asLine(C.bad), translate('rejected commits')]] : []),
+    ...(run.refusedCommits.x.length ? [[asLine(C.bad), translate('web.group.rejected-commits')]] : []),
   ],
 };
 
 /** @param {Run} run */
 function ownedRowsOf(run) {
   run.ownedRows = run.ownedRows
-    || withHeads(run.owned, ({ group, topic }) => translate('group {0}, topic {1}', group, topic));
+    || withHeads(run.owned, ({ group, topic }) => translate('web.group.name', group, topic));
   return run.ownedRows;
 }
 
@@ -69,8 +69,8 @@ const ownersOf = run => inOrder(unique(run.owned.flatMap(({ owner }) => owner)).
 /** @type {Panel} */
 const ownersPanel = {
   ...panelOfRows(ownedRowsOf, drawOwners),
-  title: translate('Consumers'),
-  unit: () => translate('partition assignments and stalls'),
+  title: translate('web.group.title'),
+  unit: () => translate('web.group.subtitle'),
   hasRebalances: true,
   has: run => run.owned.length > 0,
 
@@ -80,20 +80,20 @@ const ownersPanel = {
     const waiting = run.owned.filter(partition => isWaitingAt(partition.stalls, t));
     return [
       ...ownersOf(run).filter(owner => owners.includes(owner)).map(owner => ownedInWords(run, owner, t)),
-      ownerless ? translate('{0} unassigned', ownerless) : null,
+      ownerless ? translate('web.group.unassigned', ownerless) : null,
       waitsInWords(waiting),
     ];
   },
 
   rest(run) {
     const sizes = [run.owned.length, ownersOf(run).length];
-    return [translate('{0} {0|partition|partitions}, {1} {1|member|members}', ...sizes), rebalancesInWords(run)];
+    return [translate('web.group.size', ...sizes), rebalancesInWords(run)];
   },
 
   key: run => [
     ...ownersOf(run).slice(0, MOST_NODES).map(owner => [memberColour(owner), run.members[owner]]),
     ...(run.rebalances.length ? [REBALANCE_KEY()] : []),
-    [asLine(C.gap), translate('consumer stall')],
+    [asLine(C.gap), translate('web.group.stall')],
   ],
 };
 
@@ -119,5 +119,5 @@ function drawOwners(pen, run, partition, y, half) {
 function ownedInWords(run, owner, t) {
   const owned = run.owned.filter(partition => holds(partition, 'owner', t) === owner);
   const names = owned.slice(0, 12).map(partition => partition.p);
-  return translate('{0} owns {1}', run.members[owner], names.join(' ') + (owned.length > 12 ? ' \u2026' : ''));
+  return translate('web.group.owns', run.members[owner], names.join(' ') + (owned.length > 12 ? ' \u2026' : ''));
 }

@@ -5,7 +5,7 @@ const LINK_ROW_HEIGHT_PX = 22;
 
 /** @type {Panel} */
 const linksPanel = {
-  title: translate('Links between nodes'),
+  title: translate('web.links.title'),
   isOfOneRun: true,
   has: run => run.links.length > 0,
   height: run => LINK_PANEL_PADDING_PX + LINK_ROW_HEIGHT_PX * run.links.length,
@@ -24,8 +24,8 @@ const linksPanel = {
   },
 
   read: (run, t) => run.links.map(link => describeLinkAt(link, t)),
-  rest: run => [translate('{0} {0|link was|links were} cut or slowed', run.links.length)],
-  key: () => [[C.bad, translate('cut')], [C.warn, translate('slow')]],
+  rest: run => [translate('web.links.faulted', run.links.length)],
+  key: () => [[C.bad, translate('web.links.cut')], [C.warn, translate('web.links.slow')]],
 };
 
 /**
@@ -40,7 +40,7 @@ function drawLink(pen, run, link, y, halfHeight) {
     const area = pen.row(from, to, y, halfHeight);
     if (link.state[i] === CUT) {
       pen.hatch(area, C.bad);
-      pen.text(translate('cut'), { from, to, y }, C.bad);
+      pen.text(translate('web.links.cut'), { from, to, y }, C.bad);
     } else if (link.state[i] === SLOW) {
       pen.rect(area, C.warn, .25);
       pen.text('+' + ms(link.delayMs[i]), { from, to, y }, C.warn);
@@ -60,6 +60,6 @@ function describeLinkAt(link, t) {
   }
 
   return link.state[i] === CUT
-    ? translate('{0} cut', link.name)
-    : translate('{0} slowed by {1}', link.name, ms(link.delayMs[i]));
+    ? translate('web.links.link-cut', link.name)
+    : translate('web.links.link-slowed', link.name, ms(link.delayMs[i]));
 }

@@ -64,18 +64,17 @@ const isWaitingAt = (waits, t) => waits.some(([from, to]) => t >= from && t < to
 /** Says which partitions wait. @param {{ topic: string, p: number }[]} waiting */
 function waitsInWords(waiting) {
   if (!waiting.length) {
-    return translate('no partition stalled');
+    return translate('web.partitions.no-stall');
   }
   const names = waiting.slice(0, 6).map(partition => partition.topic + '-' + partition.p);
-  return translate('{0} stalled ({1})',
-    waiting.length, names.join(', ') + (waiting.length > 6 ? ', \u2026' : ''));
+  return translate('web.partitions.stalled', waiting.length, names.join(', ') + (waiting.length > 6 ? ', \u2026' : ''));
 }
 
 /** @type {Panel} */
 const partitionsPanel = {
   ...panelOfRows(ledRowsOf, drawLeaders),
-  title: translate('Partitions'),
-  unit: () => translate('leaders and write stalls'),
+  title: translate('web.partitions.title'),
+  unit: () => translate('web.partitions.subtitle'),
   has: run => run.partitions.length > 0,
 
   read(run, t) {
@@ -92,8 +91,8 @@ const partitionsPanel = {
     const topics = unique(run.partitions.map(partition => partition.topic));
     const isLed = run.partitions.some(partition => partition.leader.some(leader => leader >= 0));
     return [
-      translate('{0} {0|partition|partitions} in {1}', run.partitions.length, topics.slice(0, 4).join(', ')),
-      isLed ? null : translate('leaders weren\'t recorded'),
+      translate('web.partitions.count', run.partitions.length, topics.slice(0, 4).join(', ')),
+      isLed ? null : translate('web.partitions.no-leaders'),
     ];
   },
 
@@ -103,12 +102,12 @@ const partitionsPanel = {
     const isOld = run.partitions.some(partition => leadersOf(run, partition).some(led => oldParts(run, led).length));
     const isUnknown = run.partitions.some(partition => leadersOf(run, partition).some(led => led.leader === NOT_KNOWN));
     return [
-      ...nodesOf(run).filter(anyLedBy).map(id => [nodeColour(id), translate('led by node {0}', id)]),
-      ...(isUnknown ? [[C.soft + '47', translate('leader unknown')]] : []),
-      ...(isOld ? [['h ' + C.soft, translate('last known leader (not responding, or no quorum)')]] : []),
-      ...(anyLedBy(NO_LEADER) ? [[C.bad, translate('offline')]] : []),
+      ...nodesOf(run).filter(anyLedBy).map(id => [nodeColour(id), translate('web.partitions.led-by', id)]),
+      ...(isUnknown ? [[C.soft + '47', translate('web.partitions.leader-unknown')]] : []),
+      ...(isOld ? [['h ' + C.soft, translate('web.partitions.last-leader')]] : []),
+      ...(anyLedBy(NO_LEADER) ? [[C.bad, translate('web.isr.offline')]] : []),
       ...(run.partitions.some(({ gaps }) => gaps.length)
-        ? [[asLine(C.gap), translate('write stall')]]
+        ? [[asLine(C.gap), translate('web.partitions.stall')]]
         : []),
     ];
   },
@@ -212,12 +211,12 @@ function ledAt(run, t, leader, count) {
     return null;
   }
   if (leader < 0) {
-    return translate('{0} without a leader', count);
+    return translate('web.partitions.leaderless', count);
   }
   if (isBrokenAt(run, leader, t)) {
-    return translate('{1} last led by node {0} (not responding)', leader, count);
+    return translate('web.partitions.last-led-silent', leader, count);
   }
   return frozenAt(run, t)
-    ? translate('{1} last led by node {0}', leader, count)
-    : translate('{1} led by node {0}', leader, count);
+    ? translate('web.partitions.last-led', leader, count)
+    : translate('web.partitions.led', leader, count);
 }

@@ -39,8 +39,8 @@ const waitSpan = ({ phases }) => [phases[0].x[0], last(phases).x[1]];
 /** @type {Panel} */
 const storyPanel = {
   title: run => storyShowsConsumers(run)
-    ? translate('Processed records per second')
-    : translate('Acknowledged writes per second'),
+    ? translate('web.writes.processed-title')
+    : translate('web.writes.title'),
   unit: storySubtitle,
   where: 'story',
   top: STORY_TOP_PX,
@@ -72,17 +72,17 @@ const storyPanel = {
     const phase = run.waits.flatMap(({ phases }) => phases).find(({ x: [from, to] }) => t >= from && t < to);
     return [
       rateAt(storyBins(run), t),
-      errors ? translate('{0} {0|error|errors}', errors) : null,
+      errors ? translate('web.writes.errors', errors) : null,
       phase ? phase.time + ' ' + phase.name : null,
       storyShowsConsumers(run) ? null : gapAt(run, t),
     ];
   },
 
-  rest: run => run.open ? [translate('no acknowledgement since {0}', timeOfDay(run, last(run.gaps)[0]))] : [],
+  rest: run => run.open ? [translate('web.writes.no-ack-since', timeOfDay(run, last(run.gaps)[0]))] : [],
 
   key: run => [
     ...(run.lostRecords ? [lostRecordsLegend(run.lostRecords)] : []),
-    ...(run.errorTimes.x.length ? [[asLine(C.bad), translate('send errors')]] : []),
+    ...(run.errorTimes.x.length ? [[asLine(C.bad), translate('web.writes.send-errors')]] : []),
   ],
 };
 
@@ -92,9 +92,9 @@ const storyPanel = {
  */
 function storySubtitle({ lostRecords, waits }) {
   if (lostRecords) {
-    return translate('with lost records in red');
+    return translate('web.writes.with-losses');
   }
-  return waits.length ? translate('with the cause of each stall') : '';
+  return waits.length ? translate('web.writes.with-causes') : '';
 }
 
 /**
@@ -138,7 +138,7 @@ function nonOverlappingWaits({ waits }) {
  */
 function waitCaption(run, wait) {
   if (wait.isOfConsumers) {
-    return translate('consumers stalled');
+    return translate('web.writes.consumers-stalled');
   }
 
   const [from, to] = waitSpan(wait);
@@ -148,7 +148,7 @@ function waitCaption(run, wait) {
   }
 
   const affectsAllWrites = secondsWithoutAcks > FULL_STALL_SHARE * (to - from);
-  return affectsAllWrites ? translate('writes stalled') : translate('some writes stalled');
+  return affectsAllWrites ? translate('web.writes.stalled') : translate('web.writes.some-stalled');
 }
 
 /**
@@ -218,11 +218,11 @@ function drawBursts(pen, { x: times, n: counts, width }) {
  */
 function lostRecordsLegend({ n: count, x: times, areAll: coversAllRecords }) {
   if (coversAllRecords) {
-    return [C.bad, translate('period in which the lost records were acknowledged')];
+    return [C.bad, translate('web.writes.loss-period')];
   }
   return [
     asLine(C.bad),
-    translate('first {0} of {1} lost records (acknowledgement times of the others are unknown)', times.length, count),
+    translate('web.writes.first-lost-records', times.length, count),
   ];
 }
 
@@ -241,14 +241,14 @@ function drawLostRecords(pen, run) {
   const place = { from: times[0], to: last(times), y: pen.bottom - 14 * pen.px };
   if (!coversAllRecords) {
     times.forEach(t => pen.mark(t, C.bad, []));
-    pen.textBefore(translate('first {0} of {1} lost', times.length, count), place, C.bad);
+    pen.textBefore(translate('web.writes.first-lost', times.length, count), place, C.bad);
     return;
   }
 
   pen.steps(dense(run.rate), [place.from, place.to], C.bad);
 
-  const longLabel = translate('{0} acknowledged but lost', count);
-  const shortLabel = translate('{0} lost', count);
+  const longLabel = translate('web.writes.acknowledged-lost', count);
+  const shortLabel = translate('web.writes.lost', count);
   const fitsInPeriod = [longLabel, shortLabel].some(label => pen.centred(label, place, C.bad, 15));
   if (!fitsInPeriod) {
     pen.textAt(shortLabel, place.from, place.y, C.bad);

@@ -118,7 +118,9 @@ const LOG_AXIS = {
   splits: (plot, index, low, high) => powersBetween(low, high),
   filter: (plot, splits) => splits,
   values: (plot, splits) =>
-    splits.map(v => v >= 1000 ? translate('{0} s', v / 1000) : translate('{0} ms', +v.toPrecision(2))),
+    splits.map(v => v >= 1000
+      ? translate('web.format.seconds', v / 1000)
+      : translate('web.format.milliseconds', +v.toPrecision(2))),
 };
 
 /** Returns values for ticks that divide n into equal parts. @param {number} n */

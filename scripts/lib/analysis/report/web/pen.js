@@ -319,7 +319,7 @@ class Pen {
     if (ends[1] === NOTHING_YET) {
       ends[0] = Infinity;
       const ofController = labeledMarkers(run).filter(deed => targetsActiveController(run, deed));
-      ofController.forEach(({ t }) => this.label(translate('active controller'), t, top, ends, C.soft));
+      ofController.forEach(({ t }) => this.label(translate('web.nodes.active-controller'), t, top, ends, C.soft));
     }
   }
 

@@ -36,7 +36,8 @@ function drawCurve() {
   }
   const out = el('output', {}, remarkOn(curves));
   const box = el('div', {});
-  const title = el('h3', {}, translate('Latency by percentile'), el('small', {}, translate('log scale on both axes')));
+  const subtitle = el('small', {}, translate('web.percentiles.log-scales'));
+  const title = el('h3', {}, translate('web.percentiles.title'), subtitle);
   const key = keyOf(curves.map(({ isFirstRun, colour, name }) =>
     [isFirstRun ? asLine(colour()) : 'l d ' + colour(), name]));
   root.append(el('section', { class: 'panel', 'data-kind': 'percentiles' },
@@ -54,8 +55,8 @@ function remarkOn(curves) {
     return '';
   }
   return tags.includes('service')
-    ? translate('the load test had no rate limit, so latency includes time in the producer\'s buffer')
-    : translate('producer latency only, because the run has no load test histogram (.hlog)');
+    ? translate('web.percentiles.unlimited-rate')
+    : translate('web.percentiles.producer-only');
 }
 
 const curveWidth = () => Math.max(240, byId('curve').clientWidth);
@@ -91,9 +92,9 @@ function curveOptions(curves, out) {
 /** @param {uPlot} plot @param {number} place */
 function percentileTick(plot, place) {
   if (place === 0) {
-    return plot.width < 500 ? '' : translate('{0}%', 0);
+    return plot.width < 500 ? '' : translate('web.percentiles.percent', 0);
   }
-  return translate('{0}%', decimal(place < 1 ? 50 : +percentileAt(place).toFixed(5)));
+  return translate('web.percentiles.percent', decimal(place < 1 ? 50 : +percentileAt(place).toFixed(5)));
 }
 
 /** @param {uPlot} plot @param {DrawnCurve[]} curves @param {HTMLElement} out */
@@ -109,7 +110,7 @@ function sayPercentile(plot, curves, out) {
   const percentile = percentileAt(place);
   const values = curves.map(({ curve, name }) => name + ' ' + ms(valueAt(curve, percentile)));
   const share = decimal(+percentile.toFixed(place < 1 ? 1 : Math.ceil(place)));
-  out.textContent = translate('{0}%', share) + ': ' + values.join(SEPARATOR);
+  out.textContent = translate('web.percentiles.percent', share) + ': ' + values.join(SEPARATOR);
 }
 
 /** @param {Curve} curve @param {number} percentile */

@@ -3,15 +3,16 @@
 const MOST_ROWS = 100;
 /** @type {Record<string, { name: string, title: string, colour: number }>} */
 const CURVES = {
-  service: { name: translate('service time'), title: translate('Service time'), colour: 0 },
-  response: { name: translate('response time'), title: translate('Response time'), colour: 1 },
-  e2e: { name: translate('end to end'), title: translate('End to end'), colour: 2 },
+  service: { name: translate('web.percentiles.service'), title: translate('web.percentiles.service-title'), colour: 0 },
+  response:
+    { name: translate('web.percentiles.response'), title: translate('web.percentiles.response-title'), colour: 1 },
+  e2e: { name: translate('web.percentiles.e2e'), title: translate('web.percentiles.e2e-title'), colour: 2 },
   acknowledgements: {
-    name: translate('producer acknowledgements'),
-    title: translate('Producer acknowledgements'),
+    name: translate('web.percentiles.acks'),
+    title: translate('web.percentiles.acks-title'),
     colour: 3,
   },
-  commit: { name: translate('commit'), title: translate('Commit'), colour: 4 },
+  commit: { name: translate('web.percentiles.commit'), title: translate('web.percentiles.commit-title'), colour: 4 },
 };
 
 /**
@@ -33,15 +34,15 @@ const paragraph = text => el('p', { class: 'none' }, text);
 
 /** The heads of the table of faults, and what explains them. */
 const FAULT_HEADS = [
-  [translate('Fault'), ''],
-  [translate('Time (UTC)'), translate('Time of day of the fault, and its position on the timeline')],
-  [translate('New controller'), translate('Time until another node became the active controller')],
-  [translate('First partition writable'), translate('Time until a write was acknowledged again')],
-  [translate('All partitions writable'),
-    translate('Time until every partition had acknowledged a write again')],
-  [translate('Restored'), translate('Time until the node or link was restored')],
-  [translate('All replicas in sync'),
-    translate('Time until every replica had caught up with its leader')],
+  [translate('web.outages.fault'), ''],
+  [translate('web.outages.time'), translate('web.outages.time-hint')],
+  [translate('web.outages.controller'), translate('web.outages.controller-hint')],
+  [translate('web.outages.first-writable'), translate('web.outages.first-writable-hint')],
+  [translate('web.outages.all-writable'),
+    translate('web.outages.all-writable-hint')],
+  [translate('web.outages.restored'), translate('web.outages.restored-hint')],
+  [translate('web.outages.in-sync'),
+    translate('web.outages.in-sync-hint')],
 ];
 
 /** @param {Run} run */
@@ -59,7 +60,7 @@ function faultTable(run) {
     table('cards faults', FAULT_HEADS.map(([text, title]) => [text, '', title]), rows),
     phaseTable(run),
     isCut
-      ? paragraph(translate('The table shows only the first {0} of {1} faults.', rows.length, outages.length))
+      ? paragraph(translate('web.outages.limit', rows.length, outages.length))
       : null,
     memberFaults(run));
 }
@@ -70,10 +71,10 @@ function memberFaults(run) {
     return null;
   }
   const faults = run.memberFaults.slice(0, MOST_ROWS).map(({ member, state, t }) => state === 'killed'
-    ? translate('{0} killed at {1}', member, timeOfDay(run, t))
-    : translate('{0} paused at {1}', member, timeOfDay(run, t)));
+    ? translate('web.outages.member-killed', member, timeOfDay(run, t))
+    : translate('web.outages.member-paused', member, timeOfDay(run, t)));
   const more = run.memberFaults.length > MOST_ROWS ? ', \u2026' : '';
-  return paragraph(translate('Consumer faults (times in UTC): {0}.', faults.join(', ') + more));
+  return paragraph(translate('web.outages.member-faults', faults.join(', ') + more));
 }
 
 /** @param {Run} run @param {FaultCost} outage */
@@ -83,7 +84,8 @@ function faultRow(run, outage) {
     electionCell(run, outage),
     firstAckCell(run, outage),
     run.acks ? momentCell(run, outage, 'allAck', NO_VALUE) : [NO_VALUE],
-    momentCell(run, outage, 'restored', LIVE ? translate('not yet') : translate('not observed')),
+    momentCell(run, outage, 'restored',
+      LIVE ? translate('web.outages.not-yet') : translate('web.outages.not-observed')),
     inSyncCell(run, outage),
   ];
   return el('tr', {},
@@ -106,20 +108,20 @@ function momentCell(run, outage, moment, none) {
 
 /** What to say where a moment was not seen, by the remark of outages on it. */
 const CONTROLLER_NOTES = {
-  'note.no-controller-watched': translate('not monitored'),
-  'note.controller-unknown': translate('unknown'),
-  'note.not-elected': translate('no election observed'),
-  'note.no-quorum': translate('no quorum'),
-  'note.no-election': translate('unchanged'),
+  'note.no-controller-watched': translate('web.outages.not-monitored'),
+  'note.controller-unknown': translate('web.compare.unknown'),
+  'note.not-elected': translate('web.outages.no-election'),
+  'note.no-quorum': translate('web.phase-name.quorum'),
+  'note.no-election': translate('web.outages.unchanged'),
 };
 const PENDING_CONTROLLER_NOTES = {
   ...CONTROLLER_NOTES,
-  'note.not-elected': translate('not observed yet'),
-  'note.no-election': translate('unchanged so far'),
+  'note.not-elected': translate('web.pending.not-observed'),
+  'note.no-election': translate('web.pending.unchanged'),
 };
 const IN_SYNC_NOTES = {
-  'note.nobody-watched': translate('not monitored'),
-  'note.not-restored': translate('not yet'),
+  'note.nobody-watched': translate('web.outages.not-monitored'),
+  'note.not-restored': translate('web.outages.not-yet'),
 };
 
 /** @param {FaultCost} outage @param {Record<string, string>} words @param {string} otherwise */
@@ -134,10 +136,10 @@ function electionCell(run, outage) {
 
 /** @param {Run} run @param {FaultCost} outage */
 function inSyncCell(run, outage) {
-  const notSeen = run.pending ? translate('not observed yet') : translate('not observed');
+  const notSeen = run.pending ? translate('web.pending.not-observed') : translate('web.outages.not-observed');
   const notes = { ...IN_SYNC_NOTES, 'note.not-in-sync': notSeen };
   return momentCell(run, outage, 'inSync',
-    noted(outage, notes, outage.hasReplicas ? notSeen : translate('node has no replicas')));
+    noted(outage, notes, outage.hasReplicas ? notSeen : translate('web.outages.no-replicas')));
 }
 
 /** @param {Run} run @param {FaultCost} outage */
@@ -148,27 +150,29 @@ const LEAST_REPORTED_GAP_MS = 1000;
 /** Says why no partition had to be waited for, or that it still is. @param {Run} run @param {FaultCost} outage */
 function withoutAck(run, outage) {
   if (!run.acks) {
-    return translate('no producer');
+    return translate('web.outages.no-producer');
   }
   if (outage.isOpen || outage.gap && !outage.gap.ended) {
-    return translate('not yet');
+    return translate('web.outages.not-yet');
   }
   if (run.pending?.faults.includes(run.outages.indexOf(outage) + 1)) {
-    return translate('not known yet');
+    return translate('web.pending.unknown');
   }
   if (outage.notes.includes('note.only-back')) {
-    return translate('no stall during the fault');
+    return translate('web.outages.no-stall');
   }
   if (outage.gap && outage.gap.ms >= LEAST_REPORTED_GAP_MS) {
-    return translate('not observed');
+    return translate('web.outages.not-observed');
   }
-  return run.lastAck != null && run.lastAck < outage.at ? translate('not observed') : translate('no stall over 1 s');
+  return run.lastAck != null && run.lastAck < outage.at
+    ? translate('web.outages.not-observed')
+    : translate('web.writes.no-stall');
 }
 
 /** @param {FaultCost} outage */
 function faultButton(outage) {
   const onclick = () => showOutage(outage);
-  return el('button', { title: translate('Show this fault in the timeline'), onclick }, outage.name);
+  return el('button', { title: translate('web.outages.show'), onclick }, outage.name);
 }
 
 /** @param {FaultCost} outage */
@@ -187,16 +191,16 @@ function showFrom(from, to) {
 const PHASES = ['before', 'quorum', 'elect', 'lead', 'ack', 'open'];
 /** The heads of the table of phases, and what explains them. */
 const PHASE_HEADS = [
-  [translate('Longest stall after'), translate('Longest period in which a partition acknowledged no writes')],
-  [translate('Partition'), ''],
-  [translate('Before the fault'), translate('Time that the partition was already stalled before the fault')],
-  [translate('No quorum'), translate('Time during which too few controllers were available to hold an election')],
-  [translate('Election'), translate('Time until a new controller became active')],
-  [translate('New leaders'),
-    translate('Time until the partition had a live leader and no failed replica in its ISR')],
-  [translate('First acknowledgement'), translate('Time until the client found the leader and received its response')],
-  [translate('Still stalled'), translate('Time until the last event, if the stall was still in progress')],
-  [translate('Total'), ''],
+  [translate('web.stalls.longest'), translate('web.stalls.longest-hint')],
+  [translate('web.stalls.partition'), ''],
+  [translate('web.stalls.before'), translate('web.stalls.before-hint')],
+  [translate('web.stalls.quorum'), translate('web.stalls.quorum-hint')],
+  [translate('web.stalls.election'), translate('web.stalls.election-hint')],
+  [translate('web.stalls.leaders'),
+    translate('web.stalls.leaders-hint')],
+  [translate('web.stalls.ack'), translate('web.stalls.ack-hint')],
+  [translate('web.stalls.open'), translate('web.stalls.open-hint')],
+  [translate('web.stalls.total'), ''],
 ];
 
 /** The phases of each fault's longest gap, as outages has worked them out. @param {Run} run */
@@ -222,7 +226,8 @@ function cardRow(heads, firstNumber, texts) {
 }
 
 const LATENCY_HEADS = [
-  translate('Latency'), translate('Records'), 'p50', 'p95', 'p99', 'p' + decimal(99.9), translate('Maximum'),
+  translate('web.page.latency'), translate('web.column.records'), 'p50', 'p95', 'p99', 'p' + decimal(99.9),
+  translate('web.column.maximum'),
 ];
 
 /** @param {Run} run */
@@ -246,8 +251,9 @@ function errorTable(run) {
   const rows = run.errors.map(({ error, first, n }) =>
     el('tr', {}, [error, rel(first, .5), num(n)].map(text => el('td', {}, text))));
   return [
-    el('h2', {}, translate('Send errors')),
-    table('errors', [translate('Error'), translate('First seen'), translate('Count')], rows),
+    el('h2', {}, translate('web.metric.send-errors')),
+    table('errors',
+      [translate('web.column.error'), translate('web.column.first-seen'), translate('web.column.count')], rows),
   ];
 }
 
@@ -260,51 +266,51 @@ function clusterTable(run) {
     return [];
   }
   const heads = [
-    translate('Node'), translate('Port'),
-    cluster.runtime === 'docker' ? translate('Container') : translate('Process'),
-    translate('Broker state'),
-    translate('Quorum role'), translate('Metadata lag'),
+    translate('web.column.node'), translate('web.column.port'),
+    cluster.runtime === 'docker' ? translate('web.column.container') : translate('web.column.process'),
+    translate('web.column.broker'),
+    translate('web.column.quorum-role'), translate('web.column.lag'),
   ];
   const rows = cluster.nodes.map(node => el('tr', {}, nodeCells(cluster, node).map(([text, mark], i) =>
     el('td', { 'data-label': heads[i], class: mark || '' }, text))));
   const since = frozenSince(run);
   return [
-    el('h2', {}, translate('Current node status')),
+    el('h2', {}, translate('web.status.title')),
     table('cards nodes', heads, rows),
-    el('p', { class: 'of' }, translate('Ports and processes were last checked at {0} UTC.', cluster.asOf.slice(11, 19))
-      + (since ? ' ' + translate('The metadata has been frozen since {0}.', since) : '')),
+    el('p', { class: 'of' }, translate('web.status.checked-at', cluster.asOf.slice(11, 19))
+      + (since ? ' ' + translate('web.now.frozen', since) : '')),
   ];
 }
 
 /** What can be said of a node. @type {Record<string, string>} */
 const STATES = {
-  answers: translate('responding'),
-  refuses: translate('refusing connections'),
-  silent: translate('not responding'),
-  running: translate('running'),
-  down: translate('down'),
-  paused: translate('paused'),
-  disconnected: translate('disconnected'),
-  stopping: translate('stopping'),
-  unfenced: translate('unfenced'),
-  fenced: translate('fenced'),
-  leader: translate('leader'),
-  follower: translate('follower'),
-  voter: translate('voter'),
+  answers: translate('web.status.responding'),
+  refuses: translate('web.status.refusing'),
+  silent: translate('web.status.silent'),
+  running: translate('web.status.running'),
+  down: translate('web.status.down'),
+  paused: translate('web.status.paused'),
+  disconnected: translate('web.status.disconnected'),
+  stopping: translate('web.status.stopping'),
+  unfenced: translate('web.status.unfenced'),
+  fenced: translate('web.status.fenced'),
+  leader: translate('web.status.leader'),
+  follower: translate('web.status.follower'),
+  voter: translate('web.status.voter'),
 };
 
 /** @param {string | null} state */
-const stateInWords = state => state ? STATES[state] ?? state : translate('unknown');
+const stateInWords = state => state ? STATES[state] ?? state : translate('web.compare.unknown');
 
 /** @param {ClusterState} cluster @param {ClusterNode} node */
 function nodeCells(cluster, node) {
   return [
-    [node.address ? translate('{0} at {1}', node.id, node.address) : String(node.id)],
+    [node.address ? translate('web.status.value-at', node.id, node.address) : String(node.id)],
     [stateInWords(node.port), toneOf(node.port)],
     [stateInWords(node.state), toneOf(node.state || '')],
     [brokerInWords(cluster, node), brokerTone(cluster, node)],
     [node.voter === 'leader' && toneOf(node.port) !== 'good'
-      ? translate('last known leader')
+      ? translate('web.status.last-leader')
       : stateInWords(node.voter)],
     [lagInWords(node)],
   ];
@@ -320,8 +326,8 @@ function brokerInWords(cluster, node) {
     return state;
   }
   return cluster.frozenSince
-    ? translate('{0} (as of {1})', state, cluster.frozenSince.slice(11, 19))
-    : translate('{0} (stale)', state);
+    ? translate('web.status.as-of', state, cluster.frozenSince.slice(11, 19))
+    : translate('web.status.stale', state);
 }
 
 /** @param {string} state */
@@ -346,11 +352,11 @@ function brokerTone(cluster, node) {
 /** @param {ClusterNode} node */
 function lagInWords(node) {
   if (node.lag == null) {
-    return translate('unknown');
+    return translate('web.compare.unknown');
   }
   return node.silentMs
-    ? translate('{0} {0|record|records}, no fetch for {1}', node.lag, ms(node.silentMs))
-    : translate('{0} {0|record|records}', node.lag);
+    ? translate('web.status.no-fetch', node.lag, ms(node.silentMs))
+    : translate('web.setting.records', node.lag);
 }
 
 // ---- Several runs ----
@@ -369,16 +375,16 @@ function differences(runs) {
         i ? difference(figure, values[0], isUnfinished(runs[0]) || isUnfinished(runs[i])) : null,
         figure ? figure.form(figure.value) : NO_VALUE)));
   });
-  const names = runs.map(run => run.brokeOff ? translate('{0} (aborted)', run.name) : run.name);
+  const names = runs.map(run => run.brokeOff ? translate('web.metric.aborted', run.name) : run.name);
   return table('differences', ['', ...names.map(name => [name, 'n'])], rows);
 }
 
 /** @param {Run} run */
 function faultFigures(run) {
   const costs = run.outages.slice(0, 6).flatMap((outage, i) => [
-    costFigure(translate('Fault {0}: time to new controller', i + 1), since(outage, 'elected'), dur),
-    costFigure(translate('Fault {0}: time to first writable partition', i + 1), since(outage, 'firstAck'), dur),
-    costFigure(translate('Fault {0}: time to resync after restore', i + 1),
+    costFigure(translate('web.metric.time-to-controller', i + 1), since(outage, 'elected'), dur),
+    costFigure(translate('web.metric.time-to-writable', i + 1), since(outage, 'firstAck'), dur),
+    costFigure(translate('web.metric.time-to-resync', i + 1),
       since(outage, 'inSync', 'restored'), dur),
   ]);
   return costs.filter(isKnown);
@@ -396,7 +402,7 @@ function difference(figure, first, isUnlike) {
   const sign = by < 0 ? MINUS : '+';
   const share = Math.abs(Math.round(by / first.value * 100));
   const text = sign + figure.form(Math.abs(by))
-    + (first.value && share ? ' (' + sign + translate('{0}%', share) + ')' : '');
+    + (first.value && share ? ' (' + sign + translate('web.percentiles.percent', share) + ')' : '');
   const tone = by < 0 ? 'good' : 'bad';
   return el('small', { class: figure.less && !isUnlike ? tone : '' }, text);
 }

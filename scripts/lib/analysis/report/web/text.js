@@ -44,7 +44,7 @@ function rel(t, step = 1) {
   const sign = t < -1e-9 ? MINUS : '';
   if (step >= 60 && isLong()) {
     const minutes = Math.round(Math.abs(t) / 60);
-    return sign + translate('{0} h', Math.floor(minutes / 60) + ':' + twoDigits(minutes % 60));
+    return sign + translate('web.format.hours-only', Math.floor(minutes / 60) + ':' + twoDigits(minutes % 60));
   }
   const decimals = decimalsFor(step);
   const size = Number(Math.abs(t).toFixed(decimals)); // before it is divided: 59.9 s are 1:00

@@ -244,9 +244,9 @@ class Timeline {
 /** @param {number} value */
 function shortened(value) {
   if (value >= 1e6) {
-    return translate('{0} M', value / 1e6);
+    return translate('web.format.millions', value / 1e6);
   }
-  return value >= 1e4 ? translate('{0} k', value / 1e3) : decimal(value);
+  return value >= 1e4 ? translate('web.format.thousands', value / 1e3) : decimal(value);
 }
 
 /** @param {uPlot} plot */
@@ -382,8 +382,8 @@ function sayWhere() {
   if (hovered == null) {
     const [from, to] = span.map(t => rel(t));
     where.textContent = isLong()
-      ? translate('Showing {0} to {1}', from, to)
-      : translate('Showing {0} to {1} (min:s)', from, to);
+      ? translate('web.zoom.showing', from, to)
+      : translate('web.zoom.showing-minutes', from, to);
   } else {
     const [run] = data.runs;
     const isAlone = data.runs.length === 1;
@@ -398,7 +398,7 @@ function sayWhere() {
 /** @param {Run} run @param {number} t */
 function stepAt(run, t) {
   const i = run.phases.findIndex(step => t >= step.from && t < endOf(step, run));
-  return i < 0 ? null : translate('step {0}: {1}', i + 1, run.phases[i].name);
+  return i < 0 ? null : translate('web.nodes.step', i + 1, run.phases[i].name);
 }
 
 /** Moves the span by a part of itself. @param {number} part */

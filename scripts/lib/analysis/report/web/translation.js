@@ -1,16 +1,16 @@
-// Translates text, and formats numbers and durations for the report's language. The English text at each call site is
-// the key of its Russian translation in page_ru.json. ReportTranslator.java does the same job for the report's header.
+// Formats messages, numbers and durations for the report's language. ReportTranslator.java does the same job for the
+// report's header.
 
 const LANGUAGE = document.documentElement.lang;
 
 /**
- * Maps English texts to their translations. It is empty in an English report.
+ * The messages from report-messages.properties whose keys start with "web.".
  * @type {Record<string, string>}
  */
-const TRANSLATIONS = JSON.parse(byId('words').textContent);
+const MESSAGES = JSON.parse(byId('words').textContent);
 
-/** Matches {0}, which inserts an argument, and {0|record|records}, which selects a plural form for it. */
-const PLACEHOLDER = /\{(\d)(?:\|([^}]*))?\}/g;
+/** Matches %1$s, which inserts an argument, {1|record|records}, which selects a plural form for it, and %%. */
+const PLACEHOLDER = /%(\d)\$s|\{(\d)\|([^}]*)\}|%%/g;
 
 /**
  * Gives the position of each plural category in a placeholder's list of forms.
@@ -24,15 +24,18 @@ const NO_VALUE = '\u2013';
 const MINUS = '\u2212';
 
 /**
- * Translates a text and fills in its placeholders.
- * @param {string} english must be a literal, because a test finds the translation keys in the source
+ * Looks up a message and fills in its placeholders.
+ * @param {string} key must be a literal, so that MessageBundlesTest can check it
  * @param {...(string | number)} args
  * @returns {string}
  */
-function translate(english, ...args) {
-  const template = Object.hasOwn(TRANSLATIONS, english) ? TRANSLATIONS[english] : english;
-  return template.replace(PLACEHOLDER, (placeholder, index, pluralForms) =>
-    pluralForms == null ? formatArgument(args[index]) : selectPluralForm(args[index], pluralForms));
+function translate(key, ...args) {
+  return MESSAGES[key].replace(PLACEHOLDER, (placeholder, position, countPosition, pluralForms) => {
+    if (position) {
+      return formatArgument(args[position - 1]);
+    }
+    return countPosition ? selectPluralForm(args[countPosition - 1], pluralForms) : '%';
+  });
 }
 
 /** @type {(argument: string | number) => string} */
@@ -91,12 +94,12 @@ function ms(millis) {
     return dur(millis / 1000);
   }
   if (millis >= 999.5) {
-    return translate('{0} s', decimal(Number((millis / 1000).toFixed(2))));
+    return translate('web.format.seconds', decimal(Number((millis / 1000).toFixed(2))));
   }
   if (millis >= 99.95) {
-    return translate('{0} ms', millis.toFixed(0));
+    return translate('web.format.milliseconds', millis.toFixed(0));
   }
-  return translate('{0} ms', decimal(millis.toFixed(millis >= 9.995 ? 1 : 2)));
+  return translate('web.format.milliseconds', decimal(millis.toFixed(millis >= 9.995 ? 1 : 2)));
 }
 
 /**
@@ -109,13 +112,13 @@ function dur(seconds) {
     return NO_VALUE;
   }
   if (seconds < 59.95) {
-    return translate('{0} s', decimal(seconds.toFixed(seconds < 9.995 ? 2 : 1)));
+    return translate('web.format.seconds', decimal(seconds.toFixed(seconds < 9.995 ? 2 : 1)));
   }
 
   const roundedSeconds = Math.round(seconds);
   const minutes = Math.floor(roundedSeconds / 60);
   if (minutes < 60) {
-    return translate('{0} min {1} s', minutes, roundedSeconds % 60);
+    return translate('web.format.minutes', minutes, roundedSeconds % 60);
   }
-  return translate('{0} h {1} min', Math.floor(minutes / 60), minutes % 60);
+  return translate('web.format.hours', Math.floor(minutes / 60), minutes % 60);
 }

@@ -4,6 +4,7 @@
 //DEPS org.junit.platform:junit-platform-launcher:1.13.4
 //SOURCES scripts/**.java support/*.java toolkit/*.java compatibility/*.java
 //SOURCES ../scripts/all/AllCommands.java
+//FILES hang-messages.properties=scripts/lib/faults/model/hang-messages.properties
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Runs the tests of kraft-lab
 

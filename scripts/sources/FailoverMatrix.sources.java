@@ -6,8 +6,6 @@
 //SOURCES ../WatchIsr.java
 //SOURCES ../lib/analysis/outage/Gap.java
 //SOURCES ../lib/analysis/outage/GroupOutage.java
-//SOURCES ../lib/analysis/outage/LinkChanges.java
-//SOURCES ../lib/analysis/outage/LinkFault.java
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageStream.java
 //SOURCES ../lib/analysis/outage/Recovery.java
@@ -355,6 +353,11 @@
 //SOURCES ../lib/faults/power/PowerCut.java
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
+//SOURCES ../lib/faults/timeline/FaultTimeline.java
+//SOURCES ../lib/faults/timeline/InjectedFault.java
+//SOURCES ../lib/faults/timeline/LinkChanges.java
+//SOURCES ../lib/faults/timeline/LinkFault.java
+//SOURCES ../lib/faults/timeline/LinkState.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java

@@ -11,8 +11,6 @@
 //SOURCES ../lib/analysis/outage/GroupAnalysis.java
 //SOURCES ../lib/analysis/outage/GroupOutage.java
 //SOURCES ../lib/analysis/outage/GroupStalls.java
-//SOURCES ../lib/analysis/outage/LinkChanges.java
-//SOURCES ../lib/analysis/outage/LinkFault.java
 //SOURCES ../lib/analysis/outage/Outage.java
 //SOURCES ../lib/analysis/outage/OutageAnalysis.java
 //SOURCES ../lib/analysis/outage/OutageCauses.java
@@ -463,6 +461,11 @@
 //SOURCES ../lib/faults/power/PowerCut.java
 //SOURCES ../lib/faults/power/Unsynced.java
 //SOURCES ../lib/faults/power/UnsyncedLog.java
+//SOURCES ../lib/faults/timeline/FaultTimeline.java
+//SOURCES ../lib/faults/timeline/InjectedFault.java
+//SOURCES ../lib/faults/timeline/LinkChanges.java
+//SOURCES ../lib/faults/timeline/LinkFault.java
+//SOURCES ../lib/faults/timeline/LinkState.java
 //SOURCES ../lib/faults/wire/ActiveWireFault.java
 //SOURCES ../lib/faults/wire/DelayedRequests.java
 //SOURCES ../lib/faults/wire/ErrorResponses.java
@@ -517,6 +520,8 @@
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//FILES report-messages.properties=../lib/analysis/report/report-messages.properties
+//FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
@@ -528,7 +533,6 @@
 //FILES report/page.css=../lib/analysis/report/web/page.css
 //FILES report/page.html=../lib/analysis/report/web/page.html
 //FILES report/page.js=../lib/analysis/report/web/page.js
-//FILES report/page_ru.json=../lib/analysis/report/web/page_ru.json
 //FILES report/panels-clients.js=../lib/analysis/report/web/panels-clients.js
 //FILES report/panels-cluster.js=../lib/analysis/report/web/panels-cluster.js
 //FILES report/panels-consumers.js=../lib/analysis/report/web/panels-consumers.js

@@ -8,10 +8,12 @@
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
+//SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Plurals.java
 //SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
-//FILES report/page_ru.json=../lib/analysis/report/web/page_ru.json
+//FILES report-messages.properties=../lib/analysis/report/report-messages.properties
+//FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties

@@ -75,6 +75,14 @@ class ArchitectureTest {
     }
 
     @Test
+    void theEngineKnowsNothingAboutTheLab() throws IOException {
+        String labConcepts =
+                "scripts\\.lib\\.(teaching|experiments\\.(lab|matrix|explore))|critical_data|\"(notebook|mystery)\\.";
+
+        assertEquals(List.of(), find(LIB.resolve("experiments/engine"), labConcepts));
+    }
+
+    @Test
     void libraryImportsNoEntryScriptExceptTheStandaloneOnes() throws IOException {
         assertEquals(List.of(), find(LIB, "import (?:static )?scripts\\.(?!lib\\.|" + STANDALONE + "\\b)\\w+"));
     }

@@ -1,16 +1,29 @@
 package scripts.lib.analysis.report;
 
 import java.util.*;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import scripts.lib.clients.group.GroupEvent;
 import scripts.lib.clients.group.GroupHistory;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.MemberFault;
 
 /** What consumers did, as far as the stream says so: records processed by time, and the history of each group. */
 final class ConsumerGroups {
-    private static final Set<String> FAULTS = Set.of("killed", "paused");
+    private static final Map<String, scripts.lib.faults.model.Fault> FAULTS_BY_STATE =
+            Map.of("killed", MemberFault.KILL_MEMBER, "paused", MemberFault.PAUSE_MEMBER);
     private static final int GROUPS = 50;
     private static final int MEMBERS = 500;
     /** Of a group: further partitions are counted, and have no history. */
@@ -39,7 +52,11 @@ final class ConsumerGroups {
     private long records;
 
     /** What was done to a member. */
-    record Fault(long time, String member, String state) {}
+    record Fault(long time, String member, String state) {
+        scripts.lib.faults.model.Fault kind() {
+            return FAULTS_BY_STATE.get(state);
+        }
+    }
 
     private static final class Group {
         private final GroupHistory history = new GroupHistory();
@@ -85,7 +102,9 @@ final class ConsumerGroups {
         String member = event.text("member");
         if (members.size() < MEMBERS) members.add(member);
         String state = event.text("state", "");
-        if (FAULTS.contains(state) && faults.size() < MEMBERS) faults.add(new Fault(event.time(), member, state));
+        if (FAULTS_BY_STATE.containsKey(state) && faults.size() < MEMBERS) {
+            faults.add(new Fault(event.time(), member, state));
+        }
         Group group = group(event);
         List<Integer> partitions = event.has("partitions") ? event.ids("partitions") : List.of();
         group.assigned += partitions.size();
@@ -137,13 +156,10 @@ final class ConsumerGroups {
         LongestGaps rebalances = rebalances(end);
         page.put("rebalances", rebalances.forPage(seconds));
         if (processed.widthUs() > 1_000_000) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "Processed records are counted in intervals of {0} s.", processed.widthUs() / 1_000_000));
+            summedUp.add(ReportTranslator.Text.of("note.processed-intervals", processed.widthUs() / 1_000_000));
         }
         if (rebalances.leftOut() > 0 || groups.values().stream().anyMatch(ConsumerGroups::isSummedUp)) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run has many rebalances, so the charts show only the longest ones and omit some"
-                            + " assignment changes."));
+            summedUp.add(ReportTranslator.Text.of("note.many-rebalances"));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.checks.delivery.ConsumerAnomaly;
 import scripts.lib.checks.processing.ProcessingAnomaly;
@@ -21,8 +22,11 @@ import scripts.lib.core.events.Event;
  */
 final class ConsumerResults {
     /** These anomalies are expected if the cluster loses records that a group has already processed. */
-    private static final List<String> SIDE_EFFECTS_OF_LOSS =
-            List.of("backwards", "phantoms", "out of order", "lost since");
+    private static final Set<Findings.Kind> SIDE_EFFECTS_OF_LOSS = Set.of(
+            ProcessingAnomaly.BACKWARDS,
+            ProcessingAnomaly.PHANTOM,
+            ProcessingAnomaly.OUT_OF_ORDER,
+            ProcessingAnomaly.LOST_SINCE);
 
     private final Verdicts verdicts;
     private final ReportTranslator translator;
@@ -45,25 +49,25 @@ final class ConsumerResults {
         List<String> failures = Stream.of(PROCESSING, CONSUMERS)
                 .map(check -> describeAnomalies(verdicts.with("fail", check), hasDataLoss))
                 .filter(anomalies -> !anomalies.isEmpty())
-                .map(anomalies -> translator.translate("The consumers {0}.", translator.list(anomalies)))
+                .map(anomalies -> translator.translate("consumers.anomalies", translator.list(anomalies)))
                 .distinct()
                 .toList();
         if (failures.isEmpty() && !hasDataLoss) {
-            return List.of(translator.translate("The consumer check failed."));
+            return List.of(translator.translate("consumers.failed"));
         }
         return failures;
     }
 
     private List<String> describeAnomalies(List<Event> failedVerdicts, boolean hasDataLoss) {
-        Map<String, Long> countsByLabel = new LinkedHashMap<>();
+        Map<Findings.Kind, Long> counts = new LinkedHashMap<>();
         for (Event verdict : failedVerdicts) {
             failingAnomalies(verdict)
                     .filter(kind -> verdict.whole(kind.field(), 0) > 0)
-                    .filter(kind -> !hasDataLoss || !SIDE_EFFECTS_OF_LOSS.contains(kind.words()))
-                    .forEach(kind -> countsByLabel.merge(kind.words(), verdict.whole(kind.field()), Long::sum));
+                    .filter(kind -> !hasDataLoss || !SIDE_EFFECTS_OF_LOSS.contains(kind))
+                    .forEach(kind -> counts.merge(kind, verdict.whole(kind.field()), Long::sum));
         }
 
-        return countsByLabel.entrySet().stream()
+        return counts.entrySet().stream()
                 .map(entry -> describeAnomaly(entry.getKey(), entry.getValue()))
                 .toList();
     }
@@ -85,26 +89,38 @@ final class ConsumerResults {
                 .filter(anomaly -> mode.map(anomaly::fails).orElse(true));
     }
 
-    /** Converts an anomaly's label, as the checks print it, into a phrase that can follow "The consumers". */
-    private String describeAnomaly(String label, long count) {
-        return switch (label) {
-            case "skipped" -> translator.translate("skipped {0} {0|record|records}", count);
-            case "processed twice" -> translator.translate("processed {0} {0|record|records} twice", count);
-            case "out of order" -> translator.translate("processed {0} {0|record|records} out of order", count);
-            case "committed early" ->
-                translator.translate("committed {0} {0|record|records} before processing {0|it|them}", count);
-            case "backwards" -> translator.translate("moved a committed offset backwards {0} {0|time|times}", count);
-            case "phantoms" ->
-                translator.translate("processed {0} {0|record that is|records that are} not in the log", count);
-            case "without output" -> translator.translate("wrote no output for {0} {0|record|records}", count);
-            case "output twice" -> translator.translate("wrote the output of {0} {0|record|records} twice", count);
-            case "aborted outputs" ->
-                translator.translate(
-                        "exposed {0} {0|output|outputs} from {0|an aborted transaction|aborted transactions}", count);
-            case "ahead of the log" ->
-                translator.translate("committed {0} {0|offset|offsets} past the end of the log", count);
-            default -> translator.translate("had {0} {0|anomaly|anomalies} of the type '{1}'", count, label);
+    /** Converts an anomaly into a phrase that can follow "The consumers". */
+    private String describeAnomaly(Findings.Kind kind, long count) {
+        return kind instanceof ConsumerAnomaly anomaly
+                ? describeDeliveryAnomaly(anomaly, count)
+                : describeProcessingAnomaly((ProcessingAnomaly) kind, count);
+    }
+
+    private String describeDeliveryAnomaly(ConsumerAnomaly anomaly, long count) {
+        return switch (anomaly) {
+            case SKIPPED -> describeProcessingAnomaly(ProcessingAnomaly.SKIPPED, count);
+            case AHEAD -> translator.translate("consumers.ahead", count);
+            case EXPIRED, TWICE -> describeByLabel(anomaly, count);
         };
+    }
+
+    private String describeProcessingAnomaly(ProcessingAnomaly anomaly, long count) {
+        return switch (anomaly) {
+            case SKIPPED -> translator.translate("consumers.skipped", count);
+            case TWICE -> translator.translate("consumers.twice", count);
+            case OUT_OF_ORDER -> translator.translate("consumers.out-of-order", count);
+            case COMMITTED_EARLY -> translator.translate("consumers.committed-early", count);
+            case BACKWARDS -> translator.translate("consumers.backwards", count);
+            case PHANTOM -> translator.translate("consumers.phantoms", count);
+            case WITHOUT_OUTPUT -> translator.translate("consumers.without-output", count);
+            case OUTPUT_TWICE -> translator.translate("consumers.output-twice", count);
+            case ABORTED_OUTPUT -> translator.translate("consumers.aborted-outputs", count);
+            case TWO_OWNERS, LOST_SINCE -> describeByLabel(anomaly, count);
+        };
+    }
+
+    private String describeByLabel(Findings.Kind kind, long count) {
+        return translator.translate("consumers.other-anomaly", count, kind.words());
     }
 
     /** Returns sentences about the inconclusive checks. */
@@ -116,7 +132,7 @@ final class ConsumerResults {
 
         Stream<?> reasons = inconclusive.stream().flatMap(verdict -> verdict.list("incomplete").stream());
         List<String> caveats = new ArrayList<>();
-        caveats.add(translator.translate("The consumer check was inconclusive."));
+        caveats.add(translator.translate("consumers.incomplete"));
         caveats.addAll(ReportTranslator.joinReasons(reasons));
         return caveats;
     }
@@ -146,16 +162,15 @@ final class ConsumerResults {
                 .distinct()
                 .toList();
         if (modesWithAnomalies.isEmpty()) {
-            return translator.translate("The consumers didn't skip any records or process any twice.");
+            return translator.translate("consumers.passed");
         }
 
         long skipped = Verdicts.count(processingVerdicts, "skipped");
         long processedTwice = Verdicts.count(processingVerdicts, "processedTwice");
         return translator.translate(
-                "The consumers skipped {0} {4|record|records} and processed {1} twice,"
-                        + " as {2} {3|mode permits|modes permit}.",
-                skipped == 0 ? translator.translate("no") : skipped,
-                processedTwice == 0 ? translator.translate("none") : processedTwice,
+                "consumers.permitted",
+                skipped == 0 ? translator.translate("consumers.no") : skipped,
+                processedTwice == 0 ? translator.translate("consumers.none") : processedTwice,
                 translator.list(modesWithAnomalies),
                 modesWithAnomalies.size(),
                 skipped);
@@ -164,10 +179,8 @@ final class ConsumerResults {
     private String describeDelivery(List<Event> witnessVerdicts) {
         long redelivered = Verdicts.count(witnessVerdicts, ConsumerAnomaly.TWICE.field());
         String firstClause = redelivered == 0
-                ? translator.translate("No record was delivered to the consumers twice")
-                : translator.translate(
-                        "{0} {0|record was|records were} delivered to the consumers more than once", redelivered);
-        return firstClause
-                + translator.translate(", and they committed offsets only for records that they had received.");
+                ? translator.translate("consumers.no-redelivery")
+                : translator.translate("consumers.redelivered", redelivered);
+        return firstClause + translator.translate("consumers.commits-valid");
     }
 }

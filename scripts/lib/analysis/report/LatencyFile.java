@@ -3,10 +3,23 @@
 package scripts.lib.analysis.report;
 
 import java.io.*;
+import java.io.BufferedInputStream;
+import java.io.BufferedReader;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.*;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.DataFormatException;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
@@ -113,11 +126,7 @@ public final class LatencyFile {
 
     /** Returns what is to be said of that: a wrong unit would not show in the figures. */
     public Optional<ReportTranslator.Text> remark() {
-        return assumedUnit()
-                .map(assumed -> ReportTranslator.Text.of(
-                        "The file doesn't declare a unit, so its values are assumed to be in {0}. Use --unit to"
-                                + " specify another unit",
-                        assumed));
+        return assumedUnit().map(assumed -> ReportTranslator.Text.of("note.assumed-unit", assumed));
     }
 
     // ---- Lines ----

@@ -12,6 +12,8 @@ import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 import scripts.lib.core.events.Event;
+import scripts.lib.faults.model.Fault.Effect;
+import scripts.lib.faults.timeline.InjectedFault;
 
 /** A run as the page gets it: numbers and words for its panels and tables, times in seconds since the run's begin. */
 public final class PageData {
@@ -45,7 +47,6 @@ public final class PageData {
     }
 
     OnPage make() {
-        run.sort();
         overview();
         run.acks.putInto(page, summedUp, run::seconds);
         page.put("errorTimes", run.errorTimes.forPage(run::seconds));
@@ -61,9 +62,7 @@ public final class PageData {
         page.put("curves", curves());
         page.put("outages", run.costs.forPage(words, run::seconds));
         if (run.costs.isFull()) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run is too large to analyze in full, so the impact of the faults is calculated from"
-                            + " only the earliest events."));
+            summedUp.add(ReportTranslator.Text.of("note.too-large"));
         }
         page.put("cluster", source.cluster());
         page.put("summed", summedUp.stream().map(words::translate).toList());
@@ -138,8 +137,7 @@ public final class PageData {
         page.put("lostRecords", run.losses.toReportJson(lost, run::seconds));
         page.put("processing", groups.isEmpty() ? null : groups.get(0).fields());
         if (groups.size() > 1) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The run has {0} consumer verdicts, and the metrics come from the worst one.", groups.size()));
+            summedUp.add(ReportTranslator.Text.of("note.consumer-verdicts", groups.size()));
         }
     }
 
@@ -167,9 +165,7 @@ public final class PageData {
                                         replicas, state -> state.online().of()),
                         "frozen", frozen(replicas)));
         if (run.controllers.isThinned() || run.replicas.isThinned()) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The controller and replica charts show only the worst state and the last state in each"
-                            + " interval."));
+            summedUp.add(ReportTranslator.Text.of("note.state-intervals"));
         }
     }
 
@@ -201,25 +197,32 @@ public final class PageData {
         page.put("leastGap", run.leastGap());
         if (run.gaps.leftOut() > 0) {
             long all = run.gaps.leftOut() + RunModel.DRAWN_GAPS;
-            summedUp.add(ReportTranslator.Text.of(
-                    "The charts show only the longest {1} of {0} write stalls.", all, RunModel.DRAWN_GAPS));
+            summedUp.add(ReportTranslator.Text.of("note.longest-stalls", all, RunModel.DRAWN_GAPS));
         }
         page.put("partitions", run.partitions.forPage(run.replicas.inOrder(), summedUp, run::seconds));
     }
 
     private void marksAndSteps() {
-        page.put("faults", run.faults.stream().map(this::mark).toList());
-        page.put("restored", run.restorations.stream().map(this::mark).toList());
+        page.put("faults", run.timeline.nodeFaults().stream().map(this::mark).toList());
+        page.put(
+                "restored",
+                run.timeline.restorations().stream()
+                        .map(restored -> Map.of("t", run.seconds(restored.at()), "node", restored.node(), "mode", ""))
+                        .toList());
         if (run.marksLeftOut > 0) {
-            summedUp.add(ReportTranslator.Text.of(
-                    "The charts omit {0} {0|fault or recovery|faults and recoveries}.", run.marksLeftOut));
+            summedUp.add(ReportTranslator.Text.of("note.omitted-faults", run.marksLeftOut));
         }
         page.put("controllersOnly", run.controllersOnly);
         page.put("phases", run.steps.stream().map(this::step).toList());
     }
 
-    private Map<String, Object> mark(RunModel.Mark mark) {
-        return Map.of("t", run.seconds(mark.time()), "node", mark.node(), "mode", mark.mode());
+    private Map<String, Object> mark(InjectedFault fault) {
+        return Map.of(
+                "t", run.seconds(fault.at()),
+                "node", fault.node(),
+                "mode", FaultCosts.modeOf(fault),
+                "isRunning", fault.kind().isPresent() && !fault.endsProcess(),
+                "isPowerLoss", fault.has(Effect.POWER_LOSS));
     }
 
     private Map<String, Object> step(RunModel.Step step) {

@@ -1,6 +1,17 @@
 package scripts.lib.checks.delivery;
 
 import java.util.*;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 
 /** Compares the ledger of one producer with its records. Of these it keeps a bit for each thing seen of a sequence. */
@@ -206,7 +217,9 @@ final class ProducerCheck {
             case EXPIRED ->
                 findings.partition(partition).isExpired(ack.offset()) || mayHaveDeletedCopy(partition, ack.seq());
             case ABORTED -> aborted.get(ack.seq());
-            default -> true;
+            case LOST -> true;
+            case DUPLICATE, REORDERED, INCONSISTENT, ABORTED_READ, PHANTOM ->
+                throw new IllegalArgumentException(anomaly + " doesn't describe a missing record");
         };
     }
 

@@ -1,9 +1,17 @@
 package scripts.lib.experiments.lab;
 
 import java.time.*;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.analysis.report.AckRate;
@@ -127,7 +135,7 @@ final class LabCharts {
             case QUORUM, OPEN -> PhaseChart.Kind.UNAVAILABLE;
             case ELECT -> PhaseChart.Kind.ELECTION;
             case ACK -> PhaseChart.Kind.ACKNOWLEDGEMENT;
-            default -> PhaseChart.Kind.WAIT;
+            case BEFORE, LEAD, COMMIT, OWNER, RECORD -> PhaseChart.Kind.WAIT;
         };
     }
 

@@ -27,7 +27,7 @@ function nodeStates(run, id) {
   const states = seen.x.map((t, i) => [t, seen.state[i]]);
   const faults = run.faults.filter(({ node }) => node === id);
   for (const fault of faults) {
-    states.push([fault.t, /pause|disconnect/.test(fault.mode) ? SILENT : DOWN]);
+    states.push([fault.t, fault.isRunning ? SILENT : DOWN]);
   }
   for (const { t } of run.restored.filter(({ node }) => node === id)) {
     const fault = last(faults.filter(earlier => earlier.t <= t));
@@ -75,7 +75,7 @@ function frozenAt(run, t) {
     return null;
   }
   const time = clock(run, frozen[0]).slice(0, 8);
-  return wasFrozenFirst(run) ? translate('last updated before {0}', time) : translate('as of {0}', time);
+  return wasFrozenFirst(run) ? translate('web.live.updated-before', time) : translate('web.live.as-of', time);
 }
 
 /** Returns whether the metadata was frozen all the time, so that nobody saw since when. @param {Run} run */
@@ -88,7 +88,7 @@ const longestGap = run => max(run.gaps.map(([from, to]) => to - from));
 /** @param {Run} run @param {number} t */
 function gapAt(run, t) {
   const gap = run.gaps.find(([from, to]) => t >= from && t < to);
-  return gap ? translate('{0} write stall starting at {1}', dur(gap[1] - gap[0]), clock(run, gap[0])) : null;
+  return gap ? translate('web.live.stall', dur(gap[1] - gap[0]), clock(run, gap[0])) : null;
 }
 
 /** @param {Step} step @param {Run} run */

@@ -4,14 +4,30 @@ import static org.junit.jupiter.api.Assertions.*;
 
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.*;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.function.LongFunction;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.HdrHistogram.*;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.HistogramLogWriter;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.Outages;
 import scripts.Report;
@@ -92,7 +108,9 @@ public class ReportTest {
         assertEquals(List.of(3, -1, 4), map(run.get("controller")).get("epoch"));
         assertEquals(List.of(6, 4, 6), map(run.get("isr")).get("inSync"));
         assertEquals(List.of(List.of(9.85, 15.5)), run.get("gaps"));
-        assertEquals(List.of(Map.of("t", 10.0, "node", 1, "mode", "kill")), run.get("faults"));
+        assertEquals(
+                List.of(Map.of("t", 10.0, "node", 1, "mode", "kill", "isRunning", false, "isPowerLoss", false)),
+                run.get("faults"));
         assertEquals("pass", map(run.get("verdict")).get("verdict"));
         assertEquals(
                 List.of(3.0, 2.0, 1000.0),

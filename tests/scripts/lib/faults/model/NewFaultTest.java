@@ -1,0 +1,70 @@
+package scripts.lib.faults.model;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
+import scripts.lib.faults.timeline.FaultTimeline;
+import scripts.lib.faults.timeline.InjectedFault;
+import support.FinishedLab;
+import support.TestCluster;
+
+/** Shows that one class and its messages are enough to add a fault. */
+@Tag("lab")
+class NewFaultTest {
+    private static final String SCENARIO = """
+        hang follower:critical_data-0 as victim
+        await out-of-isr
+        start victim
+        await in-sync
+        await writes
+        """;
+
+    @Test
+    @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
+    void aNewFaultAppearsInEveryViewOfTheRun() throws Exception {
+        TestCluster.down();
+        Path scenario = Files.writeString(TestCluster.HOME.resolve("hang.txt"), SCENARIO);
+
+        try (AutoCloseable registration = FaultCatalog.add(new HangFault())) {
+            FinishedLab lab =
+                    FinishedLab.run("--scenario", scenario.toString(), "--timeouts", "fast", "--records", "1000");
+            lab.run().exits(Cli.OK);
+
+            FaultTimeline timeline = new FaultTimeline();
+            lab.events().forEach(event -> timeline.accept(new Event(event)));
+            assertEquals(1, timeline.nodeFaults().size());
+            InjectedFault hang = timeline.nodeFaults().get(0);
+            assertTrue(hang.has(Fault.Effect.UNRESPONSIVE));
+            assertEquals(List.of(hang), timeline.activeAt(hang.at() + 1));
+            assertEquals(List.of(), timeline.activeAt(FaultTimeline.NEVER - 1));
+
+            String outage = "hang of node " + hang.node();
+            assertContains(lab.run().out(), outage, "s after the hang began");
+            assertContains(
+                    lab.notebook(),
+                    "Make a follower of critical_data-0 hang",
+                    "Does the cluster notice a hanging node?",
+                    "has been hanging since",
+                    "A hanging node keeps its connections open.",
+                    outage);
+            assertContains(
+                    Files.readString(lab.out().resolve("report.html")),
+                    "left hanging",
+                    "1 of 3 nodes was unresponsive");
+        }
+    }
+
+    private static void assertContains(String text, String... parts) {
+        for (String part : parts) {
+            assertTrue(text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT)), "missing: " + part);
+        }
+    }
+}

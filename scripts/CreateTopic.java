@@ -147,7 +147,6 @@ public class CreateTopic implements Callable<Integer> {
     public Common common = new Common();
 
     public static void main(String... args) {
-        Preloader.start(args);
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

@@ -198,7 +198,6 @@ public class KillNode implements Callable<Integer> {
     public Consumer<List<Effect>> forecast; // gets what a fault will do, before it is done; else it is printed
 
     public static void main(String... args) {
-        Preloader.start(args);
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

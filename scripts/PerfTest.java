@@ -353,7 +353,6 @@ public class PerfTest implements Callable<Integer> {
     }
 
     public static void main(String... args) {
-        Preloader.start(args);
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

@@ -205,7 +205,6 @@ public class ResilientProducer implements Callable<Integer> {
     private long patienceMs;
 
     public static void main(String... args) {
-        Preloader.start(args);
         System.exit(run(StandardStream.OUT, StandardStream.ERR, args));
     }
 

@@ -116,7 +116,6 @@ public class WatchIsr implements Callable<Integer> {
     private BooleanSupplier isUnread = () -> common.out.checkError();
 
     public static void main(String... args) {
-        Preloader.start(args);
         System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
     }
 

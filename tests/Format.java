@@ -183,7 +183,6 @@ class Format implements Callable<Integer> {
                 "EventRecords",
                 "HelpLayout",
                 "Invocation",
-                "Preloader",
                 "StandardStream",
                 "TerminalWidth");
         private static final Pattern IMPORT = Pattern.compile("(?m)^(import .*\\.)[\\w*]+;\n");

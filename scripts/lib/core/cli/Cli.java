@@ -395,7 +395,6 @@ public class Cli {
 
         /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
         public Properties client(Object... pairs) {
-            Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
             boolean isTyped = hasExplicitAddress();
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...

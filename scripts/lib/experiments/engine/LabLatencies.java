@@ -1,5 +1,6 @@
 package scripts.lib.experiments.engine;
 
+import scripts.lib.core.cli.Messages;
 import java.util.List;
 
 /** A series of the producer's acknowledgement latencies, in microseconds. */
@@ -8,15 +9,15 @@ record LabLatencies(List<Long> micros) {
     private static final double MICROS_PER_MS = 1e3;
 
     /** Formats the median, the maximum and the number of samples. */
-    String describe(LabJournal journal) {
+    String describe(Messages messages) {
         if (micros.isEmpty()) {
-            return journal.text("slow.none");
+            return messages.text("slow.none");
         }
 
         List<Long> sorted = micros.stream().sorted().toList();
         double medianMs = median(sorted) / MICROS_PER_MS;
         double maxMs = sorted.get(sorted.size() - 1) / MICROS_PER_MS;
-        return journal.text("slow.spread", medianMs, maxMs, sorted.size());
+        return messages.text("slow.spread", medianMs, maxMs, sorted.size());
     }
 
     /** Returns the most recent samples, which serve as the baseline before a fault. */

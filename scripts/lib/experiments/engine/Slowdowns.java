@@ -63,7 +63,7 @@ final class Slowdowns {
     private void reportLatencies(LabLatencies before) {
         journal.say(
                 "slow.latency",
-                before.describe(journal),
-                journal.takeLatencies().describe(journal));
+                before.describe(journal.words),
+                journal.takeLatencies().describe(journal.words));
     }
 }

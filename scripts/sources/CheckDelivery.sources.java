@@ -98,7 +98,6 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
-//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Checksum.java

@@ -108,7 +108,6 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
-//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/LeaderEvent.java
 //SOURCES ../lib/core/events/LinkEvent.java
 //SOURCES ../lib/core/events/NodeEvent.java

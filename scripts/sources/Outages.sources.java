@@ -41,7 +41,6 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
-//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/faults/model/Fault.java

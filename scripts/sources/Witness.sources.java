@@ -140,7 +140,6 @@
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
 //SOURCES ../lib/core/events/EventReader.java
-//SOURCES ../lib/core/events/FaultEvent.java
 //SOURCES ../lib/core/events/ProducerEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java

@@ -3,6 +3,7 @@ package scripts.lib.analysis.outage;
 import java.util.*;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import scripts.lib.faults.timeline.FaultTimeline;
 
 /**
  * When the messages to a partition, or to all of them, were sent, and when each came to an end, in microseconds.
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
  * another one is acknowledged.
  */
 final class SendTimes {
-    static final long NEVER = Long.MAX_VALUE;
+    static final long NEVER = FaultTimeline.NEVER;
 
     private final Times acked = new Times();
     private final Times unanswered = new Times();

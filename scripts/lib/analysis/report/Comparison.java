@@ -3,6 +3,7 @@ package scripts.lib.analysis.report;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -58,37 +59,31 @@ final class Comparison {
                 : Optional.of(translator.translate("compare.broker-settings-differ", translator.list(differences)));
     }
 
-    /** Every cluster that the lab starts changes some settings, so an empty list means that none were recorded. */
-    private static Optional<List<String>> brokerSettings(RunSummary run) {
+    /** Every cluster that the lab starts changes some settings, so an empty map means that none were recorded. */
+    private static Optional<Map<String, String>> brokerSettings(RunSummary run) {
         return Optional.of(run.brokerSettings()).filter(settings -> !settings.isEmpty());
     }
 
     /** Returns entries such as "flush.messages (1; default)". A run records only the settings that it changes. */
-    private List<String> differingKafkaSettings(Function<RunSummary, Optional<List<String>>> recorded) {
-        List<Optional<List<String>>> settingsByRun = runs.stream().map(recorded).toList();
+    private List<String> differingKafkaSettings(Function<RunSummary, Optional<Map<String, String>>> recorded) {
+        List<Optional<Map<String, String>>> settingsByRun =
+                runs.stream().map(recorded).toList();
         Set<String> names = settingsByRun.stream()
-                .flatMap(settings -> settings.orElse(List.of()).stream())
-                .map(setting -> setting.split("=", 2)[0])
+                .flatMap(settings -> settings.orElse(Map.of()).keySet().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
 
+        String defaultValue = translator.translate("compare.default");
         List<String> differences = new ArrayList<>();
         for (String name : names) {
             List<String> values = settingsByRun.stream()
-                    .map(settings -> settings.map(known -> valueIn(known, name)).orElse(unknownValue))
+                    .map(settings -> settings.map(known -> known.getOrDefault(name, defaultValue))
+                            .orElse(unknownValue))
                     .toList();
             if (differ(values)) {
                 differences.add(name + " (" + String.join("; ", values) + ")");
             }
         }
         return differences;
-    }
-
-    private String valueIn(List<String> settings, String name) {
-        return settings.stream()
-                .filter(setting -> setting.startsWith(name + "="))
-                .map(setting -> setting.substring(name.length() + 1))
-                .findFirst()
-                .orElse(translator.translate("compare.default"));
     }
 
     private boolean differ(List<String> values) {

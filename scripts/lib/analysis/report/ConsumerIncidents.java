@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.report.ConsumerGroups.Fault;
 import scripts.lib.analysis.report.Incident.Phase;
 import scripts.lib.analysis.report.Incident.Wait;
@@ -110,11 +111,12 @@ final class ConsumerIncidents {
         String description = outlastsNextFault
                 ? translator.translate("wait.next-fault")
                 : translator.translate("wait.processing-resumed");
-        Phase afterFault = new Phase("owner", (endUs - stall.from()) / 1e6 - secondsBeforeFault, description);
+        Phase afterFault = new Phase(Gap.Phase.OWNER, (endUs - stall.from()) / 1e6 - secondsBeforeFault, description);
 
         if (secondsBeforeFault == 0) {
             return List.of(afterFault);
         }
-        return List.of(new Phase("before", secondsBeforeFault, translator.translate("phase-name.before")), afterFault);
+        return List.of(
+                new Phase(Gap.Phase.BEFORE, secondsBeforeFault, translator.translate("phase-name.before")), afterFault);
     }
 }

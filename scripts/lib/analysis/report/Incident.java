@@ -2,6 +2,7 @@ package scripts.lib.analysis.report;
 
 import java.util.Comparator;
 import java.util.List;
+import scripts.lib.analysis.outage.Gap;
 
 /**
  * A fault and the longest wait that it caused for clients. The HTML report and the terminal summary draw it as a bar.
@@ -27,7 +28,14 @@ public record Incident(
     static final int NO_FAULT = 0;
 
     /** All kinds of phases, in the order in which they occur. */
-    static final List<String> PHASE_KINDS = List.of("before", "quorum", "elect", "lead", "ack", "owner", "open");
+    static final List<Gap.Phase> PHASE_KINDS = List.of(
+            Gap.Phase.BEFORE,
+            Gap.Phase.QUORUM,
+            Gap.Phase.ELECT,
+            Gap.Phase.LEAD,
+            Gap.Phase.ACK,
+            Gap.Phase.OWNER,
+            Gap.Phase.OPEN);
 
     private static final int MAX_SHOWN = 5;
 
@@ -36,7 +44,7 @@ public record Incident(
      *
      * @param kind one of {@link #PHASE_KINDS}, which is also the phase's CSS class
      */
-    public record Phase(String kind, double seconds, String description) {}
+    public record Phase(Gap.Phase kind, double seconds, String description) {}
 
     /**
      * The wait of one partition, divided into consecutive phases.
@@ -50,15 +58,15 @@ public record Incident(
     }
 
     /** Returns the short name of a kind of phase, for legends and chart labels. */
-    static String phaseName(String kind, ReportTranslator translator) {
+    static String phaseName(Gap.Phase kind, ReportTranslator translator) {
         return switch (kind) {
-            case "before" -> translator.translate("phase-name.before");
-            case "quorum" -> translator.translate("web.phase-name.quorum");
-            case "elect" -> translator.translate("phase-name.elect");
-            case "lead" -> translator.translate("phase-name.lead");
-            case "ack" -> translator.translate("phase-name.ack");
-            case "owner" -> translator.translate("phase-name.owner");
-            default -> translator.translate("phase-name.open");
+            case BEFORE -> translator.translate("phase-name.before");
+            case QUORUM -> translator.translate("web.phase-name.quorum");
+            case ELECT -> translator.translate("phase-name.elect");
+            case LEAD -> translator.translate("phase-name.lead");
+            case ACK -> translator.translate("phase-name.ack");
+            case OWNER -> translator.translate("phase-name.owner");
+            case OPEN, COMMIT, RECORD -> translator.translate("phase-name.open");
         };
     }
 
@@ -85,15 +93,15 @@ public record Incident(
     }
 
     public boolean isOver() {
-        return !hasPhase("open");
+        return !hasPhase(Gap.Phase.OPEN);
     }
 
     /** Returns true if records waited for a consumer rather than for an acknowledgement. */
     public boolean isConsumerStall() {
-        return hasPhase("owner");
+        return hasPhase(Gap.Phase.OWNER);
     }
 
-    public boolean hasPhase(String kind) {
-        return phases().stream().anyMatch(phase -> phase.kind().equals(kind));
+    public boolean hasPhase(Gap.Phase kind) {
+        return phases().stream().anyMatch(phase -> phase.kind() == kind);
     }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import scripts.lib.analysis.outage.Gap;
 
 /** Renders the report's "Where the time went" section, which divides the wait after each fault into phases. */
 final class IncidentBars {
@@ -80,7 +81,7 @@ final class IncidentBars {
     private Html renderPhase(Incident.Phase phase, double totalSeconds) {
         String duration = translator.duration(phase.seconds());
         return Html.of("li")
-                .with("class", phase.kind())
+                .with("class", phase.kind().toString())
                 .with("style", "--share: " + formatRatio(phase.seconds(), totalSeconds))
                 .with("title", duration + " " + phase.description())
                 .add(Html.of("b", duration))
@@ -90,7 +91,7 @@ final class IncidentBars {
 
     /** The legend identifies phases that are too narrow for a label. It stays empty if only one kind occurs. */
     private Html renderLegend(List<Incident> shown) {
-        Set<String> shownKinds = shown.stream()
+        Set<Gap.Phase> shownKinds = shown.stream()
                 .flatMap(incident -> incident.phases().stream())
                 .map(Incident.Phase::kind)
                 .collect(Collectors.toSet());
@@ -99,10 +100,10 @@ final class IncidentBars {
             return legend;
         }
 
-        for (String kind : Incident.PHASE_KINDS) {
+        for (Gap.Phase kind : Incident.PHASE_KINDS) {
             if (shownKinds.contains(kind)) {
                 Html entry =
-                        Html.of("span", Incident.phaseName(kind, translator)).with("class", kind);
+                        Html.of("span", Incident.phaseName(kind, translator)).with("class", kind.toString());
                 legend.add(entry).text(" ");
             }
         }

@@ -98,19 +98,19 @@ final class Incidents {
         String description = outage.hasRemark(Outage.Note.NO_QUORUM)
                 ? translator.translate("wait.open-quorum")
                 : translator.translate("wait.no-ack-yet");
-        return new Wait(lastAckSeconds.get(), List.of(new Phase("open", stallSeconds, description)));
+        return new Wait(lastAckSeconds.get(), List.of(new Phase(Gap.Phase.OPEN, stallSeconds, description)));
     }
 
     private List<Phase> splitIntoPhases(Outage outage, Gap gap) {
         List<Phase> phases = new ArrayList<>();
         gap.phases().ms().forEach((phase, durationMs) -> {
             if (durationMs > 0) {
-                phases.add(new Phase(phase.toString(), durationMs / 1000, describePhase(phase, outage)));
+                phases.add(new Phase(phase, durationMs / 1000, describePhase(phase, outage)));
             }
         });
 
         if (phases.isEmpty() && gap.ms() > 0) {
-            return List.of(new Phase("lead", gap.ms() / 1000, ""));
+            return List.of(new Phase(Gap.Phase.LEAD, gap.ms() / 1000, ""));
         }
         return phases;
     }
@@ -185,8 +185,8 @@ final class Incidents {
 
         double startSeconds = run.seconds(Event.micros(stall.from()));
         Phase phase = stall.ended()
-                ? new Phase("ack", seconds, translator.translate("wait.first-ack"))
-                : new Phase("open", seconds, translator.translate("wait.open"));
+                ? new Phase(Gap.Phase.ACK, seconds, translator.translate("wait.first-ack"))
+                : new Phase(Gap.Phase.OPEN, seconds, translator.translate("wait.open"));
         Wait wait = new Wait(startSeconds, List.of(phase));
 
         String state = translator.translate("wait.unexplained");

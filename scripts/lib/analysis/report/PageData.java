@@ -105,7 +105,7 @@ public final class PageData {
         for (Incident.Phase phase : wait.phases()) {
             double to = from + phase.seconds();
             phases.add(Map.of(
-                    "kind", phase.kind(),
+                    "kind", phase.kind().toString(),
                     "name", Incident.phaseName(phase.kind(), words),
                     "time", words.duration(phase.seconds()),
                     "x", new double[] {from, to}));

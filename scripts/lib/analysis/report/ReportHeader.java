@@ -2,6 +2,7 @@ package scripts.lib.analysis.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Renders the summary at the top of the report. Each run gets a headline, a placeholder for the overview chart, its
@@ -76,11 +77,14 @@ final class ReportHeader {
         return section;
     }
 
-    private Html renderBrokerSettings(List<String> settings) {
+    private Html renderBrokerSettings(Map<String, String> settings) {
+        List<String> entries = settings.entrySet().stream()
+                .map(setting -> setting.getKey() + "=" + setting.getValue())
+                .toList();
         return Html.of("details")
                 .with("class", "of")
                 .add(Html.of("summary", translator.translate("setting.broker-settings")))
-                .add(Html.of("p", String.join(", ", settings)));
+                .add(Html.of("p", String.join(", ", entries)));
     }
 
     /** While a run is in progress, now.js fills in the headline with the run's current state. */

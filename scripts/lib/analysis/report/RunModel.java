@@ -68,10 +68,10 @@ final class RunModel {
     final LostRecords losses = new LostRecords();
     /** What the lab says that it was done with; empty for what is no lab's. */
     Map<String, Object> setup = Map.of();
-    /** The broker settings that differ from Kafka's defaults, each as NAME=VALUE. */
-    List<String> brokerSettings = List.of();
-    /** The settings that the lab's topics override, each as NAME=VALUE. This is empty if the run didn't record them. */
-    Optional<List<String>> topicSettings = Optional.empty();
+    /** The broker settings that differ from Kafka's defaults. */
+    Map<String, String> brokerSettings = Map.of();
+    /** The settings that the lab's topics override. This is empty if the run didn't record them. */
+    Optional<Map<String, String>> topicSettings = Optional.empty();
     /** Sentences about the traffic of the user's programs that no check covered. */
     final Set<String> unchecked = new LinkedHashSet<>();
     /** For how long the lab's machine had no free core. */
@@ -307,12 +307,14 @@ final class RunModel {
         }
     }
 
-    private static List<String> settingsIn(Event event, String field) {
-        return event.object(field).stream()
+    private static Map<String, String> settingsIn(Event event, String field) {
+        Map<String, String> valuesByName = new TreeMap<>();
+        event.object(field).stream()
                 .flatMap(settings -> settings.scalars().entrySet().stream())
                 .limit(MANY)
-                .map(setting -> Event.shortened(setting.getKey() + "=" + setting.getValue()))
-                .toList();
+                .forEach(setting -> valuesByName.put(
+                        Event.shortened(setting.getKey()), setting.getValue().toString()));
+        return valuesByName;
     }
 
     private void step(Event event) {

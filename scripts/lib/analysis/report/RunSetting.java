@@ -75,8 +75,7 @@ record RunSetting(String name, String value, String description) {
             return "";
         }
 
-        boolean isBatched =
-                run.brokerSettings.stream().anyMatch(setting -> setting.startsWith("replica.fetch.min.bytes="));
+        boolean isBatched = run.brokerSettings.containsKey("replica.fetch.min.bytes");
         return isBatched ? translator.translate("compare.on") : translator.translate("compare.off");
     }
 

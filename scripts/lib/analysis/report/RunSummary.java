@@ -3,6 +3,7 @@ package scripts.lib.analysis.report;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import scripts.lib.core.events.Event;
 
@@ -22,8 +23,8 @@ record RunSummary(
         String currentStep,
         boolean aborted,
         List<RunSetting> settings,
-        List<String> brokerSettings,
-        Optional<List<String>> topicSettings,
+        Map<String, String> brokerSettings,
+        Optional<Map<String, String>> topicSettings,
         Headline headline,
         List<KeyFigure> figures,
         List<Incident> incidents,

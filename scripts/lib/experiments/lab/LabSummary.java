@@ -45,7 +45,7 @@ final class LabSummary {
     private static OutageChart.Bar bar(Incident stall) {
         String faultNumber = stall.isFault() ? String.valueOf(stall.number()) : "?";
         List<OutageChart.Segment> segments = stall.phases().stream()
-                .map(phase -> new OutageChart.Segment(phase.kind(), phase.seconds()))
+                .map(phase -> new OutageChart.Segment(phase.kind().toString(), phase.seconds()))
                 .toList();
         return new OutageChart.Bar(faultNumber + " " + stall.title(), segments, stall.isOver());
     }

@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
-import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.PowerFault;
@@ -51,9 +50,7 @@ public final class FaultTimeline {
     public void accept(Event event) {
         switch (event.type()) {
             case "fault" -> {
-                InjectedFault fault = onNode(
-                        event,
-                        Optional.ofNullable(FaultEvent.from(event).mode()).orElse(""));
+                InjectedFault fault = onNode(event, event.text("mode", ""));
                 nodeFaults.add(fault);
                 changeState(fault);
             }

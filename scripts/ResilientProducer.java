@@ -21,7 +21,6 @@ import java.io.*;
 import java.lang.annotation.Annotation;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
-import java.lang.management.ManagementFactory;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Member;
 import java.lang.reflect.RecordComponent;
@@ -1328,7 +1327,6 @@ public class ResilientProducer implements Callable<Integer> {
 
         /** Returns client properties: --command-config (else what cluster up wrote), --bootstrap-server, the pairs. */
         public Properties client(Object... pairs) {
-            Preloader.awaitKafkaClasses();
             if (verbose) System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "info");
             boolean isTyped = hasExplicitAddress();
             if (bootstrapServer.isEmpty() && !isTyped) bootstrapServer = LAB_NODES; // KAFKA_BOOTSTRAP= ./jbang ...
@@ -1984,59 +1982,6 @@ public class ResilientProducer implements Callable<Integer> {
         static String forJar(String message, String jar) {
             String start = "java -jar " + quote(jar, File.separatorChar == '\\');
             return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
-        }
-    }
-
-    /**
-     * Initializes the slowest parts of the Kafka client on another core while the main thread parses the options. It
-     * opens no connection.
-     */
-    public static final class Preloader {
-        /** The logger reads its level only once, so it must not start early if an argument might turn out to be -v. */
-        private static final String POSSIBLY_VERBOSE = "(?s)-[a-zA-Z]*v.*|--v.*|@.*";
-
-        private static volatile CompletableFuture<Void> kafkaClasses = CompletableFuture.completedFuture(null);
-
-        private Preloader() {}
-
-        public static void start(String... args) {
-            if (mayEnableLogging(args)) {
-                return;
-            }
-
-            System.getProperties().putIfAbsent("org.slf4j.simpleLogger.defaultLogLevel", "off");
-            kafkaClasses = new CompletableFuture<>();
-            Thread thread = new Thread(Preloader::preload, "preloader");
-            thread.setDaemon(true);
-
-            // If something fails here, it fails again in the main thread, which reports it.
-            thread.setUncaughtExceptionHandler((failed, error) -> kafkaClasses.complete(null));
-            thread.start();
-        }
-
-        static boolean mayEnableLogging(String... args) {
-            for (String argument : args) {
-                if (argument.matches(POSSIBLY_VERBOSE)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        /** Call this before using Kafka, because two threads that initialize the same classes can deadlock. */
-        static void awaitKafkaClasses() {
-            kafkaClasses.join();
-        }
-
-        private static void preload() {
-            ApiVersionsRequest request = new ApiVersionsRequest.Builder().build((short) 0);
-            request.serializeWithHeader(new RequestHeader(request.apiKey(), request.version(), "", 1));
-            new MetadataRequest.Builder(List.of(), true).build((short) 1).getErrorResponse(new IllegalStateException());
-            new AdminClientConfig(Map.of("bootstrap.servers", "localhost:0"));
-            kafkaClasses.complete(null);
-
-            // Every Kafka client registers itself with this server.
-            ManagementFactory.getPlatformMBeanServer();
         }
     }
 

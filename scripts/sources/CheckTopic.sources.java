@@ -28,7 +28,6 @@
 //SOURCES ../lib/core/cli/NetworkClients.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/Terminal.java

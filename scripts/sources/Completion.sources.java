@@ -384,7 +384,6 @@
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Plurals.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/Printer.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/Standalone.java

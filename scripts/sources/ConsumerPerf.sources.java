@@ -12,7 +12,6 @@
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Numbers.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/RegexConverter.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/Terminal.java

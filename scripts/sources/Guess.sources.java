@@ -29,7 +29,6 @@
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
 //SOURCES ../lib/core/cli/Plurals.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TerminalWidth.java

@@ -47,7 +47,6 @@
 //SOURCES ../lib/core/cli/NodeName.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/Standalone.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java

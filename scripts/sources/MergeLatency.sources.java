@@ -11,7 +11,6 @@
 //SOURCES ../lib/core/cli/Messages.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/Plurals.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java

@@ -13,7 +13,6 @@
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Invocation.java
 //SOURCES ../lib/core/cli/Numbers.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/events/EventFields.java

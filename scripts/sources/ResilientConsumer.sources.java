@@ -27,7 +27,6 @@
 //SOURCES ../lib/core/cli/Jvm.java
 //SOURCES ../lib/core/cli/Numbers.java
 //SOURCES ../lib/core/cli/OperatingSystem.java
-//SOURCES ../lib/core/cli/Preloader.java
 //SOURCES ../lib/core/cli/Printer.java
 //SOURCES ../lib/core/cli/StandardStream.java
 //SOURCES ../lib/core/cli/TerminalWidth.java

@@ -1,7 +1,7 @@
 package scripts.lib.experiments.engine;
 
-import scripts.lib.core.cli.Messages;
 import java.util.List;
+import scripts.lib.core.cli.Messages;
 
 /** A series of the producer's acknowledgement latencies, in microseconds. */
 record LabLatencies(List<Long> micros) {

@@ -82,7 +82,7 @@ record FaultWindow(int node, String mode, long at, long until) {
     static final class Reader {
         private final FaultTimeline timeline = new FaultTimeline();
 
-        /** The times at which no node had a fault and every replica was in sync. */
+        /** At these times, no node had a fault and every replica was in sync. */
         private final NavigableSet<Long> inSyncMicros = new TreeSet<>();
 
         private long damaged;

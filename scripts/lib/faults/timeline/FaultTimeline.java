@@ -25,12 +25,12 @@ import scripts.lib.faults.model.ProcessFault;
  */
 public final class FaultTimeline {
     /** The end of a fault that was never reverted. It is later than every other time. */
-    public static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = LinkFault.NOT_HEALED;
 
     /** Outside the lab, machines that fail within this time of each other belong to the same fault. */
     private static final long SIMULTANEOUS_MICROS = 1_000_000;
 
-    /** A time at which something happened to a node. */
+    /** Records when something happened to a node. */
     public record NodeTime(int node, long at) {}
 
     private final Set<InjectedFault> nodeFaults = new LinkedHashSet<>();
@@ -39,7 +39,7 @@ public final class FaultTimeline {
     private final NavigableSet<Long> stepStarts = new TreeSet<>();
     private final LinkChanges links = new LinkChanges();
 
-    /** Maps each node to the times at which its state changed. An empty value means that the node was restored. */
+    /** Maps each node to its state changes by time. An empty value means that the node was restored. */
     private final Map<Integer, NavigableMap<Long, Optional<InjectedFault>>> statesByNode = new HashMap<>();
 
     /**
@@ -183,7 +183,7 @@ public final class FaultTimeline {
                 .orElse(NEVER);
     }
 
-    /** Returns the time at which the fault was reverted. Restorations of a node count only before {@code limit}. */
+    /** Returns when the fault was reverted. Restorations of a node count only before {@code limit}. */
     public Optional<Long> revertedAt(InjectedFault fault, long limit) {
         if (fault.links() != null) {
             return Optional.of(fault.links().endMicros()).filter(end -> end != NEVER);

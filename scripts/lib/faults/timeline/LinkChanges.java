@@ -149,7 +149,7 @@ final class LinkChanges {
         return isolated;
     }
 
-    /** Returns the time when every link had left the state of {@code first}, or {@link FaultTimeline#NEVER}. */
+    /** Returns the time when every link had left the state of {@code first}, or {@link LinkFault#NOT_HEALED}. */
     private static long findEndMicros(Change first, Set<Link> links, List<Change> changes) {
         Map<Link, Long> nextChangeMicros = new HashMap<>();
         changes.stream()
@@ -158,7 +158,7 @@ final class LinkChanges {
                 .forEach(change -> nextChangeMicros.putIfAbsent(change.link, change.atMicros));
 
         return nextChangeMicros.size() < links.size()
-                ? FaultTimeline.NEVER
+                ? LinkFault.NOT_HEALED
                 : Collections.max(nextChangeMicros.values());
     }
 }

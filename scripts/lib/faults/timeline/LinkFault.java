@@ -13,10 +13,12 @@ import scripts.lib.faults.model.NetworkFault;
  * @param isolated the nodes that this fault isolated from all other nodes
  * @param delayMs the added latency, or 0 if the links were cut
  * @param startMicros the time of the action
- * @param endMicros the time when all of the links had changed their state again, or {@link FaultTimeline#NEVER}
+ * @param endMicros the time when all of the links had changed their state again, or {@link #NOT_HEALED}
  */
 public record LinkFault(
         SortedSet<Link> links, SortedSet<Integer> isolated, long delayMs, long startMicros, long endMicros) {
+    static final long NOT_HEALED = Long.MAX_VALUE;
+
     Fault kind() {
         return delayMs > 0 ? NetworkFault.SLOW_LINK : NetworkFault.CUT;
     }

@@ -22,6 +22,7 @@ public final class ReportTranslator {
 
     final String language;
     final Messages messages;
+    private final Locale locale;
 
     /** A text that is translated later, once the report's language is known. {@link #toString} returns English. */
     public record Text(String key, List<Object> arguments) {
@@ -38,6 +39,7 @@ public final class ReportTranslator {
     private ReportTranslator(String language) {
         this.language = language;
         messages = Messages.of(language, "report-messages");
+        locale = messages.locale;
     }
 
     /** Returns the translator for a language code. Unsupported languages fall back to English. */
@@ -59,28 +61,28 @@ public final class ReportTranslator {
             return translate(text);
         }
         if (argument instanceof Number) {
-            return NumberFormat.getNumberInstance(messages.locale).format(argument);
+            return NumberFormat.getNumberInstance(locale).format(argument);
         }
         return argument.toString();
     }
 
     /** Formats an integer with the language's thousands separator. */
     String number(long value) {
-        return String.format(messages.locale, "%,d", value);
+        return String.format(locale, "%,d", value);
     }
 
     /** Formats a number with the language's separators and a fixed number of decimal places. */
     String decimal(double value, int decimalPlaces) {
-        return String.format(messages.locale, "%,." + decimalPlaces + "f", value);
+        return String.format(locale, "%,." + decimalPlaces + "f", value);
     }
 
     /** Formats a duration in suitable units, such as "0.59 s", "25.7 s" or "1 min 29 s". */
     String duration(double seconds) {
         if (seconds < ROUNDS_TO_ONE_SECOND) {
-            return translate("web.format.seconds", String.format(messages.locale, "%.2f", seconds));
+            return translate("web.format.seconds", String.format(locale, "%.2f", seconds));
         }
         if (seconds < ROUNDS_TO_ONE_MINUTE) {
-            return translate("web.format.seconds", String.format(messages.locale, "%.1f", seconds));
+            return translate("web.format.seconds", String.format(locale, "%.1f", seconds));
         }
 
         long roundedSeconds = Math.round(seconds);

@@ -9,12 +9,12 @@ public enum Condition {
     CONTROLLER,
     IN_SYNC,
     NO_QUORUM,
-    NEW_LEADERS,
     OUT_OF_ISR,
     UNDER_REPLICATED,
     WRITES,
     CAUGHT_UP,
-    LATE_REQUEST;
+    LATE_REQUEST,
+    NEW_LEADERS;
 
     public static Optional<Condition> of(String keyword) {
         return Stream.of(values())

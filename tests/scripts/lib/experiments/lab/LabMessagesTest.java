@@ -48,6 +48,7 @@ import scripts.lib.core.events.EventReader;
 import scripts.lib.experiments.engine.ProbeMeaning;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.FaultCatalog;
 import support.PlantedRun;
 import support.Repository;
 import support.TestCluster;
@@ -107,8 +108,8 @@ class LabMessagesTest {
     /** Returns the text of the sources and scenarios that may use the lab's messages. */
     private static String source() throws Exception {
         String classes = ".*/(Lab|Scenario|Probe|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
-        String packages =
-                ".*/lib/\\w+/(lab|engine|model|workload|runtime|node|mystery|delivery|transactions)/\\w+\\.java";
+        String packages = ".*/lib/\\w+/(lab|engine|model|timeline|outage|report|workload|runtime|node"
+                + "|mystery|delivery|transactions)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
 
         StringBuilder text = new StringBuilder();
@@ -257,6 +258,11 @@ class LabMessagesTest {
                     && Pattern.compile("(?<![\\w.-])" + key.substring(dot + 1) + "(?![\\w-])")
                             .matcher(source)
                             .find();
+            String fault = key.substring(dot + 1);
+            String part = key.substring(0, dot).replace("isolated-", "");
+            if ((FaultCatalog.named(fault).isPresent() || fault.equals("wire")) && source.contains('"' + part + '"')) {
+                continue;
+            }
             String named = key.replaceFirst("^(note\\..*)\\.links$", "$1"); // Outage.Note chooses between the two
             assertTrue(
                     source.contains('"' + named + '"') || source.contains(" @" + key + "\n") || composed,

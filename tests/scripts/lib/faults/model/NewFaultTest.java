@@ -3,6 +3,7 @@ package scripts.lib.faults.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,7 +40,10 @@ class NewFaultTest {
             lab.run().exits(Cli.OK);
 
             FaultTimeline timeline = new FaultTimeline();
-            lab.events().forEach(event -> timeline.accept(new Event(event)));
+            // The events are read without the documented schema, which lists only the built-in faults.
+            for (String line : Files.readAllLines(lab.out().resolve("events.jsonl"))) {
+                timeline.accept(new Event(JSON.std.mapFrom(line)));
+            }
             assertEquals(1, timeline.nodeFaults().size());
             InjectedFault hang = timeline.nodeFaults().get(0);
             assertTrue(hang.has(Fault.Effect.UNRESPONSIVE));

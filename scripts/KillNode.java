@@ -232,16 +232,17 @@ public class KillNode implements Callable<Integer> {
         nodes.forEach(this::refuseIfAlreadyBroken);
 
         Impact impact = impact(known, ids(nodes), runtime.linkFaults());
-        // A dry run can predict the impact on an external cluster before the user has written a --kill-command.
-        if (!(dryRun && runtime instanceof External && runtimes.killCommand == null)) {
-            runtime.require(mode);
-        }
         if (forecast != null) {
             forecast.accept(impact.effects);
         } else if (dryRun) {
             describeDryRun(nodes, impact);
         }
-        return dryRun ? List.of() : inject(runtime, nodes, impact);
+        if (dryRun) {
+            return List.of();
+        }
+
+        runtime.require(mode);
+        return inject(runtime, nodes, impact);
     }
 
     // ---- Ask Kafka which node has a role ----

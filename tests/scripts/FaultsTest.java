@@ -218,14 +218,6 @@ class FaultsTest {
         assertEquals(2, TestCluster.killNode("--dry-run").code(), "no node named");
     }
 
-    @Test
-    @Order(5)
-    void dryRunRefusesToIsolateWithoutLinks() {
-        TestCluster.Run run = TestCluster.killNode("1", "--mode", "isolate", "--dry-run");
-
-        assertTrue(run.exits(2).err().contains("cluster up --links"), run.err());
-    }
-
     private static List<Integer> chosen(String... words) {
         String[] args = Arrays.copyOf(words, words.length + 1);
         args[words.length] = "--dry-run";

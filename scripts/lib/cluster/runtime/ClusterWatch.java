@@ -55,21 +55,18 @@ public class ClusterWatch {
     public void start(Supplier<List<Integer>> broken, Consumer<String> ended, ExecutorService background) {
         Cli.Common common = cluster.connection("watch-leaders", ExperimentCluster.quiet(), this::ofLeaders);
         LeaderWatch leaders = new LeaderWatch(common, Set.copyOf(topics), false);
-        watchIsrs(cluster.common.listener, background);
+        isrs = cluster.watchIsr(topics, cluster.common.listener);
+        pollClosely();
+        watches.add(background.submit(() -> isrs.watch(this::seen, null)));
         watches.add(background.submit(leaders::watch));
         watches.add(background.submit(() -> watchNodes(broken, ended)));
     }
 
-    /** Watches only the ISRs, which is enough to await conditions. */
-    public void watchIsrs(Consumer<Map<String, Object>> events, ExecutorService background) {
-        isrs = cluster.watchIsr(topics, events);
-        pollClosely();
-        watches.add(background.submit(() -> isrs.watch(this::seen, null)));
-    }
-
     /** Leaves more CPU time to a step that injects no fault. Each poll opens new connections to every node. */
     public void pollRarely() {
-        isrs.interval = RELAXED_ISR_INTERVAL;
+        if (isrs != null) {
+            isrs.interval = RELAXED_ISR_INTERVAL;
+        }
     }
 
     public void pollClosely() {
@@ -142,6 +139,13 @@ public class ClusterWatch {
 
     /** Waits for a snapshot, taken from now on, that meets a condition. @param condition its text is await.CONDITION */
     public WatchIsr.Snapshot await(String condition, Predicate<WatchIsr.Snapshot> test) throws Exception {
+        if (isrs == null) {
+            // Without a background watch, the cluster is polled only now, so that a measurement isn't disturbed.
+            WatchIsr temporary = cluster.watchIsr(topics, event -> {});
+            temporary.interval = ISR_INTERVAL;
+            return temporary.await(test, ExperimentCluster.PATIENCE);
+        }
+
         snapshot = null;
         AtomicReference<WatchIsr.Snapshot> met = new AtomicReference<>();
         cluster.await(condition, watches.get(0), () -> {

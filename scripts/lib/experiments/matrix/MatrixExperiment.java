@@ -3,8 +3,6 @@ package scripts.lib.experiments.matrix;
 import java.io.Writer;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.Engine;
@@ -39,15 +37,8 @@ final class MatrixExperiment<T> implements Experiment {
         Cli.Common silent = matrix.connection("failover-matrix", event -> {});
         LabJournal journal = new LabJournal(silent, LabJournal.messages("en"), Writer.nullWriter(), failure -> {});
         ClusterWatch watch = new ClusterWatch(matrix.cluster, topics, snapshot -> {});
-
-        ExecutorService watcher = Executors.newSingleThreadExecutor();
-        try {
-            watch.watchIsrs(event -> {}, watcher);
-            new Engine(new Rig(matrix.cluster, matrix.faults, watch, journal, new LabAlarm()), this).run();
-            return result;
-        } finally {
-            watcher.shutdownNow();
-        }
+        new Engine(new Rig(matrix.cluster, matrix.faults, watch, journal, new LabAlarm()), this).run();
+        return result;
     }
 
     @Override

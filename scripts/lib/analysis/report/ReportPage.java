@@ -3,6 +3,7 @@
 
 package scripts.lib.analysis.report;
 
+import java.util.Optional;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.InputStream;
@@ -111,7 +112,18 @@ public final class ReportPage {
 
     /** Returns the page to open from disk, which fetches nothing. */
     public static String html(List<ReportRun> runs) throws IOException {
+        Optional<CrashTestPage> crashTest = crashTestPage(runs);
+        if (crashTest.isPresent()) {
+            return crashTest.get().html(resources("colours.css", "crash-test.css"));
+        }
         return html(runs, ReportRun::forPage, Map.of("$CONNECT", "'none'", "$LIVE", "false"));
+    }
+
+    private static Optional<CrashTestPage> crashTestPage(List<ReportRun> runs) {
+        if (runs.size() > 1 && runs.stream().anyMatch(run -> run.crashTestPage().isPresent())) {
+            throw new Cli.Exit(Cli.USAGE, "A crash test can't be compared with other runs. Specify only its directory.");
+        }
+        return runs.get(0).crashTestPage();
     }
 
     /** Returns the page to be served, which asks its server for changes. */
@@ -127,6 +139,11 @@ public final class ReportPage {
 
     /** Returns what the page says first: how a run went, or how several differ, and which of them broke off. */
     public static String mainThing(List<ReportRun> runs) throws IOException {
+        Optional<CrashTestPage> crashTest = crashTestPage(runs);
+        if (crashTest.isPresent()) {
+            return crashTest.get().sentence();
+        }
+
         ReportTranslator words = wordsOf(runs);
         List<RunSummary> summaries =
                 runs.stream().map(run -> run.forPage(words).summary()).toList();

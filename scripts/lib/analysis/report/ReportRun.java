@@ -148,6 +148,11 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
         return model.acks.rate();
     }
 
+    /** Returns the page of a crash test that has ended, and nothing for any other run. */
+    synchronized Optional<CrashTestPage> crashTestPage() {
+        return model.crashTest.result.map(result -> new CrashTestPage(name, model.crashTest));
+    }
+
     synchronized PageData.OnPage forPage(ReportTranslator words) {
         return forPage(readVerdictFile(), RunProgress.ENDED, words);
     }

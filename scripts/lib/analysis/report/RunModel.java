@@ -66,6 +66,7 @@ final class RunModel {
     final Verdicts verdicts = new Verdicts();
     final PowerCuts powerCuts = new PowerCuts();
     final LostRecords losses = new LostRecords();
+    final CrashTestModel crashTest = new CrashTestModel();
     /** What the lab says that it was done with; empty for what is no lab's. */
     Map<String, Object> setup = Map.of();
     /** The broker settings that differ from Kafka's defaults. */
@@ -115,6 +116,9 @@ final class RunModel {
             entry("processing-verdict", event -> verdicts.add(PROCESSING, event, "committed", "processed")),
             entry("consumer-verdict", event -> verdicts.add(CONSUMERS, event, "committed")),
             entry("said-verdict", event -> verdicts.add(WORD, event, "said")),
+            entry("app-progress", crashTest::onProgress),
+            entry("app-instance", crashTest::onInstance),
+            entry(CrashTestResult.EVENT_TYPE, crashTest::onVerdict),
             entry("verdict", this::verdict));
 
     /** @param isWhole whether what faults cost is worked out from every event, once the run has ended */

@@ -1,5 +1,8 @@
 package scripts.lib.checks.reported;
 
+import java.util.Collection;
+import org.apache.kafka.common.header.Headers;
+import scripts.lib.core.cli.Cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.EnumMap;
@@ -16,8 +19,26 @@ import org.apache.kafka.common.header.Header;
  * @param header the name of the header that contains the ID instead, or null
  */
 public record RecordId(Pattern valuePattern, String header) {
+    public static final RecordId KEY = new RecordId(null, null);
+
     /** A larger length takes more than one byte in Avro and Protobuf. */
     private static final int MAX_LENGTH_BYTE = 127;
+
+    /** Validates the values of --id-in-value and --id-in-header, of which either or both may be null. */
+    public static RecordId of(Pattern valuePattern, String header) {
+        if (valuePattern != null && header != null) {
+            throw new Cli.Exit(Cli.USAGE, "Use either --id-in-header or --id-in-value, not both.");
+        }
+        if (valuePattern != null && valuePattern.matcher("").groupCount() == 0) {
+            throw new Cli.Exit(Cli.USAGE, "--id-in-value needs a capturing group around the ID, as in 'id=(\\w+)'.");
+        }
+        return new RecordId(valuePattern, header);
+    }
+
+    /** Returns the texts that the record's ID may stand for, the most likely one first. */
+    public Collection<String> candidates(byte[] key, byte[] value, Headers headers) {
+        return readings(new RecordContent(key, value, headers)).values();
+    }
 
     /** Returns the record's ID in each encoding that fits. The result is empty if the record doesn't contain an ID. */
     Map<IdEncoding, String> readings(RecordContent record) {

@@ -25,7 +25,7 @@ public final class JUnitReport {
     private static final String XML_PREFIX = "<?xml";
 
     /** The name of the test case that every check has. It passes unless the check is incomplete. */
-    private static final String COMPLETENESS_TEST = "the check is conclusive";
+    public static final String COMPLETENESS_TEST = "the check is conclusive";
 
     @HelpLayout.Group("Output options")
     @Option(
@@ -188,6 +188,10 @@ public final class JUnitReport {
     /** Adds a test case, which passes if the failure message is null and fails otherwise. */
     public void addResult(TestCase testCase, String failureMessage) {
         mergeResult(testCase, failureMessage == null ? Status.PASSED : Status.FAILURE, failureMessage);
+    }
+
+    public void addSkipped(TestCase testCase, String reason) {
+        mergeResult(testCase, Status.SKIPPED, reason);
     }
 
     /** Adds a test case whose result couldn't be determined. */

@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import scripts.lib.faults.wire.RequestTopics;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -70,9 +71,10 @@ final class ProxyConnection {
     private final Socket brokerSocket;
     private final String brokerAddress;
     private final AddressRewriter addressRewriter;
-    private final RequestDispatcher dispatcher;
+    private final TrafficObserver observer;
     private final WireFaults faults;
     private final ErrorResponses errorResponses = new ErrorResponses();
+    private final RequestTopics requestTopics;
     private final WireQueue toBroker;
     private final Queue<PendingRequest> pendingRequests = new ConcurrentLinkedQueue<>();
     private final Map<Integer, CompletableFuture<Void>> responsesToDelayed = new ConcurrentHashMap<>();
@@ -82,6 +84,7 @@ final class ProxyConnection {
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Client client = new Client("", "");
+    private volatile boolean isClientConnected = true;
 
     /**
      * Set after a version 0 SaslHandshake. Both sides then exchange raw SASL tokens without headers. The number of
@@ -96,13 +99,14 @@ final class ProxyConnection {
             Socket clientSocket,
             Socket brokerSocket,
             AddressRewriter addressRewriter,
-            RequestDispatcher dispatcher,
+            TrafficObserver observer,
             WireFaults faults) {
         this.clientSocket = clientSocket;
         this.brokerSocket = brokerSocket;
         this.addressRewriter = addressRewriter;
-        this.dispatcher = dispatcher;
+        this.observer = observer;
         this.faults = faults;
+        this.requestTopics = new RequestTopics(faults::topicName);
 
         InetSocketAddress address = (InetSocketAddress) brokerSocket.getRemoteSocketAddress();
         this.brokerAddress = address.getHostString() + ":" + address.getPort();
@@ -120,12 +124,17 @@ final class ProxyConnection {
         // When the client closes, the broker connection is only half-closed. An acks=0 producer disconnects right
         // after its last request, and the broker must still be able to read that request.
         forward(clientSocket, this::onRequest, toBroker::shutdownOutput);
+        isClientConnected = false;
 
         // The client can no longer receive responses, even if the broker sends them, so it may retry its records.
         abandonRequests();
 
         responseThread.join();
         close();
+    }
+
+    boolean isClientConnected() {
+        return isClientConnected;
     }
 
     void close() {
@@ -254,7 +263,7 @@ final class ProxyConnection {
         } catch (RuntimeException unparsable) {
             short apiId = frame.getShort(REQUEST_API_KEY_POSITION);
             short version = frame.getShort(REQUEST_VERSION_POSITION);
-            dispatcher.onUnparsable(client, apiId, version);
+            observer.onUnparsable(client, apiId, version);
             request = PendingRequest.unparsable(frame.getInt(REQUEST_CORRELATION_ID_POSITION));
         }
 
@@ -283,8 +292,12 @@ final class ProxyConnection {
         Supplier<Readable> body = () -> new ByteBufferAccessor(bodyBytes.duplicate());
 
         identifyClient(header, body);
-        ResponseHandler handler = dispatcher.dispatch(client, api, version, body.get());
+        ResponseHandler handler = observer.dispatch(client, api, version, body.get());
         errorResponses.onRequest(api, version, body.get());
+        requestTopics.onRequest(api, version, body.get());
+        if (handler != null && handler.holdsRequest()) {
+            return new PendingRequest(api, version, header.correlationId(), handler, RequestAction.held());
+        }
 
         boolean expectsResponse = handler == null || handler.expectsResponse();
         RequestAction action = discardsRequests ? RequestAction.NONE : faultAction(api, version, body, expectsResponse);
@@ -315,14 +328,15 @@ final class ProxyConnection {
     /** Returns the action of the first fault that matches the request. */
     private RequestAction faultAction(ApiKeys api, short version, Supplier<Readable> body, boolean expectsResponse) {
         Predicate<Errors> canReturnError = error -> ErrorResponses.canCarryError(error, api, version, body.get());
-        return faults.tryHit(new WireRequest(api, client.id(), brokerAddress, expectsResponse, canReturnError))
+        Predicate<String> concernsTopic = topic -> requestTopics.of(api, version, body.get()).contains(topic);
+        return faults.tryHit(new WireRequest(api, client.id(), brokerAddress, expectsResponse, canReturnError, concernsTopic))
                 .map(fault -> RequestAction.of(fault, error -> errorResponses.reject(error, api, version, body.get())))
                 .orElse(RequestAction.NONE);
     }
 
     /** Returns the action for a response or an unparsed frame. Only a {@code silence} fault applies to them. */
     private RequestAction silenceAction() {
-        return faults.trySilence(new WireRequest(null, client.id(), brokerAddress, true, error -> false))
+        return faults.trySilence(new WireRequest(null, client.id(), brokerAddress, true, error -> false, topic -> false))
                 .map(fault -> RequestAction.of(fault, error -> null))
                 .orElse(RequestAction.NONE);
     }
@@ -409,7 +423,7 @@ final class ProxyConnection {
         }
 
         if (response instanceof MetadataResponseData metadata) {
-            faults.recordBrokers(metadata);
+            faults.recordMetadata(metadata);
         }
         if (injectedError != null) {
             response = injectedError.responseMapper().apply(response);

@@ -24,7 +24,7 @@ import org.apache.kafka.common.protocol.Readable;
 
 /** Records the requests that affect the ledger, and chooses the handler for each response. */
 record RequestDispatcher(
-        ClientActivity activity, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits) {
+        ClientActivity activity, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits) implements TrafficObserver {
     /** A member of a consumer group or a Streams group sends one of these before it reads any record. */
     private static final Set<ApiKeys> CONSUMER_GROUP_APIS = Set.of(
             ApiKeys.JOIN_GROUP,
@@ -41,13 +41,29 @@ record RequestDispatcher(
                 new CommitTracker(ledger.topics, ledger.consumers, ledger.transactions, ledger.lookup));
     }
 
-    /**
-     * Returns the handler for the request's response, or null if the response doesn't affect the ledger. This
-     * method may block while it looks up the offsets that a commit is about to overwrite.
-     *
-     * @param body the request body, which is either consumed completely or left untouched
-     */
-    ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body) {
+    @Override
+    public void onConnect() {
+        activity.onConnect();
+    }
+
+    @Override
+    public String explainInactivity(String proxyAddress) {
+        return activity.explainEmptyLedger(proxyAddress) + ledger.consumers.offsetResetHint();
+    }
+
+    @Override
+    public void onProxyClosing() {
+        ledger.onProxyClosing();
+    }
+
+    @Override
+    public void onDisconnectedByProxy(Client client) {
+        ledger.onDisconnectedByProxy(client);
+    }
+
+    /** This method may block while it looks up the offsets that a commit is about to overwrite. */
+    @Override
+    public ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body) {
         activity.onRequest(client, api);
         if (CONSUMER_GROUP_APIS.contains(api)) {
             ledger.beforeGroupRequest.run();
@@ -81,7 +97,8 @@ record RequestDispatcher(
     }
 
     /** Records a request that the proxy forwards without understanding it, unless it can't affect any record. */
-    void onUnparsable(Client client, short apiId, short version) {
+    @Override
+    public void onUnparsable(Client client, short apiId, short version) {
         activity.onUnparsableRequest(apiId, version);
         if (!ApiKeys.hasId(apiId)) {
             ledger.consumers.onUnchecked(client, "request", "API key " + apiId);

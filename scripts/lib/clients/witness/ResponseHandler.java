@@ -3,7 +3,12 @@ package scripts.lib.clients.witness;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** Records the response to one request. */
-interface ResponseHandler {
+public interface ResponseHandler {
+    /** Returns true if the request, and all later ones on its connection, must never reach the broker. */
+    default boolean holdsRequest() {
+        return false;
+    }
+
     /** Returns false if the broker won't respond, as with acks=0. */
     default boolean expectsResponse() {
         return true;

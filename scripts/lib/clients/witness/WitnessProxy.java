@@ -1,5 +1,6 @@
 package scripts.lib.clients.witness;
 
+import java.util.Collections;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -35,7 +36,7 @@ public final class WitnessProxy implements AutoCloseable {
     }
 
     private final Upstream upstream;
-    private final RequestDispatcher dispatcher;
+    private final TrafficObserver observer;
     private final WireFaults faults;
     private final ServerSocket bootstrapListener;
     private final Map<String, ServerSocket> listenersByBrokerAddress = new HashMap<>();
@@ -47,9 +48,14 @@ public final class WitnessProxy implements AutoCloseable {
      * @param address the bootstrap address, where port 0 selects any free port
      */
     public WitnessProxy(InetSocketAddress address, Upstream upstream, WitnessLedger ledger) {
+        this(address, upstream, new RequestDispatcher(ledger), new WireFaults(ledger.common));
+    }
+
+    /** Starts a proxy without a ledger. Several proxies may share their faults. */
+    public WitnessProxy(InetSocketAddress address, Upstream upstream, TrafficObserver observer, WireFaults faults) {
         this.upstream = upstream;
-        this.dispatcher = new RequestDispatcher(ledger);
-        this.faults = new WireFaults(ledger.common);
+        this.observer = observer;
+        this.faults = faults;
 
         try {
             this.bootstrapListener = listen(address, upstream::connectToBootstrap);
@@ -68,8 +74,7 @@ public final class WitnessProxy implements AutoCloseable {
     /** Explains why the proxy saw neither records nor commits. The text is meaningful only if the ledger is empty. */
     public String explainEmptyLedger() {
         String address = bootstrapListener.getInetAddress().getHostName() + ":" + port();
-        return dispatcher.activity().explainEmptyLedger(address)
-                + dispatcher.ledger().consumers.offsetResetHint();
+        return observer.explainInactivity(address);
     }
 
     /** Injects a fault. It stays active until it expires, the caller stops it, or the proxy closes. */
@@ -90,7 +95,7 @@ public final class WitnessProxy implements AutoCloseable {
         startDaemon("witness-port-" + listener.getLocalPort(), () -> {
             while (true) {
                 Socket client = listener.accept();
-                dispatcher.activity().onConnect();
+                observer.onConnect();
                 startDaemon("witness-requests", () -> serve(client, connector));
             }
         });
@@ -125,7 +130,7 @@ public final class WitnessProxy implements AutoCloseable {
         String proxyHost = client.getLocalAddress().getHostAddress();
         AddressRewriter rewriter =
                 new AddressRewriter((host, port) -> new AddressRewriter.Address(proxyHost, proxyPortFor(host, port)));
-        ProxyConnection connection = new ProxyConnection(client, broker, rewriter, dispatcher, faults);
+        ProxyConnection connection = new ProxyConnection(client, broker, rewriter, observer, faults);
         synchronized (connections) {
             if (bootstrapListener.isClosed()) {
                 connection.close();
@@ -183,7 +188,7 @@ public final class WitnessProxy implements AutoCloseable {
     /** Closes all listeners and connections. Batches that still await a response are recorded as indeterminate. */
     @Override
     public void close() throws IOException, InterruptedException {
-        dispatcher.ledger().onProxyClosing();
+        observer.onProxyClosing();
 
         bootstrapListener.close();
         synchronized (this) {
@@ -192,15 +197,26 @@ public final class WitnessProxy implements AutoCloseable {
             }
         }
 
-        // Wait for each connection to record its pending requests in the ledger.
+        disconnectClients();
+        faults.stopAll();
+    }
+
+    /** Closes the current connections, which discards any held requests, and waits until the observer has seen that. */
+    public void disconnectClients() throws InterruptedException {
         synchronized (connections) {
-            connections.forEach(connection -> dispatcher.ledger().onDisconnectedByProxy(connection.client()));
-            connections.forEach(ProxyConnection::close);
-            while (!connections.isEmpty()) {
+            Set<ProxyConnection> closing = Set.copyOf(connections);
+            closing.forEach(connection -> observer.onDisconnectedByProxy(connection.client()));
+            closing.forEach(ProxyConnection::close);
+            while (!Collections.disjoint(connections, closing)) {
                 connections.wait();
             }
         }
+    }
 
-        faults.stopAll();
+    /** Returns true if a client still has its end of a connection open. */
+    public boolean hasConnectedClients() {
+        synchronized (connections) {
+            return connections.stream().anyMatch(ProxyConnection::isClientConnected);
+        }
     }
 }

@@ -2,6 +2,10 @@
 
 package scripts.lib.cluster.embedded;
 
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import coursierapi.*;
 import coursierapi.error.CoursierError;
 import java.io.File;
@@ -71,5 +75,13 @@ public final class BrokerJars {
                     "Couldn't download Kafka " + version + " from Maven Central (" + why + "). Check your network"
                             + " connection, and make sure that you specified a released version, such as 4.1.1.");
         }
+    }
+
+    /** Validates the value of --kafka, and completes a version such as 3.9. */
+    public static String fullVersion(String typed) {
+        if (!typed.matches("\\d+\\.\\d+(\\.[\\w.-]+)?")) {
+            throw new Cli.Exit(Cli.USAGE, "--kafka needs a version such as 3.9.1.");
+        }
+        return typed.matches("\\d+\\.\\d+") ? typed + ".0" : typed;
     }
 }

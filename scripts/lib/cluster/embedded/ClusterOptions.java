@@ -1,5 +1,10 @@
 package scripts.lib.cluster.embedded;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Mixin;
 import java.util.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
@@ -100,6 +105,12 @@ public final class ClusterOptions {
                     + " command starts.")
     public boolean batchReplication;
 
+    @Mixin
+    public BrokerProperties brokerProperties = new BrokerProperties();
+
+    /** Leaves the default ports to the user's own cluster, which other commands expect there. */
+    public boolean avoidsDefaultPorts;
+
     @Option(
             names = "--fresh",
             description = "Stop any running nodes and delete their data before 'up' starts the cluster.")
@@ -137,6 +148,7 @@ public final class ClusterOptions {
 
     /** Returns the shape of a cluster that is not there yet. */
     public ClusterShape make() {
+        brokerProperties.validate();
         if (portBase != null && (portBase < LOWEST_PORT || portBase > HIGHEST_PORT)) {
             throw new Cli.Exit(2, "--port-base must be between " + LOWEST_PORT + " and " + HIGHEST_PORT + ".");
         }

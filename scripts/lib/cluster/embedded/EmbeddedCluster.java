@@ -1,5 +1,15 @@
 package scripts.lib.cluster.embedded;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.io.*;
 import java.net.ServerSocket;
 import java.nio.channels.ClosedByInterruptException;
@@ -111,9 +121,11 @@ public final class EmbeddedCluster {
         fetch();
         boolean mayChoose = options.portBase == null;
         while (true) {
-            if (mayChoose)
-                options.portBase =
-                        NodePorts.chooseAlternativeBase(asked.nodes(), common).orElse(null);
+            if (mayChoose) {
+                options.portBase = options.avoidsDefaultPorts
+                        ? Integer.valueOf(NodePorts.findFreeBaseBelowDefault(asked.nodes()))
+                        : NodePorts.chooseAlternativeBase(asked.nodes(), common).orElse(null);
+            }
             ClusterShape shape = options.portBase == null ? asked : options.make();
             Optional<ServerSocket> claim = NodePorts.claim(shape.portBase());
             if (claim.isEmpty() && mayChoose) {
@@ -148,6 +160,7 @@ public final class EmbeddedCluster {
     /** Returns how many nodes ran before. @param remedy what to do where ports are taken */
     private int startMissing(String remedy) throws Exception {
         Map<LocalNode, ProcessHandle> running = resume();
+        options.brokerProperties.applyTo(cluster.dataDir, !running.isEmpty());
         if (running.isEmpty()) cluster.links().stop(); // of nodes that were all killed
         else if (cluster.links().isEnabled()) cluster.links().start(cluster.shape(), common);
         List<LocalNode> missing =

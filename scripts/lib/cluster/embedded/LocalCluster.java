@@ -1,5 +1,15 @@
 package scripts.lib.cluster.embedded;
 
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.io.IOException;
 import java.nio.file.*;
 import java.time.Duration;
@@ -303,6 +313,7 @@ public final class LocalCluster {
         forgetClients();
         security().delete();
         links().delete();
+        BrokerProperties.delete(dataDir);
         Files.deleteIfExists(file);
         finish();
     }

@@ -32,6 +32,7 @@ public final class NodePorts {
 
     private static final int MIN_PORT_BASE = 10_000;
     private static final int PORT_BASE_STEP = 1_000;
+    private static final int PRIVATE_BASE_DISTANCE = 5 * PORT_BASE_STEP;
     private static final int PORTS_PER_NODE = 3;
 
     /** The claim port is the first port after the ports of kafka01. */
@@ -141,8 +142,17 @@ public final class NodePorts {
         return findFreeBase(ids(nodes));
     }
 
+    static int findFreeBaseBelowDefault(Collection<NodeSpec> nodes) {
+        // The default cluster's dedicated controllers and links use ports above its base, never below.
+        return findFreeBase(ids(nodes), NodeSpec.PORT_BASE - PRIVATE_BASE_DISTANCE);
+    }
+
     private static int findFreeBase(Collection<Integer> nodeIds) {
-        return IntStream.iterate(NodeSpec.PORT_BASE, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
+        return findFreeBase(nodeIds, NodeSpec.PORT_BASE);
+    }
+
+    private static int findFreeBase(Collection<Integer> nodeIds, int highestBase) {
+        return IntStream.iterate(highestBase, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
                 .filter(base -> isFree(base + CLAIM_PORT_OFFSET))
                 .filter(base -> nodeIds.stream().allMatch(id -> areNodePortsFree(id, NodeSpec.firstPort(base, id))))
                 .findFirst()

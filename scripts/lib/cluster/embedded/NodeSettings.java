@@ -5,6 +5,20 @@
 
 package scripts.lib.cluster.embedded;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.apache.kafka.raft.DynamicVoters;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.*;
@@ -122,7 +136,12 @@ record NodeSettings(
             text += BATCHED_REPLICATION;
         }
         if (timeouts == Timeouts.FAST) text += FAST;
-        return timeouts == Timeouts.FAST && hasLinks ? text + FAST_LINKS : text;
+        if (timeouts == Timeouts.FAST && hasLinks) {
+            text += FAST_LINKS;
+        }
+
+        // If a setting appears twice, the later value applies.
+        return text + BrokerProperties.storedText(cluster.dataDir);
     }
 
     /** Returns true if the node was last started with batched replication. */

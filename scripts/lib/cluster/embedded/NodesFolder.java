@@ -20,7 +20,7 @@ public final class NodesFolder {
             defaultValue = "${KRAFT_LAB_HOME:-${sys:user.home}/.kraft-lab}/cluster")
     public Path dataDir;
 
-    static Path defaultDataDir() {
+    public static Path defaultDataDir() {
         return Path.of(
                         System.getenv()
                                 .getOrDefault("KRAFT_LAB_HOME", usualHome().toString()),

@@ -1,5 +1,20 @@
 package scripts.lib.cluster.runtime;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import scripts.lib.cluster.embedded.BrokerProperties;
 import java.io.*;
 import java.nio.file.*;
 import java.util.*;
@@ -26,6 +41,8 @@ import scripts.lib.core.cli.Messages;
 
 /** JVMs on this machine: three, or what 'cluster up' made. */
 public class ProcessCluster extends ExperimentCluster {
+    public BrokerProperties brokerProperties = new BrokerProperties();
+
     private EmbeddedCluster cluster;
     private Cli.Common ofCluster;
     private final Set<String> topics;
@@ -58,6 +75,7 @@ public class ProcessCluster extends ExperimentCluster {
         if (batchesReplication) {
             command.add("--batch-replication");
         }
+        command.addAll(brokerProperties.toArguments());
         return String.join(" ", command) + (hasLinks ? " --links" : "") + " --timeouts " + settings.timeoutsName();
     }
 
@@ -108,7 +126,7 @@ public class ProcessCluster extends ExperimentCluster {
         return new TreeSet<>(ids(local().shape(), NodeSpec::isBroker));
     }
 
-    private static ClusterRoles rolesOf(ClusterShape shape) {
+    public static ClusterRoles rolesOf(ClusterShape shape) {
         return new ClusterRoles(ids(shape, NodeSpec::isBroker), ids(shape, NodeSpec::isController));
     }
 
@@ -150,6 +168,7 @@ public class ProcessCluster extends ExperimentCluster {
         options.timeouts = settings.timeouts().orElse(null); // a cluster that is up may have either
         options.fresh = topics.isEmpty();
         options.links = hasLinks;
+        options.brokerProperties = brokerProperties;
         options.batchReplication = batchesReplication;
         ofCluster = Connection.of("cluster", common.err, common.listener);
         cluster = new EmbeddedCluster(settings.dataDir(), options, ofCluster);

@@ -1,5 +1,10 @@
 package scripts.lib.core.cli;
 
+import java.io.File;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
 import java.io.*;
 import java.util.*;
 import java.util.regex.*;
@@ -40,9 +45,14 @@ public final class Invocation {
     public static String command(String name, List<String> arguments) {
         StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
         for (String argument : arguments) {
-            command.add(quote(argument, File.separatorChar == '\\'));
+            command.add(quote(argument));
         }
         return command.toString();
+    }
+
+    /** Quotes an argument for this system's shell, if necessary. */
+    public static String quote(String argument) {
+        return quote(argument, File.separatorChar == '\\');
     }
 
     /** The Command Prompt of Windows understands only double quotes. */
@@ -70,7 +80,7 @@ public final class Invocation {
     }
 
     static String forJar(String message, String jar) {
-        String start = "java -jar " + quote(jar, File.separatorChar == '\\');
+        String start = "java -jar " + quote(jar);
         return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
     }
 }

@@ -31,6 +31,11 @@ public final class Platform {
         return !OperatingSystem.IS_WINDOWS;
     }
 
+    /** Returns false for cmd.exe, which has neither single quotes nor backslash escapes. */
+    public static boolean hasPosixShell() {
+        return !OperatingSystem.IS_WINDOWS;
+    }
+
     /** Returns a command that runs the given one again whenever a signal kills it. On Windows, it runs only once. */
     public static List<String> restartedAfterSignal(String name, List<String> command) {
         List<String> wrapped = new ArrayList<>();

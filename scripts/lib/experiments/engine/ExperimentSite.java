@@ -1,5 +1,6 @@
 package scripts.lib.experiments.engine;
 
+import scripts.lib.faults.model.AppFault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -122,6 +123,13 @@ final class ExperimentSite implements FaultSite {
                 .filter(Workload::acceptsWireFaults)
                 .reduce((first, second) -> second)
                 .orElseThrow();
+    }
+
+    @Override
+    public void changeApp(AppFault.Request request) throws Exception {
+        for (Workload workload : workloads) {
+            workload.changeApp(request);
+        }
     }
 
     @Override

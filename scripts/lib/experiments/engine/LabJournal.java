@@ -80,6 +80,7 @@ public class LabJournal implements Closeable {
     private List<Long> latenciesMicros = new ArrayList<>();
     private boolean isHidden;
     private boolean isStdoutReserved;
+    private boolean isMuted;
 
     /** @param failed gets why an event could not be written: what is computed from the events would lack it */
     public LabJournal(Cli.Common common, Messages words, Writer events, Consumer<IOException> failed) {
@@ -124,8 +125,13 @@ public class LabJournal implements Closeable {
         isStdoutReserved = true;
     }
 
+    /** Prints no steps, for a command that shows its progress in another way. */
+    public synchronized void mute() {
+        isMuted = true;
+    }
+
     private synchronized void print(String lines) {
-        if (common.json) {
+        if (common.json || isMuted) {
             return;
         }
 

@@ -85,6 +85,11 @@ public abstract class RecordedRun implements Experiment {
 
     protected void afterCleanup() {}
 
+    /** Kills the user's programs at once, because a second Ctrl-C is ending the JVM. */
+    protected void killPrograms() {
+        RunningProgram.killAll();
+    }
+
     /** Lets other runs use the cluster and the directory. */
     protected void release() throws IOException {
         if (clusterLock != null) {
@@ -204,14 +209,24 @@ public abstract class RecordedRun implements Experiment {
         Exception cause = alarm.reason().<Exception>map(reason -> reason).orElse(e);
         Cli.Exit exit = common.exit(cause);
         if ((wasInterrupted && alarm.reason().isEmpty()) || exit.code == Cli.INTERRUPTED) {
-            String key = verdict().hasAnswer() ? "ended.interrupted-late" : "ended.interrupted";
-            finish(journal.text(key, journal.steps.size()), Cli.INTERRUPTED);
+            finish(describeInterruption(), Cli.INTERRUPTED);
             return Cli.INTERRUPTED;
         }
 
-        int step = journal.unfinishedStep();
-        finish(journal.text("ended.incomplete", step, journal.titleOf(step), rig.describe(cause)), exit.code);
+        finish(describeEarlyEnd(rig.describe(cause)), exit.code);
         throw cause;
+    }
+
+    /** Returns the last line of a run that Ctrl-C has ended. */
+    protected String describeInterruption() {
+        String key = verdict().hasAnswer() ? "ended.interrupted-late" : "ended.interrupted";
+        return journal.text(key, journal.steps.size());
+    }
+
+    /** Returns the last line of a run that an error has ended. */
+    protected String describeEarlyEnd(String reason) {
+        int step = journal.unfinishedStep();
+        return journal.text("ended.incomplete", step, journal.titleOf(step), reason);
     }
 
     /** Cleans up in another thread, because Ctrl-C interrupts this one. Returns true if the verdict was written. */
@@ -284,7 +299,7 @@ public abstract class RecordedRun implements Experiment {
 
     /** Says what a second Ctrl-C leaves undone. */
     private void nameUndone() {
-        RunningProgram.killAll();
+        killPrograms();
         if (report != null) {
             report.printDelayedSummary();
         }

@@ -22,9 +22,6 @@ import scripts.lib.faults.node.LinkFaultInjector;
 
 /** Resolves a scenario's targets to nodes and links, and keeps the names that the scenario has given to nodes. */
 final class ScenarioNodes {
-    /** Scenarios always use this target, even if the group has another ID because "lab" was taken. */
-    private static final String LAB_COORDINATOR = "coordinator:lab";
-
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final ClusterWatch watch;
@@ -58,7 +55,8 @@ final class ScenarioNodes {
 
     /** Converts a target to command arguments, by substituting the actual group ID and the IDs of named nodes. */
     String toArguments(String target) {
-        if (target.equals(LAB_COORDINATOR)) {
+        // A scenario can't know the group's ID, which may depend on the application or on earlier runs.
+        if (workloads.stream().anyMatch(workload -> target.equals("coordinator:" + workload.groupAlias()))) {
             return "coordinator:" + groupId();
         }
         return named(target)

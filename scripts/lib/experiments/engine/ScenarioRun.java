@@ -79,6 +79,11 @@ public final class ScenarioRun {
                 continue;
             }
 
+            if (action.fault().isPresent() && !prepareFault(action, heading)) {
+                heading = null;
+                continue;
+            }
+
             if (action.startsStep() || heading != null || stepAction == null) {
                 endStep();
                 List<ScenarioAction> following = scenario.actions.subList(i + 1, scenario.actions.size());
@@ -97,6 +102,17 @@ public final class ScenarioRun {
 
         context.workloads.forEach(Workload::onLastStep);
         endStep();
+    }
+
+    /** Returns false if a workload declines the fault. */
+    private boolean prepareFault(ScenarioAction action, String heading) throws Exception {
+        String title = Objects.requireNonNullElseGet(heading, () -> texts.title(action));
+        for (Workload workload : context.workloads) {
+            if (!workload.prepareFault(action, title)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     List<ScenarioExpectations.Result> expectations() {
@@ -211,7 +227,7 @@ public final class ScenarioRun {
             case LINKS -> () -> healAfter(action.duration(), fault, injection);
             case MEMBER_FOR_DURATION -> () -> resumeAfter(action.duration(), fault, injection);
             case NODE_FOR_DURATION -> this::reportSlowdown;
-            case LINKS_WITH_DELAY, REQUESTS, MEMBER -> () -> {};
+            case LINKS_WITH_DELAY, REQUESTS, MEMBER, APP -> () -> {};
         };
         rest.run();
     }

@@ -61,7 +61,7 @@ final class ScenarioTexts {
                 yield fault.text(
                         journal.words, part, describeTarget(link.node()), describeTarget(link.peer()), delayMs);
             }
-            case REQUESTS, MEMBER, MEMBER_FOR_DURATION -> fault.text(journal.words, "title", action.text());
+            case REQUESTS, MEMBER, MEMBER_FOR_DURATION, APP -> fault.text(journal.words, "title", action.text());
         };
     }
 
@@ -173,7 +173,7 @@ final class ScenarioTexts {
                 yield fault.command(journal.words, nodes.toArguments(action.target()) + torn + " --force");
             }
             case REQUESTS -> fault.command(journal.words, action.text());
-            case NODE_FOR_DURATION, LINKS, LINKS_WITH_DELAY, MEMBER, MEMBER_FOR_DURATION ->
+            case NODE_FOR_DURATION, LINKS, LINKS_WITH_DELAY, MEMBER, MEMBER_FOR_DURATION, APP ->
                 fault.command(journal.words, "");
         };
     }

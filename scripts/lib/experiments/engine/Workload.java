@@ -1,5 +1,7 @@
 package scripts.lib.experiments.engine;
 
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.AppFault;
 import java.util.Optional;
 import scripts.lib.experiments.workload.BuiltInGroup;
 import scripts.lib.faults.model.Injection;
@@ -32,7 +34,11 @@ public interface Workload {
 
     default void reportLongestStall() {}
 
-    /** Returns the group that a scenario means by "coordinator:lab". */
+    /** Returns the name by which a scenario refers to {@link #groupId}, as in "coordinator:lab". */
+    default String groupAlias() {
+        return "lab";
+    }
+
     default Optional<String> groupId() {
         return Optional.empty();
     }
@@ -53,6 +59,13 @@ public interface Workload {
 
     /** @param operation "commit", "abort", or "write" followed by a partition */
     default void runTransaction(String operation) throws Exception {}
+
+    /** Is called before each fault's step begins. Returns false to skip a fault that doesn't apply. */
+    default boolean prepareFault(ScenarioAction action, String title) throws Exception {
+        return true;
+    }
+
+    default void changeApp(AppFault.Request request) throws Exception {}
 
     default void onFault(Injection injection) {}
 

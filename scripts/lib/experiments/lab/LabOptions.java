@@ -1,5 +1,6 @@
 package scripts.lib.experiments.lab;
 
+import scripts.lib.cluster.embedded.BrokerJars;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -234,11 +235,13 @@ public final class LabOptions {
             require(
                     runtime == KillNode.RuntimeKind.EMBEDDED,
                     "--kafka works only with embedded nodes. Remove either --kafka or --runtime.");
-            require(settings.kafka.matches("\\d+\\.\\d+(\\.[\\w.-]+)?"), "--kafka needs a version such as 3.9.1.");
-            if (settings.kafka.matches("\\d+\\.\\d+")) {
-                settings.kafka += ".0";
-            }
+            settings.kafka = BrokerJars.fullVersion(settings.kafka);
         }
+
+        settings.brokerProperties.validate();
+        require(
+                settings.brokerProperties.values.isEmpty() || runtime == KillNode.RuntimeKind.EMBEDDED,
+                "--broker-property works only with embedded nodes. Remove either --broker-property or --runtime.");
     }
 
     private void validateReportedRecordOptions() {
@@ -284,6 +287,7 @@ public final class LabOptions {
         if (settings.batchReplication) {
             command.append(" --batch-replication");
         }
+        settings.brokerProperties.toArguments().forEach(argument -> command.append(' ').append(shellQuote(argument)));
         if (mystery.isEnabled) {
             command.append(mystery.reproductionArguments());
         } else if (!scenario.name.equals("classic")) {

@@ -2,6 +2,7 @@
 
 package scripts.lib.experiments.lab;
 
+import scripts.lib.experiments.scenario.ScenarioAction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -128,6 +129,7 @@ public final class LabRun extends RecordedRun {
         runtime = choice.runtime == KillNode.RuntimeKind.AUTO ? ContainerCluster.orProcesses() : choice.runtime;
         riddle = choice.mystery.draw(runtime);
         scenario = readScenario(words, ClusterRoles.CLASSIC);
+        scenario.requireNone(ScenarioAction::affectsApp, words.text("scenario.needs-crash-test"));
         scenario.requireRuntime(runtime, words);
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
 
@@ -186,6 +188,7 @@ public final class LabRun extends RecordedRun {
     private ProcessCluster embeddedCluster(Messages words) {
         ProcessCluster embedded = new ProcessCluster(settings(), Set.copyOf(TOPICS), common, words)
                 .require(scenario.settings.clusterRequest(choice.settings.kafka));
+        embedded.brokerProperties = choice.settings.brokerProperties;
         if (choice.settings.batchReplication) {
             embedded.batchReplication();
         }

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.lab;
 
+import scripts.lib.cluster.embedded.BrokerProperties;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.HelpLayout;
@@ -19,6 +21,9 @@ public final class LabSettings {
             description = "Make the followers fetch in larger batches, which speeds up the load test on a small"
                     + " machine. Records are then replicated up to 25 ms later than with Kafka's own settings.")
     public boolean batchReplication;
+
+    @Mixin
+    public BrokerProperties brokerProperties = new BrokerProperties();
 
     @HelpLayout.Group("Experiment options")
     @Option(

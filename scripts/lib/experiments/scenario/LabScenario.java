@@ -2,6 +2,8 @@
 
 package scripts.lib.experiments.scenario;
 
+import java.io.File;
+import java.util.function.Predicate;
 import java.io.*;
 import java.io.IOException;
 import java.io.InputStream;
@@ -124,6 +126,15 @@ public final class LabScenario {
         }
     }
 
+    /** Throws {@link Cli.Exit} for the first action that the command doesn't support. */
+    public void requireNone(Predicate<ScenarioAction> isUnsupported, String problem) {
+        for (ScenarioAction action : actions) {
+            if (isUnsupported.test(action)) {
+                throw ScenarioLine.error(name, action.position().line(), problem);
+            }
+        }
+    }
+
     /** Throws an Exit if an action is on a node that the cluster does not have, which would be seen only then. */
     public void requireNodes(ClusterRoles roles) {
         for (ScenarioAction action : actions) {
@@ -171,6 +182,15 @@ public final class LabScenario {
                             + " of these scenarios: " + builtIn + ".");
         } catch (IOException e) {
             throw new Cli.Exit(2, "Cannot read the scenario " + nameOrFile + ": " + TextFile.describeError(e) + ".");
+        }
+    }
+
+    /** Reads a scenario file without parsing it. Throws {@link Cli.Exit} if it is unreadable. */
+    public static List<String> readLines(String file) {
+        try (InputStream in = TextFile.open(new File(file))) {
+            return TextFile.requireUtf8(file, new String(in.readAllBytes(), StandardCharsets.UTF_8)).lines().toList();
+        } catch (IOException e) {
+            throw new Cli.Exit(Cli.USAGE, "Cannot read the scenario " + file + ": " + TextFile.describeError(e) + ".");
         }
     }
 

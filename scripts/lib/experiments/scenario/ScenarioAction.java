@@ -92,6 +92,10 @@ public record ScenarioAction(
         return keyword.equals("add-member") || isFaultOn(Fault.Target::isMember);
     }
 
+    public boolean affectsApp() {
+        return isFaultOn(Fault.Target.APP::equals);
+    }
+
     public boolean isWireFault() {
         return isFaultOn(Fault.Target.REQUESTS::equals);
     }

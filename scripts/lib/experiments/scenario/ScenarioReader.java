@@ -1,5 +1,6 @@
 package scripts.lib.experiments.scenario;
 
+import scripts.lib.faults.model.AppFault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -214,11 +215,9 @@ final class ScenarioReader {
     }
 
     private ScenarioAction parseFault(ScenarioLine line) {
-        // Two faults can share a keyword if only one of them has a "by" clause.
         Fault fault = FaultCatalog.all().stream()
                 .filter(candidate -> candidate.keyword().equals(line.keyword))
-                .max(Comparator.comparing(
-                        candidate -> line.hasRemaining("by") == (candidate.target == Fault.Target.LINKS_WITH_DELAY)))
+                .max(Comparator.comparing(candidate -> targetFits(candidate.target, line)))
                 .orElseThrow();
 
         ScenarioAction action = ScenarioAction.of(line.number, fault.name);
@@ -231,7 +230,15 @@ final class ScenarioReader {
             case REQUESTS -> parseWireFault(line, action);
             case MEMBER -> parseMember(line, action);
             case MEMBER_FOR_DURATION -> parseDuration(line, parseMember(line, action));
+            case APP -> AppFaultParser.parse(line);
         };
+    }
+
+    /** Distinguishes the faults that share a keyword. A node that the scenario has named "app" takes precedence. */
+    private boolean targetFits(Fault.Target target, ScenarioLine line) {
+        boolean isApp = line.peek().equals(AppFault.APP) && !definedNames.contains(AppFault.APP);
+        return isApp == (target == Fault.Target.APP)
+                && line.hasRemaining("by") == (target == Fault.Target.LINKS_WITH_DELAY);
     }
 
     private ScenarioAction parseNodeFault(ScenarioLine line, ScenarioAction fault) {

@@ -29,7 +29,9 @@ public abstract class Fault {
         /** A member of the consumer group: {@code kill-member m-1}. */
         MEMBER,
         /** A member of the consumer group, for a fixed time: {@code pause-member for 15s}. */
-        MEMBER_FOR_DURATION;
+        MEMBER_FOR_DURATION,
+        /** An instance of the application under {@code crash-test}: {@code crash app 2 before commit}. */
+        APP;
 
         /** Returns true if the fault lasts until a "start" step, and emits a {@code fault} event with its name. */
         public boolean isNode() {

@@ -21,6 +21,7 @@ public final class FaultCatalog {
 
     static {
         FAULTS.addAll(RequestFault.ALL);
+        FAULTS.addAll(AppFault.ALL);
     }
 
     private FaultCatalog() {}

@@ -71,4 +71,7 @@ public interface FaultSite {
      * @param member null for any member
      */
     String changeMember(MemberChange change, String member) throws Exception;
+
+    /** Returns once the affected instance has been restarted, resumed, added or removed. */
+    void changeApp(AppFault.Request request) throws Exception;
 }

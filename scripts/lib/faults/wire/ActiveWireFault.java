@@ -93,7 +93,7 @@ public final class ActiveWireFault {
         return true;
     }
 
-    private boolean isActive() {
+    public boolean isActive() {
         return !stopped.isDone() && hitCount != fault.schedule().maxHits();
     }
 

@@ -51,13 +51,14 @@ public record WireFault(String text, Kind kind, Target target, Schedule schedule
      * @param apis empty to match all APIs
      * @param clientId null to match all clients
      * @param nodeId null to match all brokers
+     * @param topic null to match all requests
      */
-    public record Target(Set<ApiKeys> apis, String clientId, Integer nodeId) {
+    public record Target(Set<ApiKeys> apis, String clientId, Integer nodeId, String topic) {
         boolean includes(WireRequest request, int destinationNodeId) {
             boolean apiMatches = apis.isEmpty() || (request.api() != null && apis.contains(request.api()));
             boolean clientMatches = clientId == null || clientId.equals(request.clientId());
             boolean nodeMatches = nodeId == null || nodeId == destinationNodeId;
-            return apiMatches && clientMatches && nodeMatches;
+            return apiMatches && clientMatches && nodeMatches && (topic == null || request.concernsTopic().test(topic));
         }
     }
 
@@ -69,5 +70,10 @@ public record WireFault(String text, Kind kind, Target target, Schedule schedule
      * @param everyNth for example, 10 selects the 10th request, the 20th request, and so on
      * @param maxHits the fault stops after this many hits
      */
-    public record Schedule(Duration initialDelay, Duration duration, int everyNth, int maxHits) {}
+    public record Schedule(Duration initialDelay, Duration duration, int everyNth, int maxHits) {
+        /** Returns true if the fault stops by itself. */
+        public boolean isLimited() {
+            return duration != null || maxHits != Integer.MAX_VALUE;
+        }
+    }
 }

@@ -30,6 +30,7 @@ public final class WireFaultParser {
     private Set<ApiKeys> apis = Set.of();
     private String clientId;
     private Integer nodeId;
+    private String topic;
     private Duration delay;
     private Errors error;
     private Duration initialDelay = Duration.ZERO;
@@ -58,7 +59,7 @@ public final class WireFaultParser {
         }
         validate();
 
-        var target = new WireFault.Target(apis, clientId, nodeId);
+        var target = new WireFault.Target(apis, clientId, nodeId, topic);
         var schedule = new WireFault.Schedule(initialDelay, duration, everyNth, maxHits);
         return new WireFault(text, kind, target, schedule, delay, error);
     }
@@ -74,7 +75,10 @@ public final class WireFaultParser {
         if (kind == Kind.REFUSE && apis.stream().anyMatch(WireApis.AUTHENTICATION_APIS::contains)) {
             throw invalid("You can't use 'refuse' for authentication requests. Use 'drop' instead");
         }
-        if (kind == Kind.SILENCE && !Collections.disjoint(parsedClauses, Set.of("request", "each", "times"))) {
+        if (topic != null && !RequestTopics.APIS.containsAll(apis)) {
+            throw invalid("You can use 'topic' only with produce, fetch and commit requests");
+        }
+        if (kind == Kind.SILENCE && !Collections.disjoint(parsedClauses, Set.of("request", "each", "times", "topic"))) {
             throw invalid(
                     "The 'silence' action affects all request types, and you can limit it only with 'client', 'node',"
                             + " 'after' and 'for'");
@@ -97,6 +101,7 @@ public final class WireFaultParser {
         switch (token) {
             case "client" -> clientId = takeArgument(token, "a client ID, as in 'client app-1'");
             case "node" -> nodeId = parsePositiveInt(takeArgument(token, "a node ID, as in 'node 2'"));
+            case "topic" -> topic = takeArgument(token, "a topic name, as in 'topic orders'");
             case "by" -> delay = parseDelay(takeArgument(token, "a duration, as in 'by 200ms'"));
             case "with" -> error = parseError(takeArgument(token, "an error, as in 'with NOT_LEADER_OR_FOLLOWER'"));
             case "for" -> duration = parseDuration(takeArgument(token, "a duration, as in 'for 30s'"));

@@ -1,5 +1,6 @@
 package scripts.lib.faults.wire;
 
+import org.apache.kafka.common.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import scripts.lib.core.cli.Cli;
 public final class WireFaults {
     private final List<ActiveWireFault> activeFaults = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> nodeIdsByAddress = new ConcurrentHashMap<>();
+    private final Map<Uuid, String> topicNamesById = new ConcurrentHashMap<>();
     private final Cli.Common common;
 
     /** @param common receives the {@code wire-fault} events */
@@ -31,11 +33,21 @@ public final class WireFaults {
         activeFaults.forEach(ActiveWireFault::stop);
     }
 
-    /** Records the brokers' addresses, so that a fault can select a broker by its node ID. */
-    public void recordBrokers(MetadataResponseData metadata) {
+    /** Records the brokers and the topics, so that a fault can select a broker by its ID and a topic by its name. */
+    public void recordMetadata(MetadataResponseData metadata) {
         for (var broker : metadata.brokers()) {
             nodeIdsByAddress.put(broker.host() + ":" + broker.port(), broker.nodeId());
         }
+        for (var topic : metadata.topics()) {
+            if (topic.name() != null && !topic.topicId().equals(Uuid.ZERO_UUID)) {
+                topicNamesById.put(topic.topicId(), topic.name());
+            }
+        }
+    }
+
+    /** Returns a topic's name. A request contains either the name or the ID, depending on its version. */
+    public String topicName(String name, Uuid id) {
+        return name == null || name.isEmpty() ? topicNamesById.getOrDefault(id, id.toString()) : name;
     }
 
     /** Returns the first fault that hits the request. The request doesn't advance the schedules of later faults. */

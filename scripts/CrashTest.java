@@ -1,0 +1,90 @@
+///usr/bin/env jbang "$0" "$@" ; exit $?
+//JAVA 17+
+//DEPS org.apache.kafka:kafka-clients:4.4.0
+//DEPS info.picocli:picocli:4.7.7
+//DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
+//DEPS org.slf4j:slf4j-simple:1.7.36
+//SOURCES sources/CrashTest.sources.java
+//JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
+//DESCRIPTION Crashes your application, and checks whether it loses or repeats records
+
+package scripts;
+
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.cli.StatusArea;
+import scripts.lib.experiments.crash.CrashTestOptions;
+import scripts.lib.experiments.crash.CrashTestRun;
+import scripts.lib.experiments.engine.RecordedRun;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Tests an unmodified application that reads a topic. See docs/guides/test-your-application.md. */
+@Command(
+        name = "crash-test",
+        header = {
+            "./jbang crash-test --input orders --output invoices -- python3 relay.py",
+            "./jbang crash-test --input orders --output-command ./list-ids.sh -- ./sink"
+        },
+        description = {
+            "Checks whether your application loses or repeats records. It starts a Kafka cluster, feeds records to the"
+                    + " input topic, and runs the application behind a proxy. It then crashes the application at the"
+                    + " worst moments, injects Kafka faults, and compares the output with the input.",
+            "",
+            "The exit code is 0 for PASS, 13 for FAIL and 14 for INCOMPLETE."
+        })
+public class CrashTest implements Callable<Integer> {
+    @Mixin
+    CrashTestOptions options = new CrashTestOptions();
+
+    @HelpLayout.Group("Cluster options")
+    @Option(names = "--keep", description = "Leave the cluster running, so that you can inspect the topics.")
+    boolean keep;
+
+    @HelpLayout.Group("Output options")
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "Save the run's files in this new or empty directory (default: runs/<time>).")
+    Path out;
+
+    @Mixin
+    JUnitReport junit = new JUnitReport();
+
+    @Mixin
+    Cli.Common common = new Cli.Common() {
+        @Override
+        protected CommandLine commandLine(Object script, PrintWriter stdout, PrintWriter stderr) {
+            // An argument such as @args.txt belongs to the application.
+            return super.commandLine(script, stdout, stderr).setExpandAtFiles(false);
+        }
+    };
+
+    public static void main(String... args) {
+        System.exit(run(StatusArea.OUT, StatusArea.ERR, args));
+    }
+
+    /** Runs the command in this process, and returns its exit code. */
+    public static int run(PrintWriter out, PrintWriter err, String... args) {
+        CrashTest script = new CrashTest();
+        return script.common.run(script, out, err, args);
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        for (String option : List.of("--bootstrap-server", "--command-config")) {
+            if (common.spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new Cli.Exit(Cli.USAGE, "crash-test always starts its own cluster. Remove " + option + ".");
+            }
+        }
+
+        junit.requireUsable();
+        return new CrashTestRun(new RecordedRun.Options(common, junit, keep, true), options, out).runToVerdict();
+    }
+}

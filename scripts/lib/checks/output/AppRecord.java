@@ -1,0 +1,45 @@
+package scripts.lib.checks.output;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import scripts.lib.core.util.Checksum;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+
+/** A record that an application reads or writes. The key and the value may be null. */
+@SuppressWarnings("ArrayRecordComponent") // Records are never compared with equals().
+public record AppRecord(byte[] key, byte[] value, Headers headers) {
+    private static final int MAX_SHOWN_CHARACTERS = 80;
+
+    /** Treats a line from --output-command as a record without a key. */
+    public static AppRecord ofLine(String line) {
+        return new AppRecord(null, line.getBytes(UTF_8), new RecordHeaders());
+    }
+
+    /** Returns a short text that differs whenever the bytes differ. It isn't escaped. */
+    static String summarize(byte[] bytes) {
+        if (bytes == null) {
+            return "(null)";
+        }
+
+        String text = new String(bytes, UTF_8);
+        if (text.length() <= MAX_SHOWN_CHARACTERS && Arrays.equals(bytes, text.getBytes(UTF_8))) {
+            return text;
+        }
+        String beginning = text.substring(0, Math.min(text.length(), MAX_SHOWN_CHARACTERS));
+        return beginning + "... (checksum " + Long.toHexString(Checksum.of(ByteBuffer.wrap(bytes))) + ")";
+    }
+
+    int sizeBytes() {
+        int size = length(key) + length(value);
+        for (var header : headers) {
+            size += header.key().length() + length(header.value());
+        }
+        return size;
+    }
+
+    private static int length(byte[] bytes) {
+        return bytes == null ? 0 : bytes.length;
+    }
+}

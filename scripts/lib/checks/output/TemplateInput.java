@@ -1,0 +1,84 @@
+package scripts.lib.checks.output;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Cli;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+
+/** Generates any number of records by cycling through templates, and replaces {id} with a new number in each. */
+public final class TemplateInput implements InputRecords {
+    public static final String PLACEHOLDER = "{id}";
+    public static final String DEFAULT_VALUE = "{\"id\":\"{id}\"}";
+
+    /** Every ID has ten digits, so that it can't be mistaken for another number, and fits into a 32-bit integer. */
+    private static final int LOWEST_ID = 1_000_000_000;
+
+    private static final int ID_DIGITS = 10;
+    private static final int IDS_PER_SECOND = 100_000;
+    private static final int SECONDS_PER_CYCLE = 10_000;
+
+    private final List<AppRecord> templates;
+    private final int firstId;
+    private volatile int issued;
+
+    /** The first ID depends on the time, so that the rows that earlier runs have left in a database don't count. */
+    TemplateInput(List<AppRecord> templates) {
+        this.templates = templates;
+        firstId = LOWEST_ID + (int) (Instant.now().getEpochSecond() % SECONDS_PER_CYCLE) * IDS_PER_SECOND;
+    }
+
+    /** Returns records whose key is their ID. */
+    public static InputRecords withValue(String template) {
+        if (!template.contains(PLACEHOLDER)) {
+            throw new Cli.Exit(Cli.USAGE, "--input-value must contain {id}, as in '" + DEFAULT_VALUE + "'.");
+        }
+        return new TemplateInput(
+                List.of(new AppRecord(PLACEHOLDER.getBytes(UTF_8), template.getBytes(UTF_8), new RecordHeaders())));
+    }
+
+    static boolean hasPlaceholder(AppRecord record) {
+        Stream<byte[]> headerValues = Stream.of(record.headers().toArray()).map(header -> header.value());
+        return Stream.concat(Stream.of(record.key(), record.value()), headerValues)
+                .anyMatch(bytes -> bytes != null && new String(bytes, ISO_8859_1).contains(PLACEHOLDER));
+    }
+
+    @Override
+    public int limit() {
+        return UNLIMITED;
+    }
+
+    @Override
+    public synchronized AppRecord get(int index) {
+        issued = Math.max(issued, index + 1);
+
+        AppRecord template = templates.get(index % templates.size());
+        String id = id(index);
+        Headers headers = new RecordHeaders();
+        template.headers().forEach(header -> headers.add(header.key(), fill(header.value(), id)));
+        return new AppRecord(fill(template.key(), id), fill(template.value(), id), headers);
+    }
+
+    /** Latin-1 maps each byte to one character and back, so binary data stays intact. */
+    private static byte[] fill(byte[] template, String id) {
+        return template == null ? null : new String(template, ISO_8859_1).replace(PLACEHOLDER, id).getBytes(ISO_8859_1);
+    }
+
+    @Override
+    public String id(int index) {
+        return String.valueOf((long) firstId + index);
+    }
+
+    @Override
+    public int indexOf(String id) {
+        if (id.length() != ID_DIGITS || !id.chars().allMatch(digit -> digit >= '0' && digit <= '9')) {
+            return NOT_FOUND;
+        }
+
+        long index = Long.parseLong(id) - firstId;
+        return index >= 0 && index < issued ? (int) index : NOT_FOUND;
+    }
+}

@@ -1,0 +1,27 @@
+package scripts.lib.clients.witness;
+
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Readable;
+
+/** Follows the requests that pass through a {@link WitnessProxy}. Each connection calls it from its own thread. */
+public interface TrafficObserver {
+    /**
+     * Returns the handler for the request's response, or null if the response isn't of interest. The proxy doesn't
+     * forward the request until this method returns.
+     *
+     * @param body the request body, which is either consumed completely or left untouched
+     */
+    ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body);
+
+    void onConnect();
+
+    /** Is called for a request that the proxy forwards without understanding it. */
+    void onUnparsable(Client client, short apiId, short version);
+
+    /** Returns the most likely reason why clients have neither written nor committed anything at this address. */
+    String explainInactivity(String proxyAddress);
+
+    default void onProxyClosing() {}
+
+    default void onDisconnectedByProxy(Client client) {}
+}

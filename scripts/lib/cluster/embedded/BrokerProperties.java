@@ -1,0 +1,84 @@
+package scripts.lib.cluster.embedded;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.os.OwnFiles;
+import picocli.CommandLine.Option;
+
+/**
+ * The --broker-property option. The data directory keeps the settings while any node runs, so that a node that starts
+ * later gets the same ones.
+ */
+public final class BrokerProperties {
+    private static final String FILE_NAME = "broker-overrides.properties";
+
+    /** kraft-lab finds and deletes the nodes through these settings. */
+    private static final Pattern RESERVED = Pattern.compile("(node|broker)\\.id|process\\.roles|(metadata\\.)?log\\.dirs?"
+            + "|(advertised\\.)?listeners|controller\\.(listener\\.names|quorum\\.(voters|bootstrap\\.servers))"
+            + "|inter\\.broker\\.listener\\.name|listener\\.security\\.protocol\\.map");
+
+    @HelpLayout.Group("Cluster options")
+    @Option(
+            names = "--broker-property",
+            paramLabel = "KEY=VALUE",
+            description = "Start the nodes with this broker setting, such as min.insync.replicas=1. Repeat the option"
+                    + " for several settings.")
+    public Map<String, String> values = new LinkedHashMap<>();
+
+    /** Throws {@link Cli.Exit} if a setting can't be changed. */
+    public void validate() {
+        for (String key : values.keySet()) {
+            if (!key.matches("[\\w.-]+")) {
+                throw new Cli.Exit(Cli.USAGE, "'" + key + "' isn't the name of a broker setting. Use --broker-property KEY=VALUE.");
+            }
+            if (RESERVED.matcher(key).matches()) {
+                throw new Cli.Exit(Cli.USAGE, "kraft-lab sets " + key + " itself. Remove it from --broker-property.");
+            }
+        }
+    }
+
+    /** Returns the options that select the same settings. */
+    public List<String> toArguments() {
+        return values.entrySet().stream()
+                .flatMap(setting -> Stream.of("--broker-property", setting.getKey() + "=" + setting.getValue()))
+                .toList();
+    }
+
+    /** Stores the settings for a cluster that is starting. Running nodes must already have any requested settings. */
+    void applyTo(Path dataDir, boolean isAnyNodeRunning) throws IOException {
+        Properties properties = new Properties();
+        properties.putAll(values);
+        String text = values.isEmpty() ? "" : OwnFiles.text(properties);
+        if (text.equals(storedText(dataDir)) || (isAnyNodeRunning && values.isEmpty())) {
+            return;
+        }
+
+        if (isAnyNodeRunning) {
+            throw new Cli.Exit(
+                    Cli.REFUSED,
+                    "The cluster is already running with other broker settings. To apply --broker-property, first stop"
+                            + " the cluster with " + NodesFolder.quotedCommand(dataDir, "down") + ".");
+        }
+        OwnFiles.replace(dataDir.resolve(FILE_NAME), text);
+    }
+
+    /** Returns the lines that end each node's server.properties. */
+    static String storedText(Path dataDir) throws IOException {
+        Path file = dataDir.resolve(FILE_NAME);
+        return Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.readString(file) : "";
+    }
+
+    static void delete(Path dataDir) throws IOException {
+        Files.deleteIfExists(dataDir.resolve(FILE_NAME));
+    }
+}

@@ -1,0 +1,237 @@
+package scripts.lib.experiments.app;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.faults.model.AppFault;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import java.io.RandomAccessFile;
+
+/** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
+public final class AppInstance {
+    /** As in Docker, a process has this long to exit after SIGTERM. */
+    public static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(2);
+    private static final int TAIL_BYTES = 4_000;
+    private static final int TAIL_LINES = 10;
+
+    /**
+     * What the instances share.
+     *
+     * @param events receives the fields of each app-instance event
+     */
+    record Context(AppSetup setup, Path directory, TimeoutShortcut shortcut, Consumer<EventFields> events) {}
+
+    public final int number;
+
+    final InstanceTraffic traffic;
+    final Path state;
+    final Path log;
+
+    private final Context context;
+    private final WitnessProxy proxy;
+
+    /** Is null while the instance is down. */
+    private volatile ProcessTree process;
+
+    private volatile boolean isWanted;
+    private volatile boolean isPaused;
+    private volatile boolean isClosed;
+
+    AppInstance(int number, Context context, InstanceTraffic traffic, WitnessProxy proxy) {
+        this.number = number;
+        this.context = context;
+        this.traffic = traffic;
+        this.proxy = proxy;
+        state = context.directory.resolve("state-" + number).toAbsolutePath();
+        log = context.directory.resolve("app-" + number + ".log");
+    }
+
+    /** Clients that resolve "localhost" would try IPv6 first, and log an error. */
+    private String bootstrap() {
+        return "127.0.0.1:" + proxy.port();
+    }
+
+    public synchronized void start() throws IOException {
+        if (isClosed) {
+            return;
+        }
+
+        Files.createDirectories(state);
+        ProcessBuilder builder = context.setup.command()
+                .toProcess(context.setup.placeholders(bootstrap(), number, state))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        traffic.isReady = false;
+        isWanted = true;
+        try {
+            process = new ProcessTree(builder);
+        } catch (IOException e) {
+            throw new Cli.Exit(Cli.INCOMPLETE, "The application couldn't be started: " + Cli.reason(e) + ".");
+        }
+        report("started", new EventFields());
+    }
+
+    /** Returns false once the instance has been removed. It stays true during a restart. */
+    public boolean isWanted() {
+        return isWanted;
+    }
+
+    boolean isStarting() {
+        return isWanted && (process == null || !traffic.isReady);
+    }
+
+    /** Returns the process if the supervisor may judge it. It isn't paused, and no crash is aimed at it. */
+    Optional<ProcessTree> undisturbedProcess() {
+        boolean isDisturbed = isPaused || traffic.trigger.filter(CrashTrigger::hasFired).isPresent();
+        return isDisturbed ? Optional.empty() : Optional.ofNullable(process);
+    }
+
+    /** The trigger stays in place until {@link #disarm} or {@link #crash}. */
+    public synchronized CrashTrigger arm(AppFault.Kind kind) {
+        Optional.ofNullable(process).ifPresent(ProcessTree::refreshFully);
+        CrashTrigger trigger = new CrashTrigger(kind, () -> Optional.ofNullable(process).ifPresent(ProcessTree::killKnown));
+        traffic.trigger = Optional.of(trigger);
+        return trigger;
+    }
+
+    public void disarm() {
+        traffic.trigger = Optional.empty();
+    }
+
+    /** Kills the instance. Its held requests are discarded, and its other requests still reach the brokers. */
+    public synchronized void crash(AppFault.Kind kind) throws InterruptedException {
+        endProcess("crashed", new EventFields());
+        if (kind == AppFault.Kind.CRASH_AFTER_COMMIT) {
+            proxy.awaitClients(DELIVERY_TIMEOUT);
+        } else if (kind != AppFault.Kind.CRASH) {
+            proxy.disconnectClients();
+        }
+        disarm();
+    }
+
+    /** Returns false if the instance didn't exit in time after SIGTERM, and was killed. */
+    public synchronized boolean stop() throws InterruptedException {
+        boolean hasExited = process == null || process.stop(STOP_TIMEOUT);
+        endProcess(hasExited ? "stopped" : "killed", new EventFields());
+        return hasExited;
+    }
+
+    /** Stops the instance without a restart. Returns false if it had to be killed. */
+    public synchronized boolean retire() throws InterruptedException {
+        isWanted = false;
+        boolean hasExited = stop();
+        shortenTimeouts(false);
+        return hasExited;
+    }
+
+    /** Cleans up after a process that has exited or has stopped consuming, unless a fault has replaced it meanwhile. */
+    synchronized boolean endIfCurrent(ProcessTree ended, OptionalInt exitCode) throws InterruptedException {
+        if (undisturbedProcess().orElse(null) != ended) {
+            return false;
+        }
+
+        EventFields details = new EventFields();
+        exitCode.ifPresent(code -> details.with("exitCode", code));
+        endProcess(exitCode.isPresent() ? "exited" : "unresponsive", details);
+        return true;
+    }
+
+    private void endProcess(String newState, EventFields details) throws InterruptedException {
+        if (process == null) {
+            return;
+        }
+
+        process.kill();
+        process = null;
+        isPaused = false;
+        report(newState, details);
+        if (!Await.within(DISCONNECT_TIMEOUT, () -> !proxy.hasConnectedClients())) {
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "The application stayed connected after its processes were killed. Its command must run it"
+                            + " directly, and not through a daemon such as Docker.");
+        }
+    }
+
+    /** Ends the sessions and the transactions of the dead process, unless the run uses the default timeouts. */
+    public synchronized void shortenTimeouts(boolean willRestart) throws InterruptedException {
+        if (context.setup.shortensTimeouts()) {
+            context.shortcut.abortTransactions(number);
+            context.shortcut.endSessions(traffic.members.stream()
+                    .filter(member -> !willRestart || !member.isReplacedByRestart())
+                    .toList());
+        }
+        traffic.members.clear();
+    }
+
+    public synchronized void pause() throws IOException {
+        if (process != null) {
+            isPaused = true;
+            process.signal("STOP");
+            report("paused", new EventFields());
+        }
+    }
+
+    /** Removes the paused instance from its groups, as the session timeout would. */
+    public void expireSessions() throws InterruptedException {
+        context.shortcut.endSessions(List.copyOf(traffic.members));
+    }
+
+    public synchronized void resume() throws IOException {
+        if (isPaused) {
+            process.signal("CONT");
+            traffic.activeAtNanos = System.nanoTime();
+            isPaused = false;
+            report("resumed", new EventFields());
+        }
+    }
+
+    private void report(String newState, EventFields details) {
+        EventFields fields = new EventFields().with("instance", number).with("state", newState);
+        details.asMap().forEach(fields::with);
+        context.events.accept(fields);
+    }
+
+    /** Returns why no client has reached Kafka through the proxy, or an empty string if one has. */
+    String explainConnectionProblem() {
+        return traffic.explainInactivity(bootstrap());
+    }
+
+    /** Returns the last lines that the instance printed. They aren't escaped. */
+    List<String> tail() {
+        return tail(log);
+    }
+
+    static List<String> tail(Path file) {
+        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
+            byte[] bytes = new byte[(int) Math.min(in.length(), TAIL_BYTES)];
+            in.seek(in.length() - bytes.length);
+            in.readFully(bytes);
+
+            List<String> lines = new String(bytes, UTF_8).replace("\t", "    ").strip().lines().toList();
+            return lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
+    /** Kills the instance for good, and closes its proxy. */
+    synchronized void close() throws IOException, InterruptedException {
+        isClosed = true;
+        Optional.ofNullable(process).ifPresent(ProcessTree::kill);
+        process = null;
+        proxy.close();
+    }
+}

@@ -1,0 +1,56 @@
+package scripts.lib.experiments.app;
+
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import scripts.lib.faults.model.AppFault;
+
+/** Aims a crash at a request of one instance. The proxy's threads call it, while the scenario awaits the result. */
+public final class CrashTrigger {
+    private final AppFault.Kind kind;
+    private final Runnable kill;
+    private final Set<Integer> heldInputs = ConcurrentHashMap.newKeySet();
+    private volatile boolean hasFired;
+
+    /** @param kill kills the instance without any delay */
+    CrashTrigger(AppFault.Kind kind, Runnable kill) {
+        this.kind = kind;
+        this.kill = kill;
+    }
+
+    /** Returns true if the Produce request must be held. */
+    boolean onWrite(int[] inputIndexes) {
+        if (kind != AppFault.Kind.CRASH_WITH_WRITES_HELD) {
+            return false;
+        }
+
+        Arrays.stream(inputIndexes).forEach(heldInputs::add);
+        hasFired = true;
+        return true;
+    }
+
+    /**
+     * Returns true if a request that commits new offsets must be held. For a crash after the commit, the instance dies
+     * while the request is on its way, so that it has no time to finish the work that it has just committed.
+     */
+    boolean onCommit() {
+        if (kind == AppFault.Kind.CRASH_WITH_WRITES_HELD) {
+            return false;
+        }
+
+        kill.run();
+        hasFired = true;
+        return kind == AppFault.Kind.CRASH_BEFORE_COMMIT;
+    }
+
+    /** Returns true once a write has been held, or a commit has killed the instance. */
+    public boolean hasFired() {
+        return hasFired;
+    }
+
+    /** Returns the indexes of the input records whose output is being held. */
+    public Stream<Integer> heldInputs() {
+        return heldInputs.stream();
+    }
+}

@@ -1,0 +1,171 @@
+package scripts.lib.experiments.app;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Properties;
+import java.util.stream.IntStream;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.utils.Utils;
+
+/** Writes the input records to the input topic, and remembers where and when. This class is thread-safe. */
+public final class InputFeeder {
+    private static final Duration TICK = Duration.ofMillis(10);
+
+    /** After a delay, the feeder catches up on at most this much time. */
+    private static final double MAX_BURST_SECONDS = 0.25;
+
+    private static final int UNACKNOWLEDGED = Integer.MAX_VALUE;
+
+    /**
+     * Feeds at the full rate until the input has {@code budget} records, and then at the trickle rate until it has
+     * {@code limit} records. Rates are in records per second.
+     */
+    public record Pace(double rate, int budget, double trickleRate, int limit) {
+        static final Pace PAUSED = new Pace(0, 0, 0, 0);
+    }
+
+    private final AppSetup setup;
+    private final int partitionCount;
+    private final Producer<byte[], byte[]> producer;
+
+    private Pace pace = Pace.PAUSED;
+    private volatile Exception failure;
+
+    // These arrays are indexed by the input record's index. They have their own lock, which the callbacks take.
+    private final Object positionsLock = new Object();
+    private int[] partitions = new int[0];
+    private int[] offsets = new int[0];
+    private long[] timestampsMs = new long[0];
+    private volatile int count;
+
+    InputFeeder(AppSetup setup, int partitionCount, Cli.Common connection) {
+        this.setup = setup;
+        this.partitionCount = partitionCount;
+
+        // The feeder must outlast any outage in a scenario.
+        long patienceMs = ExperimentCluster.PATIENCE.toMillis();
+        Properties properties = connection.client(
+                "client.id", "crash-test-input", "request.timeout.ms", 5_000, "delivery.timeout.ms", patienceMs, "max.block.ms", patienceMs);
+        producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    /** Runs until it is interrupted. Throws {@link Cli.Exit} if Kafka doesn't accept a record. */
+    Void run() throws InterruptedException {
+        double credit = 0;
+        for (long previousNanos = System.nanoTime(); failure == null; ) {
+            Thread.sleep(TICK.toMillis());
+            long nowNanos = System.nanoTime();
+            credit = feedDueRecords(credit, Math.min(MAX_BURST_SECONDS, (nowNanos - previousNanos) / 1e9));
+            previousNanos = nowNanos;
+        }
+        throw new Cli.Exit(Cli.INCOMPLETE, "Kafka didn't accept an input record: " + Cli.reason(failure));
+    }
+
+    /** Returns the fraction of a record that is still due. */
+    private synchronized double feedDueRecords(double credit, double elapsedSeconds) {
+        boolean isWithinBudget = count < pace.budget;
+        double due = credit + elapsedSeconds * (isWithinBudget ? pace.rate : pace.trickleRate);
+        feedUpTo(Math.min(count + (int) due, isWithinBudget ? Math.min(pace.budget, pace.limit) : pace.limit));
+        return due % 1;
+    }
+
+    public synchronized void setPace(Pace newPace) {
+        pace = newPace;
+    }
+
+    public void pause() {
+        setPace(Pace.PAUSED);
+    }
+
+    /** Returns true if the current pace allows another record. */
+    public synchronized boolean willFeedMore() {
+        return count < pace.limit;
+    }
+
+    /** Feeds records at once, until the input has the given number of them or there are no more. */
+    public synchronized void feedUpTo(int end) {
+        while (count < Math.min(end, setup.input().limit())) {
+            send(System.currentTimeMillis());
+        }
+    }
+
+    /** Feeds the records of an earlier run with their original timestamps, so that they fall into the same windows. */
+    public synchronized void replayUpTo(int end, InputFeeder original) {
+        while (count < end) {
+            send(original.timestampMs(count));
+        }
+    }
+
+    private void send(long timestampMs) {
+        int index = count;
+        AppRecord record = setup.input().get(index);
+        int hash = record.key() == null ? index : Utils.toPositive(Utils.murmur2(record.key()));
+        int partition = hash % partitionCount;
+        remember(index, partition, timestampMs);
+
+        var message = new ProducerRecord<>(setup.inputTopic(), partition, timestampMs, record.key(), record.value(), record.headers());
+        var unused = producer.send(message, (stored, error) -> {
+            if (error != null) {
+                failure = error;
+                return;
+            }
+            synchronized (positionsLock) {
+                offsets[index] = Math.toIntExact(stored.offset());
+            }
+        });
+    }
+
+    private void remember(int index, int partition, long timestampMs) {
+        synchronized (positionsLock) {
+            if (index == offsets.length) {
+                partitions = Arrays.copyOf(partitions, 2 * index + 1);
+                offsets = Arrays.copyOf(offsets, partitions.length);
+                timestampsMs = Arrays.copyOf(timestampsMs, partitions.length);
+            }
+            partitions[index] = partition;
+            offsets[index] = UNACKNOWLEDGED;
+            timestampsMs[index] = timestampMs;
+            count = index + 1;
+        }
+    }
+
+    /** Returns the number of records that have been sent. */
+    public int count() {
+        return count;
+    }
+
+    public TopicPartition partition(int index) {
+        synchronized (positionsLock) {
+            return new TopicPartition(setup.inputTopic(), partitions[index]);
+        }
+    }
+
+    /** Returns a number above every real offset until Kafka has acknowledged the record. */
+    public int offset(int index) {
+        synchronized (positionsLock) {
+            return offsets[index];
+        }
+    }
+
+    long timestampMs(int index) {
+        synchronized (positionsLock) {
+            return timestampsMs[index];
+        }
+    }
+
+    List<TopicPartition> allPartitions() {
+        return IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(setup.inputTopic(), number)).toList();
+    }
+
+    void close() {
+        producer.close(Duration.ZERO);
+    }
+}

@@ -1,0 +1,69 @@
+package scripts.lib.experiments.app;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.OutputTally;
+import scripts.lib.core.cli.Cli;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** Reads the output topics with read_committed while the application writes them. */
+final class OutputTopics {
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
+
+    private final Cli.Common connection;
+    private final List<TopicPartition> partitions;
+    private final OutputTally tally;
+    private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
+
+    OutputTopics(Cli.Common connection, List<TopicPartition> partitions, OutputTally tally) {
+        this.connection = connection;
+        this.partitions = partitions;
+        this.tally = tally;
+    }
+
+    static Consumer<byte[], byte[]> newConsumer(Cli.Common connection) {
+        Properties properties = connection.client(
+                "client.id", "crash-test-output", "isolation.level", "read_committed", "auto.offset.reset", "earliest",
+                "fetch.max.wait.ms", 100, "request.timeout.ms", 5_000, "enable.metrics.push", false);
+        return new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    }
+
+    /** Runs until it is interrupted. */
+    Void run() {
+        try (Consumer<byte[], byte[]> consumer = newConsumer(connection)) {
+            consumer.assign(partitions);
+            while (true) {
+                for (var record : consumer.poll(POLL_TIMEOUT)) {
+                    tally.add(record.topic(), new AppRecord(record.key(), record.value(), record.headers()));
+                }
+                partitions.forEach(partition -> positions.put(partition, position(consumer, partition)));
+            }
+        }
+    }
+
+    /** Returns 0 if the consumer doesn't know its position yet. */
+    static long position(Consumer<byte[], byte[]> consumer, TopicPartition partition) {
+        try {
+            return consumer.position(partition, Duration.ZERO);
+        } catch (TimeoutException e) {
+            return 0;
+        }
+    }
+
+    List<TopicPartition> partitions() {
+        return partitions;
+    }
+
+    /** An open transaction keeps the reader below the high watermark. */
+    boolean hasReached(Map<TopicPartition, Long> highWatermarks) {
+        return highWatermarks.entrySet().stream().allMatch(end -> positions.getOrDefault(end.getKey(), 0L) >= end.getValue());
+    }
+}

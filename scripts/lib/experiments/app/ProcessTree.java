@@ -1,0 +1,127 @@
+package scripts.lib.experiments.app;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.cli.OperatingSystem;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+/** A process and all processes that it starts, including those whose parents have exited. This class is thread-safe. */
+public final class ProcessTree {
+    private static final Set<ProcessTree> RUNNING = ConcurrentHashMap.newKeySet();
+
+    /** Every process in the tree inherits this variable, which identifies an orphan on Linux. */
+    private static final String MARK_VARIABLE = "KRAFT_LAB_PROCESS_TREE";
+
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
+
+    private final String mark = UUID.randomUUID().toString();
+    private final Process root;
+    private final Set<ProcessHandle> members = new CopyOnWriteArraySet<>();
+
+    ProcessTree(ProcessBuilder builder) throws IOException {
+        builder.environment().put(MARK_VARIABLE, mark);
+        root = builder.redirectInput(OperatingSystem.NULL_DEVICE).start();
+        members.add(root.toHandle());
+        RUNNING.add(this);
+    }
+
+    /** Kills every tree. Use this if the command must exit without its normal cleanup. */
+    public static void killAll() {
+        RUNNING.forEach(ProcessTree::kill);
+    }
+
+    /** Remembers the current descendants. Without /proc, that is the only way to find them once they are orphans. */
+    void refresh() {
+        members.removeIf(member -> !member.isAlive());
+        for (ProcessHandle member : members) {
+            if (member.parent().filter(members::contains).isEmpty()) {
+                members.addAll(OperatingSystem.descendants(member));
+            }
+        }
+    }
+
+    /** Also finds the processes that were orphaned before a refresh saw them. This takes several milliseconds. */
+    void refreshFully() {
+        refresh();
+        ProcessHandle.allProcesses().filter(this::hasMark).forEach(members::add);
+    }
+
+    private boolean hasMark(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc", String.valueOf(process.pid()), "environ"), ISO_8859_1)
+                    .contains(MARK_VARIABLE + "=" + mark);
+        } catch (IOException e) {
+            // The process has exited, it belongs to another user, or the system has no /proc.
+            return false;
+        }
+    }
+
+    /** An orphan that has exited stays visible until init reaps it, but it no longer has a command. */
+    private boolean isAnyRunning() {
+        return root.isAlive()
+                || members.stream().anyMatch(member -> member.isAlive() && member.info().command().isPresent());
+    }
+
+    /** Returns the exit code once the program has ended. A launcher that exits with 0 may leave the program running. */
+    OptionalInt exitCode() {
+        if (root.isAlive()) {
+            return OptionalInt.empty();
+        }
+        if (root.exitValue() == 0 && !isAnyRunning()) {
+            refreshFully();
+        }
+        return root.exitValue() == 0 && isAnyRunning() ? OptionalInt.empty() : OptionalInt.of(root.exitValue());
+    }
+
+    /** Waits for the first process alone. Returns its exit code, or nothing after the timeout. */
+    OptionalInt awaitRoot(Duration timeout) throws InterruptedException {
+        return root.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS) ? OptionalInt.of(root.exitValue()) : OptionalInt.empty();
+    }
+
+    /** Sends SIGKILL to the known processes without any delay, for a crash that must hit a precise moment. */
+    void killKnown() {
+        members.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Kills all processes and waits for them, even if this thread has been interrupted. */
+    void kill() {
+        long deadlineNanos = System.nanoTime() + KILL_TIMEOUT.toNanos();
+        refreshFully();
+        while (isAnyRunning() && System.nanoTime() - deadlineNanos < 0) {
+            killKnown();
+            new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            refreshFully();
+        }
+        RUNNING.remove(this);
+    }
+
+    /** Sends SIGTERM to all processes, because wrappers rarely forward it. Returns false if they had to be killed. */
+    boolean stop(Duration timeout) throws InterruptedException {
+        try {
+            refreshFully();
+            members.forEach(ProcessHandle::destroy);
+            return Await.within(timeout, () -> !isAnyRunning());
+        } finally {
+            kill();
+        }
+    }
+
+    /** @param signal STOP or CONT */
+    void signal(String signal) throws IOException {
+        refreshFully();
+        for (ProcessHandle member : members) {
+            OperatingSystem.signal(member, signal);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package scripts.lib.experiments.app;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import scripts.lib.checks.log.NodeConnection;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.FenceProducersOptions;
+import org.apache.kafka.common.Node;
+import scripts.KillNode;
+
+/**
+ * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45
+ * seconds or more, so a request that fails here only makes the run slower.
+ */
+final class TimeoutShortcut {
+    private static final int TIMEOUT_MS = 10_000;
+
+    private final Admin admin;
+    private final Properties clientProperties;
+    private final AppTraffic traffic;
+
+    TimeoutShortcut(Admin admin, Properties clientProperties, AppTraffic traffic) {
+        this.admin = admin;
+        this.clientProperties = clientProperties;
+        this.traffic = traffic;
+    }
+
+    void endSessions(Collection<AppMember> members) throws InterruptedException {
+        for (AppMember member : members) {
+            try {
+                Node coordinator = KillNode.coordinator(admin, member.group());
+                try (NodeConnection connection = new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
+                    connection.ask(member.leaveRequest());
+                }
+            } catch (ExecutionException | IOException e) {
+                // The session expires by itself.
+            }
+        }
+    }
+
+    /**
+     * Does nothing unless the application commits its offsets in transactions. A framework that keeps its offsets
+     * elsewhere, such as Flink, commits an open transaction after the restart, so aborting it would lose records.
+     */
+    void abortTransactions(int instance) throws InterruptedException {
+        List<String> ids = traffic.transactionOwners.entrySet().stream()
+                .filter(owner -> owner.getValue() == instance)
+                .map(Map.Entry::getKey)
+                .toList();
+        if (!traffic.commitsInTransactions || ids.isEmpty()) {
+            return;
+        }
+
+        try {
+            admin.fenceProducers(ids, new FenceProducersOptions().timeoutMs(TIMEOUT_MS)).all().get();
+            ids.forEach(id -> traffic.transactionOwners.remove(id, instance));
+        } catch (ExecutionException e) {
+            // The transactions time out by themselves.
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package scripts.lib.experiments.crash;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.AppWaits;
+import scripts.lib.faults.wire.ActiveWireFault;
+import scripts.lib.faults.wire.WireFault;
+
+/** The wire faults that a scenario has injected into the application's traffic. */
+final class AppWireFaults {
+    private final AppSession session;
+    private final AppWaits waits;
+    private final List<ActiveWireFault> all = new CopyOnWriteArrayList<>();
+
+    /** The faults whose effect hasn't been awaited yet. */
+    private final Deque<ActiveWireFault> pending = new ArrayDeque<>();
+
+    AppWireFaults(AppSession session, AppWaits waits) {
+        this.session = session;
+        this.waits = waits;
+    }
+
+    void inject(WireFault fault) {
+        ActiveWireFault active = session.wireFaults.inject(fault);
+        all.add(active);
+        pending.add(active);
+    }
+
+    /** Returns true while a fault with a "for" clause lasts. */
+    boolean isTimedFaultActive() {
+        return all.stream().anyMatch(active -> active.isActive() && active.fault().schedule().duration() != null);
+    }
+
+    /** Waits until each new fault has hit a request, and has run its course if it has a limit. */
+    void awaitEffects(Period period) throws Exception {
+        while (!pending.isEmpty()) {
+            ActiveWireFault active = pending.remove();
+            WireFault.Schedule schedule = active.fault().schedule();
+            Duration delay = Objects.requireNonNullElse(active.fault().delay(), Duration.ZERO);
+            if (!waits.within(waits.reactionTimeout().plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
+                period.remark = Optional.of("no request matched '" + active.fault().text() + "'");
+            } else if (schedule.isLimited()) {
+                waits.within(Objects.requireNonNullElse(schedule.duration(), waits.reactionTimeout()), () -> !active.isActive());
+            }
+
+            if (schedule.isLimited() || !active.hasTakenEffect()) {
+                active.stop();
+            }
+        }
+    }
+}

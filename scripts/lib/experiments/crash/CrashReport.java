@@ -1,0 +1,68 @@
+package scripts.lib.experiments.crash;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import scripts.lib.analysis.report.CrashTestResult;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.cli.TextTable;
+import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.RunReport;
+import scripts.lib.experiments.engine.RunVerdict;
+
+/** Prints the result of a crash test: the table of faults, the explanations, and the verdict as the last line. */
+final class CrashReport extends RunReport {
+    private static final int SHOWN_EXAMPLES = 3;
+
+    private final CrashVerdict verdict;
+    private final int width;
+
+    CrashReport(Cli.Common common, LabJournal journal, LabFolder folder, CrashVerdict verdict) {
+        super(common, journal, folder, verdict);
+        this.verdict = verdict;
+        width = TerminalWidth.of(common.out);
+    }
+
+    @Override
+    protected void present(RunVerdict.End end, String time) {
+        EventFields fields = verdict.fields(end.text());
+        journal.emit(CrashTestResult.EVENT_TYPE, fields.toArray());
+        journal.reserveStdout();
+        if (common.json) {
+            return;
+        }
+
+        CrashTestResult result = new CrashTestResult(new Event(fields.asMap()));
+        List<String> paragraphs = new ArrayList<>();
+        if (!verdict.periods.isEmpty()) {
+            List<List<String>> rows = result.table().stream().map(row -> row.stream().map(Cli::printable).toList()).toList();
+            paragraphs.add(TextTable.of(rows, 1).stripTrailing());
+        }
+        result.causes().forEach(cause -> paragraphs.add(wrap(cause)));
+        result.examples(SHOWN_EXAMPLES).forEach((heading, examples) -> paragraphs.add(lines(heading + ":", examples)));
+        if (!result.notes().isEmpty()) {
+            paragraphs.add(result.notes().stream().map(this::wrap).collect(Collectors.joining("\n")));
+        }
+        if (!result.log().isEmpty()) {
+            paragraphs.add(result.log().stream().map(Cli::printable).collect(Collectors.joining("\n")));
+        }
+
+        paragraphs.add("Report: " + Cli.printable(folder.file("report.html")) + "\n"
+                + verdict.repeatCommand.map(command -> "Repeat: " + Cli.printable(Invocation.adapt(command)) + "\n").orElse("")
+                + wrap(end.text()));
+        printTerminalSummary("\n" + String.join("\n\n", paragraphs));
+    }
+
+    private String wrap(String sentence) {
+        return TerminalWidth.wrap(Cli.printable(sentence), width);
+    }
+
+    private static String lines(String heading, List<String> items) {
+        return heading + items.stream().map(item -> "\n  " + Cli.printable(item)).collect(Collectors.joining());
+    }
+}

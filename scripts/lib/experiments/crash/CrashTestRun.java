@@ -1,0 +1,344 @@
+package scripts.lib.experiments.crash;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.checks.output.FinalValueTally;
+import scripts.lib.checks.output.IdTally;
+import scripts.lib.checks.output.InputRecords;
+import scripts.lib.checks.output.OutputTally;
+import scripts.lib.checks.output.RecordTally;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.runtime.ClusterRequest;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.cluster.runtime.PrivateCluster;
+import scripts.lib.cluster.runtime.ProcessCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Connection;
+import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.OwnFiles;
+import scripts.lib.experiments.app.AppCommand;
+import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.AppSetup;
+import scripts.lib.experiments.app.ProcessTree;
+import scripts.lib.experiments.engine.LabFolder;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.RecordedRun;
+import scripts.lib.experiments.engine.RunReport;
+import scripts.lib.experiments.engine.RunVerdict;
+import scripts.lib.experiments.engine.ScenarioRun;
+import scripts.lib.experiments.engine.SetupReporter;
+import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioSettings;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.Model.OptionSpec;
+import scripts.KillNode;
+
+/** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
+public final class CrashTestRun extends RecordedRun {
+    private static final String SCENARIO_FILE = "scenario.txt";
+    private static final String FAILURE_FILE = "failure.txt";
+    private static final LabFolder.Contents FILES = new LabFolder.Contents(List.of(SCENARIO_FILE, FAILURE_FILE), List.of());
+
+    /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
+    private static final String DEFAULT_PARTITIONS = "4";
+
+    private final CrashTestOptions options;
+    private final Path out;
+    private final Path clustersDirectory;
+    private final boolean keepsCluster;
+    private final CrashVerdict verdict;
+    private final Messages words = LabJournal.messages("en");
+
+    private AppSetup setup;
+    private CrashScenario scenario;
+    private Timeouts timeouts;
+    private int rate;
+    private OutputTally tally;
+    private CrashWorkload workload;
+    private boolean hasReported;
+
+    /** @param out null for a new directory under runs/ */
+    public CrashTestRun(Options runOptions, CrashTestOptions options, Path out) {
+        super(runOptions);
+        this.options = options;
+        this.out = out;
+        keepsCluster = runOptions.keepsCluster();
+        clustersDirectory = NodesFolder.defaultDataDir().resolveSibling("crash-test");
+        verdict = new CrashVerdict(options);
+    }
+
+    /** Like {@link #run}, but doesn't repeat an error that the verdict has already explained. */
+    public int runToVerdict() throws Exception {
+        try {
+            return run();
+        } catch (Exception e) {
+            int code = common.exit(e).code;
+            if (hasReported && (code == Cli.INCOMPLETE || code == Cli.MISSED)) {
+                return Cli.INCOMPLETE;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    protected void prepare() throws Exception {
+        InputRecords input = options.validate();
+        Optional<CrashScenario> own = Optional.ofNullable(options.scenario).map(file -> CrashScenario.read(file, words));
+        ScenarioSettings declared = own.map(file -> file.parsed.settings).orElseGet(ScenarioSettings::new);
+        timeouts = Objects.requireNonNullElse(options.timeouts, declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
+        rate = Objects.requireNonNullElse(options.rate, declared.get("rate").map(Integer::valueOf).orElse(InputPacing.DEFAULT_RATE));
+        setup = new AppSetup(
+                new AppCommand(options.command), options.input, options.outputs, Optional.ofNullable(options.outputCommand), input,
+                options.idLocation(), options.instances, options.listenPort, options.startupTimeout, timeouts == Timeouts.FAST);
+
+        scenario = own.orElseGet(() -> CrashScenario.standard(setup, timeouts, false, words));
+        scenario.requireInstances(setup);
+        requireEnoughInput();
+        ClusterRequest request = declared.clusterRequest(options.kafka);
+        request.toOptions().make();
+
+        open(newFolder(), words, () -> newCluster(request), List.of(""), setup.topics());
+        journal.mute();
+    }
+
+    private void requireEnoughInput() {
+        int needed = InputPacing.periodsFor(scenario.faultCount()) * InputPacing.MIN_RECORDS_PER_PERIOD;
+        if (setup.input().limit() < needed) {
+            throw new Cli.Exit(
+                    Cli.USAGE,
+                    "The scenario needs at least " + needed + " input records, but " + options.inputFile + " has only " + setup.input().limit()
+                            + ". Add records, or put {id} into each, so that they can be repeated.");
+        }
+    }
+
+    /** The application's logs and state have names that the user's own files could have too. */
+    private LabFolder newFolder() throws IOException {
+        if (out == null) {
+            return LabFolder.create(Clock.systemDefaultZone(), FILES);
+        }
+        if (Files.exists(out) && !(Files.isDirectory(out) && OwnFiles.isEmpty(out))) {
+            throw new Cli.Exit(Cli.REFUSED, out + " already exists and isn't an empty directory. Choose another with --out.");
+        }
+        return new LabFolder(out, FILES);
+    }
+
+    private PrivateCluster newCluster(ClusterRequest request) throws Exception {
+        PrivateCluster planned = PrivateCluster.in(clustersDirectory, timeouts, folder.absolute(), common, words);
+        planned.require(request);
+        planned.brokerProperties.values.put("num.partitions", DEFAULT_PARTITIONS);
+        planned.brokerProperties.values.putAll(options.brokerProperties.values);
+        if (scenario.parsed.needsLinks(KillNode.RuntimeKind.EMBEDDED)) {
+            planned.needLinks();
+        }
+
+        common.say("Starting a Kafka cluster ...");
+        return planned;
+    }
+
+    @Override
+    protected void onClusterUp() throws Exception {
+        scenario.parsed.requireRacks(rig.faults());
+        SetupReporter.report(journal, scenario.parsed, cluster, rate);
+    }
+
+    @Override
+    protected void setUp() throws Exception {
+        rig.watch().pollRarely();
+        tally = switch (options.compare) {
+            case IDS -> new IdTally(setup.input(), setup.idLocation());
+            case RECORDS -> new RecordTally();
+            case FINAL_VALUES -> new FinalValueTally();
+        };
+
+        Cli.Common connection = cluster.connection("crash-test", common.err, journal::record);
+        connection.timeout = common.timeout;
+        AppSession session = new AppSession(setup, connection, folder.file(""), tally);
+        workload = new CrashWorkload(rig, session, tally, new InputPacing(session, rate, scenario.faultCount()));
+        verdict.periods = workload.periods;
+        verdict.destination = setup.describeOutput();
+        rig.watch().awaitInSync();
+        common.say("Starting the application ...");
+    }
+
+    @Override
+    public List<Workload> workloads() {
+        return workload == null ? List.of() : List.of(workload);
+    }
+
+    @Override
+    public LabScenario scenario() throws IOException {
+        if (options.scenario == null) {
+            scenario = CrashScenario.standard(setup, timeouts, workload.session.traffic.commitsInTransactions(), words);
+        }
+        folder.write(SCENARIO_FILE, scenario.text());
+        return scenario.parsed;
+    }
+
+    @Override
+    public Duration defaultWait() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public void play(ScenarioRun run) throws Exception {
+        super.play(run);
+        workload.finishScenario();
+    }
+
+    @Override
+    public List<Check> checks() {
+        return List.of(this::compareOutput);
+    }
+
+    private void compareOutput() throws Exception {
+        if (tally instanceof IdTally ids) {
+            verdict.differences = Optional.of(ids.compareWithInput(workload.periodEnds));
+        } else if (verdict.scenarioFailure.isEmpty()) {
+            compareWithReference();
+        }
+    }
+
+    private void compareWithReference() throws Exception {
+        // The reference runs may need the application's ports.
+        workload.abort();
+
+        ReferenceRuns references = new ReferenceRuns(workload, folder, common, this::newReferenceCluster);
+        try {
+            verdict.differences = Optional.of(tally instanceof RecordTally records ? references.compare(records) : references.compare((FinalValueTally) tally));
+        } catch (Cli.Exit e) {
+            verdict.checkFailure = Optional.of(e.getMessage());
+            verdict.log = references.failureLog;
+        }
+    }
+
+    /** The cluster has the same shape, because the application may create topics with several replicas. */
+    private PrivateCluster newReferenceCluster() throws Exception {
+        Path dataDir = cluster.dataDir().orElseThrow();
+        Cli.Common silent = Connection.of("crash-test", ExperimentCluster.quiet(), event -> {});
+        PrivateCluster reference = PrivateCluster.in(dataDir.resolveSibling(dataDir.getFileName() + "-reference"), timeouts, folder.absolute(), silent, words);
+        reference.require(scenario.parsed.settings.clusterRequest(options.kafka));
+        reference.brokerProperties = ((ProcessCluster) cluster).brokerProperties;
+        return reference;
+    }
+
+    @Override
+    protected void onEnd() {
+        if (workload == null) {
+            return;
+        }
+
+        AppSession session = workload.session;
+        verdict.inputRecords = session.feeder.count();
+        if (verdict.hasBrokenOff || verdict.scenarioFailure.isPresent()) {
+            verdict.log = session.describeLog();
+        }
+        verdict.differences.ifPresent(differences -> explain(new Causes(session, differences)));
+        addNotes(session);
+    }
+
+    private void explain(Causes causes) {
+        List<Period> failing = verdict.periods.stream().filter(verdict::isFailing).toList();
+        Set<String> explained = new HashSet<>();
+        for (Period period : failing) {
+            Optional<String> duplicates = options.guarantee.forbidsDuplicates() ? causes.explainDuplicates(period) : Optional.empty();
+
+            // Several faults often reveal the same bug, whose explanations differ only in their numbers.
+            Stream.concat(causes.explainLoss(period).stream(), duplicates.stream())
+                    .filter(cause -> explained.add(cause.replaceAll("offsets? \\d+( to \\d+)?|\\d+", "")))
+                    .forEach(cause -> verdict.causes.add(period.title + ": " + cause));
+        }
+        failing.stream().filter(Period::hasFault).findFirst().ifPresent(this::saveFailure);
+    }
+
+    private void saveFailure(Period period) {
+        try {
+            folder.write(FAILURE_FILE, scenario.repeating(period.line));
+        } catch (IOException e) {
+            common.say("%s", Cli.Common.notWritten(folder.file(FAILURE_FILE).toString(), e));
+            return;
+        }
+
+        List<String> arguments = new ArrayList<>(List.of("--scenario", folder.file(FAILURE_FILE).toString()));
+        ParseResult typed = common.spec.commandLine().getParseResult();
+        typed.matchedOptions().stream()
+                .distinct()
+                .filter(option -> !List.of("--scenario", "--out", "--events", "--junit", "--json").contains(option.longestName()))
+                .forEach(option -> arguments.addAll(argumentsOf(option)));
+        arguments.add("--");
+        arguments.addAll(options.command);
+        verdict.repeatCommand = Optional.of(Invocation.command("crash-test", arguments));
+    }
+
+    private static List<String> argumentsOf(OptionSpec option) {
+        return option.arity().max() == 0
+                ? List.of(option.longestName())
+                : option.originalStringValues().stream().flatMap(value -> Stream.of(option.longestName(), value)).toList();
+    }
+
+    private void addNotes(AppSession session) {
+        verdict.periods.stream()
+                .filter(Period::isSkipped)
+                .collect(Collectors.groupingBy(period -> period.remark.orElseThrow(), LinkedHashMap::new, Collectors.counting()))
+                .forEach((reason, count) -> verdict.notes.add((count == 1 ? "One fault was" : count + " faults were") + " skipped, because " + reason + "."));
+        new LinkedHashMap<>(session.notes).forEach((note, count) -> verdict.notes.add(count == 1 ? note : note + " This happened " + count + " times."));
+        if (verdict.hasFailed()) {
+            verdict.doubt().ifPresent(verdict.notes::add);
+        }
+        if (options.compare == CrashTestOptions.Compare.RECORDS && setup.input().repeatedId().isPresent()) {
+            verdict.notes.add("The input's keys repeat, so whole records were compared with a run without faults.");
+        }
+        if (setup.shortensTimeouts() && verdict.periods.stream().anyMatch(period -> period.affectsApp)) {
+            verdict.notes.add("crash-test ended the sessions and transactions of dead or paused instances early, so recovery takes longer in"
+                    + " production. Use --timeouts default to wait for Kafka's timeouts.");
+        }
+        if (keepsCluster) {
+            verdict.notes.add("The cluster is still running at " + common.bootstrapServer + ". To delete it, run " + cluster.endCommand());
+        }
+    }
+
+    @Override
+    protected String describeInterruption() {
+        return "INTERRUPTED: The run was stopped before it had a result.";
+    }
+
+    @Override
+    protected String describeEarlyEnd(String reason) {
+        return "INCOMPLETE: " + reason;
+    }
+
+    @Override
+    protected RunReport newReport() {
+        hasReported = true;
+        return new CrashReport(common, journal, folder, verdict);
+    }
+
+    @Override
+    protected void killPrograms() {
+        ProcessTree.killAll();
+    }
+
+    @Override
+    protected RunVerdict verdict() {
+        return verdict;
+    }
+
+    @Override
+    protected String scenarioName() {
+        return scenario.parsed.name;
+    }
+}

@@ -1,0 +1,85 @@
+package scripts.lib.experiments.crash;
+
+import java.time.Duration;
+import scripts.lib.checks.output.InputRecords;
+import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.InputFeeder;
+import scripts.lib.experiments.engine.LabJournal;
+
+/**
+ * Decides how much input each period gets. A slow application gets only as much as it can handle in a few seconds, and
+ * a file's records are shared among the periods.
+ */
+final class InputPacing {
+    static final int DEFAULT_RATE = 200;
+
+    /** Each period needs a record before its fault and one after it. */
+    static final int MIN_RECORDS_PER_PERIOD = 2;
+
+    private static final double BASELINE_SECONDS = 2;
+    private static final double MIN_BUDGET_SECONDS = 1;
+
+    /** A period's budget is what the application can handle in this time. */
+    private static final double BUDGET_SECONDS = 8;
+
+    /** A small share of a file is spread over this time, so that records are in flight during the fault. */
+    private static final double MIN_SHARE_SECONDS = 4;
+
+    /** After its budget, an application gets this fraction of its throughput. */
+    private static final double TRICKLE_FRACTION = 0.25;
+
+    private final InputFeeder feeder;
+    private final int limit;
+    private final int rate;
+    private int periodsLeft;
+    private double throughput;
+
+    /** @param faults the number of faults in the scenario */
+    InputPacing(AppSession session, int rate, int faults) {
+        feeder = session.feeder;
+        limit = session.setup.input().limit();
+        this.rate = rate;
+        periodsLeft = periodsFor(faults);
+    }
+
+    /** The first period has no fault, and the last one gets the rest of a file. */
+    static int periodsFor(int faults) {
+        return faults + 2;
+    }
+
+    /** Returns the number of records that the period without a fault gets. */
+    int startBaseline() {
+        int share = takeShare();
+        int records = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
+        feeder.setPace(new InputFeeder.Pace(rateFor(share), records, 0, records));
+        return records;
+    }
+
+    void onBaselineDrained(Duration took) {
+        throughput = feeder.count() / LabJournal.seconds(took);
+    }
+
+    void startFault() {
+        int share = takeShare();
+        double periodRate = rateFor(share);
+        int budget = (int) Math.min(share, Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
+
+        // The trickle may borrow from later periods, because a fault can outlast its share.
+        int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - periodsLeft * MIN_RECORDS_PER_PERIOD);
+        int end = limit == InputRecords.UNLIMITED ? limit : feeder.count() + Math.max(budget, borrowed);
+        feeder.setPace(new InputFeeder.Pace(periodRate, feeder.count() + budget, Math.min(periodRate, throughput) * TRICKLE_FRACTION, end));
+    }
+
+    private int takeShare() {
+        int periods = Math.max(1, periodsLeft--);
+        return Math.max(0, (limit - feeder.count()) / periods);
+    }
+
+    private double rateFor(int share) {
+        return Math.min(rate, share / MIN_SHARE_SECONDS);
+    }
+
+    boolean hasUnfedFile() {
+        return limit != InputRecords.UNLIMITED && feeder.count() < limit;
+    }
+}

@@ -1,0 +1,81 @@
+package scripts.lib.faults.model;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** The faults on the application that {@code crash-test} runs. */
+public final class AppFault extends Fault {
+    /** The target in a scenario. A number after it selects an instance. */
+    public static final String APP = "app";
+
+    /** In a scenario, the keyword and the aim surround the target, as in "crash app before commit". */
+    public enum Kind {
+        CRASH("crash", ""),
+        CRASH_WITH_WRITES_HELD("crash", "with writes held"),
+        CRASH_BEFORE_COMMIT("crash", "before commit"),
+        CRASH_AFTER_COMMIT("crash", "after commit"),
+        STOP("stop", ""),
+        PAUSE("pause", ""),
+        ADD("add", ""),
+        REMOVE("remove", "");
+
+        public final String keyword;
+        public final String aim;
+
+        Kind(String keyword, String aim) {
+            this.keyword = keyword;
+            this.aim = aim;
+        }
+
+        public boolean acceptsDuration() {
+            return this == PAUSE || this == CRASH_WITH_WRITES_HELD;
+        }
+    }
+
+    /**
+     * @param instance empty to let the application's workload choose one
+     * @param duration how long a pause lasts or writes are held; empty to derive it from the application's traffic
+     */
+    public record Request(Kind kind, OptionalInt instance, Optional<Duration> duration) {}
+
+    public static final List<AppFault> ALL = List.of(
+            new AppFault("crash-app", Kind.CRASH),
+            new AppFault("crash-app-with-writes-held", Kind.CRASH_WITH_WRITES_HELD),
+            new AppFault("crash-app-before-commit", Kind.CRASH_BEFORE_COMMIT),
+            new AppFault("crash-app-after-commit", Kind.CRASH_AFTER_COMMIT),
+            new AppFault("stop-app", Kind.STOP, Need.CLIENT_SIGNALS),
+            new AppFault("pause-app", Kind.PAUSE, Need.CLIENT_SIGNALS),
+            new AppFault("add-app", Kind.ADD),
+            new AppFault("remove-app", Kind.REMOVE));
+
+    public final Kind kind;
+
+    private AppFault(String name, Kind kind, Need... needs) {
+        super(name, Target.APP, Effect.CLIENT, needs);
+        this.kind = kind;
+    }
+
+    /** Returns the instance in a target such as "app 2". */
+    public static OptionalInt instanceOf(String target) {
+        String number = target.substring(APP.length()).strip();
+        return number.isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(number));
+    }
+
+    @Override
+    public String keyword() {
+        return kind.keyword;
+    }
+
+    @Override
+    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+        site.changeApp(new Request(kind, instanceOf(request.target()), Optional.ofNullable(request.duration())));
+        return Injection.onClient(List.of());
+    }
+
+    @Override
+    protected String messageKey(String part) {
+        return part.equals("title") ? super.messageKey(part) : part + "." + APP;
+    }
+}

@@ -59,6 +59,8 @@ import picocli.CommandLine.TypeConversionException;
 /**
  * Creates topics and waits until they can be relied on.
  *
+ * <p>The essential call is {@code admin.createTopics(List.of(new NewTopic(name, partitions, replicas))).all().get()}.
+ *
  * <p>The controller answers createTopics as soon as the topic is in its log; brokers learn of it later, and replicas
  * join the ISR later still. This returns when every partition has a leader and a full ISR, and each leader itself
  * answers for its partitions, so that a producer started next gets no UnknownTopicOrPartitionException.

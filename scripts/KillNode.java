@@ -378,7 +378,7 @@ public class KillNode implements Callable<Integer> {
         ImpactModel after = now.without(nodes);
 
         List<Effect> effects = new ArrayList<>(List.of(quorumEffect(after)));
-        if (links.isEmpty()) {
+        if (links.isEmpty() && after.hasQuorum()) {
             effects.add(new Effect(LINKS_UNKNOWN, false, "links-unknown", List.of()));
         }
 

@@ -3,14 +3,32 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.*;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.ServerSocket;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.*;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.embedded.KafkaJvm;
 import scripts.lib.core.cli.Endpoint;
 import support.TestCluster;
@@ -150,6 +168,7 @@ class DedicatedFaultsTest {
                 killNode("101", "--dry-run"),
                 0,
                 "Would kill node 101 (kafka101).\nWith this fault, 1 of 1 voters remains, so the quorum holds."
+                        + " The links between the remaining nodes can't be checked."
                         + " Of 2 partitions, 0 fall under min ISR and 2 go offline."
                         + " Writes with acks=all stop in 1 topic: ");
         says(

@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.leaders.LeaderWatch;
+import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 
@@ -140,10 +141,7 @@ public class ClusterWatch {
     /** Waits for a snapshot, taken from now on, that meets a condition. @param condition its text is await.CONDITION */
     public WatchIsr.Snapshot await(String condition, Predicate<WatchIsr.Snapshot> test) throws Exception {
         if (isrs == null) {
-            // Without a background watch, the cluster is polled only now, so that a measurement isn't disturbed.
-            WatchIsr temporary = cluster.watchIsr(topics, event -> {});
-            temporary.interval = ISR_INTERVAL;
-            return temporary.await(test, ExperimentCluster.PATIENCE);
+            return pollUntil(test);
         }
 
         snapshot = null;
@@ -153,6 +151,24 @@ public class ClusterWatch {
             return met.get() != null && test.test(met.get());
         });
         return met.get();
+    }
+
+    /** Without a background watch, the cluster is polled only during a wait, so that no measurement is disturbed. */
+    private WatchIsr.Snapshot pollUntil(Predicate<WatchIsr.Snapshot> condition) throws Exception {
+        // After a power cut of all nodes, none of them accepts connections yet.
+        Await.within(ExperimentCluster.PATIENCE, this::isReachable);
+
+        WatchIsr temporary = cluster.watchIsr(topics, event -> {});
+        temporary.interval = ISR_INTERVAL;
+        return temporary.await(condition, ExperimentCluster.PATIENCE);
+    }
+
+    private boolean isReachable() {
+        try {
+            return !cluster.common.usable(cluster.common.client()).isEmpty();
+        } catch (Cli.Exit unreachable) {
+            return false;
+        }
     }
 
     public WatchIsr.Snapshot awaitInSync() throws Exception {

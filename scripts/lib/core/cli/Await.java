@@ -3,6 +3,7 @@ package scripts.lib.core.cli;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for conditions, and notices when a task has died on which they depend. */
@@ -24,6 +25,18 @@ public final class Await {
             if (System.nanoTime() - deadline > 0) throw new Cli.Exit(Cli.MISSED, late.get());
             Thread.sleep(LOOK_MS);
         }
+    }
+
+    /** Waits until a condition holds, and returns false if it doesn't hold in time. */
+    public static boolean within(Duration limit, BooleanSupplier condition) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadlineNanos > 0) {
+                return false;
+            }
+            Thread.sleep(LOOK_MS);
+        }
+        return true;
     }
 
     /** Throws what ended a task, if it has died. */

@@ -75,6 +75,11 @@ final class ExperimentSite implements FaultSite {
     }
 
     @Override
+    public Injection endNode(int node, String mode, Task inject) throws Exception {
+        return faults.endNode(node, mode, inject);
+    }
+
+    @Override
     public void startNodes(List<Integer> ids) throws Exception {
         startNodes(rig, ids);
     }

@@ -49,10 +49,13 @@ public interface FaultSite {
     int pauseRepeatedly(int node, Duration pause, Duration rest, Duration total) throws Exception;
 
     /**
-     * Runs a task that breaks a node, and emits a {@code fault} event with the given mode. The second task runs when
-     * the scenario starts the node again, or when the experiment ends.
+     * Runs a task that breaks a node, and emits a {@code fault} event with the given mode. The second task takes the
+     * place of a restart when the scenario starts the node again, or when the experiment ends.
      */
     Injection breakNode(int node, String mode, Task inject, Task revert) throws Exception;
+
+    /** Like {@link #breakNode}, but for a task that ends the node's process. The node is later started as usual. */
+    Injection endNode(int node, String mode, Task inject) throws Exception;
 
     /** Reverts the faults on these nodes. */
     void startNodes(List<Integer> nodes) throws Exception;

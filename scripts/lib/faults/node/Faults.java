@@ -143,11 +143,18 @@ public class Faults {
     public Injection breakNode(int id, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception {
         KillNode.NodeRuntime runtime = cluster.nodeRuntime();
         KillNode.Target node = node(id);
-        addBroken(id);
         revertsByNode.put(id, () -> {
             revert.run();
             cluster.emit(new RestoredEvent(id, node.name(), runtime.name(), Instant.now()));
         });
+        return endNode(id, mode, inject);
+    }
+
+    /** See {@link FaultSite#endNode}. */
+    public Injection endNode(int id, String mode, FaultSite.Task inject) throws Exception {
+        KillNode.NodeRuntime runtime = cluster.nodeRuntime();
+        KillNode.Target node = node(id);
+        addBroken(id);
 
         inject.run();
         Instant at = Instant.now();

@@ -66,6 +66,24 @@ class NewFaultTest {
         }
     }
 
+    @Test
+    @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
+    void aNodeWhoseProcessANewFaultEndsIsStartedAgain() throws Exception {
+        TestCluster.down();
+        Path scenario = Files.writeString(TestCluster.HOME.resolve("vanish.txt"), SCENARIO.replace("hang", "vanish"));
+
+        try (AutoCloseable registration = FaultCatalog.add(new VanishFault())) {
+            FinishedLab lab =
+                    FinishedLab.run("--scenario", scenario.toString(), "--timeouts", "fast", "--records", "1000");
+
+            lab.run().exits(Cli.OK);
+            assertContains(
+                    Files.readString(lab.out().resolve("events.jsonl")),
+                    "\"mode\":\"vanish\"",
+                    "\"type\":\"restored\"");
+        }
+    }
+
     private static void assertContains(String text, String... parts) {
         for (String part : parts) {
             assertTrue(text.toLowerCase(Locale.ROOT).contains(part.toLowerCase(Locale.ROOT)), "missing: " + part);

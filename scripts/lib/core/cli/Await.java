@@ -4,6 +4,7 @@ import java.util.function.BooleanSupplier;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Waits for conditions, and notices when a task has died on which they depend. */

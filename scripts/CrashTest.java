@@ -14,16 +14,17 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.experiments.crash.CrashTestOptions;
 import scripts.lib.experiments.crash.CrashTestRun;
 import scripts.lib.experiments.engine.RecordedRun;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 
 /** Tests an unmodified application that reads a topic. See docs/guides/test-your-application.md. */
 @Command(

@@ -1572,9 +1572,14 @@ public class CreateTopic implements Callable<Integer> {
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
             for (String argument : arguments) {
-                command.add(quote(argument, File.separatorChar == '\\'));
+                command.add(quote(argument));
             }
             return command.toString();
+        }
+
+        /** Quotes an argument for this system's shell, if necessary. */
+        public static String quote(String argument) {
+            return quote(argument, File.separatorChar == '\\');
         }
 
         /** The Command Prompt of Windows understands only double quotes. */
@@ -1602,7 +1607,7 @@ public class CreateTopic implements Callable<Integer> {
         }
 
         static String forJar(String message, String jar) {
-            String start = "java -jar " + quote(jar, File.separatorChar == '\\');
+            String start = "java -jar " + quote(jar);
             return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
         }
     }

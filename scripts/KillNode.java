@@ -2508,9 +2508,14 @@ public class KillNode implements Callable<Integer> {
         public static String command(String name, List<String> arguments) {
             StringJoiner command = new StringJoiner(" ").add(LAUNCHER).add(name);
             for (String argument : arguments) {
-                command.add(quote(argument, File.separatorChar == '\\'));
+                command.add(quote(argument));
             }
             return command.toString();
+        }
+
+        /** Quotes an argument for this system's shell, if necessary. */
+        public static String quote(String argument) {
+            return quote(argument, File.separatorChar == '\\');
         }
 
         /** The Command Prompt of Windows understands only double quotes. */
@@ -2538,7 +2543,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         static String forJar(String message, String jar) {
-            String start = "java -jar " + quote(jar, File.separatorChar == '\\');
+            String start = "java -jar " + quote(jar);
             return message.replaceAll(LAUNCHER_COMMAND, Matcher.quoteReplacement(start) + " $1");
         }
     }

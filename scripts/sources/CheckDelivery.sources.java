@@ -102,6 +102,7 @@
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -118,6 +119,7 @@
 //SOURCES ../lib/faults/timeline/LinkChanges.java
 //SOURCES ../lib/faults/timeline/LinkFault.java
 //SOURCES ../lib/faults/timeline/LinkState.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java

@@ -24,6 +24,7 @@
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/checks/verdict/VerdictOutput.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java
 //SOURCES ../lib/cluster/embedded/ClassArchive.java
 //SOURCES ../lib/cluster/embedded/ClusterAction.java

@@ -1,5 +1,6 @@
 // Generated for scripts/Cluster.java by './jbang format'. Do not edit.
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java
 //SOURCES ../lib/cluster/embedded/ClassArchive.java
 //SOURCES ../lib/cluster/embedded/ClusterAction.java

@@ -27,6 +27,10 @@
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
 //SOURCES ../lib/analysis/report/ConsumerIncidents.java
 //SOURCES ../lib/analysis/report/ConsumerResults.java
+//SOURCES ../lib/analysis/report/CrashTestChart.java
+//SOURCES ../lib/analysis/report/CrashTestModel.java
+//SOURCES ../lib/analysis/report/CrashTestPage.java
+//SOURCES ../lib/analysis/report/CrashTestResult.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
 //SOURCES ../lib/analysis/report/GivenAnswer.java
@@ -116,6 +120,7 @@
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/RunLock.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -132,6 +137,7 @@
 //SOURCES ../lib/faults/timeline/LinkChanges.java
 //SOURCES ../lib/faults/timeline/LinkFault.java
 //SOURCES ../lib/faults/timeline/LinkState.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java
@@ -147,6 +153,7 @@
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
+//FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
 //FILES report/live.js=../lib/analysis/report/web/live.js
 //FILES report/markers.js=../lib/analysis/report/web/markers.js

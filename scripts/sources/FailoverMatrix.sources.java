@@ -135,6 +135,7 @@
 //SOURCES ../lib/clients/witness/ResponseHandler.java
 //SOURCES ../lib/clients/witness/TopicIncarnation.java
 //SOURCES ../lib/clients/witness/Topics.java
+//SOURCES ../lib/clients/witness/TrafficObserver.java
 //SOURCES ../lib/clients/witness/Transaction.java
 //SOURCES ../lib/clients/witness/Transactions.java
 //SOURCES ../lib/clients/witness/UnacknowledgedRecords.java
@@ -146,6 +147,7 @@
 //SOURCES ../lib/clients/witness/WitnessedGroup.java
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java
 //SOURCES ../lib/cluster/embedded/ClassArchive.java
 //SOURCES ../lib/cluster/embedded/ClusterAction.java
@@ -309,6 +311,7 @@
 //SOURCES ../lib/experiments/matrix/Proof.java
 //SOURCES ../lib/experiments/matrix/ResponseDropper.java
 //SOURCES ../lib/experiments/matrix/Setting.java
+//SOURCES ../lib/experiments/scenario/AppFaultParser.java
 //SOURCES ../lib/experiments/scenario/Condition.java
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
 //SOURCES ../lib/experiments/scenario/LabScenario.java
@@ -332,6 +335,7 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -363,6 +367,7 @@
 //SOURCES ../lib/faults/wire/FetchedPartitions.java
 //SOURCES ../lib/faults/wire/InjectedError.java
 //SOURCES ../lib/faults/wire/RequestAction.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java

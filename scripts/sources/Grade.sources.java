@@ -43,6 +43,7 @@
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -59,6 +60,7 @@
 //SOURCES ../lib/faults/timeline/LinkChanges.java
 //SOURCES ../lib/faults/timeline/LinkFault.java
 //SOURCES ../lib/faults/timeline/LinkState.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java
@@ -124,5 +126,6 @@
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
+//FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/page.css=../lib/analysis/report/web/page.css
 //FILES report/top.css=../lib/analysis/report/web/top.css

@@ -31,6 +31,10 @@
 //SOURCES ../lib/analysis/report/ConsumerGroups.java
 //SOURCES ../lib/analysis/report/ConsumerIncidents.java
 //SOURCES ../lib/analysis/report/ConsumerResults.java
+//SOURCES ../lib/analysis/report/CrashTestChart.java
+//SOURCES ../lib/analysis/report/CrashTestModel.java
+//SOURCES ../lib/analysis/report/CrashTestPage.java
+//SOURCES ../lib/analysis/report/CrashTestResult.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
 //SOURCES ../lib/analysis/report/GivenAnswer.java
@@ -219,6 +223,7 @@
 //SOURCES ../lib/clients/witness/ResponseHandler.java
 //SOURCES ../lib/clients/witness/TopicIncarnation.java
 //SOURCES ../lib/clients/witness/Topics.java
+//SOURCES ../lib/clients/witness/TrafficObserver.java
 //SOURCES ../lib/clients/witness/Transaction.java
 //SOURCES ../lib/clients/witness/Transactions.java
 //SOURCES ../lib/clients/witness/UnacknowledgedRecords.java
@@ -230,6 +235,7 @@
 //SOURCES ../lib/clients/witness/WitnessedGroup.java
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java
 //SOURCES ../lib/cluster/embedded/ClassArchive.java
 //SOURCES ../lib/cluster/embedded/ClusterAction.java
@@ -416,6 +422,7 @@
 //SOURCES ../lib/experiments/lab/ReportedProcessedStep.java
 //SOURCES ../lib/experiments/lab/ReportedStoredStep.java
 //SOURCES ../lib/experiments/lab/StallCause.java
+//SOURCES ../lib/experiments/scenario/AppFaultParser.java
 //SOURCES ../lib/experiments/scenario/Condition.java
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
 //SOURCES ../lib/experiments/scenario/LabScenario.java
@@ -440,6 +447,7 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -471,6 +479,7 @@
 //SOURCES ../lib/faults/wire/FetchedPartitions.java
 //SOURCES ../lib/faults/wire/InjectedError.java
 //SOURCES ../lib/faults/wire/RequestAction.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java
@@ -523,6 +532,7 @@
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
 //FILES report/colours.css=../lib/analysis/report/web/colours.css
+//FILES report/crash-test.css=../lib/analysis/report/web/crash-test.css
 //FILES report/figures.js=../lib/analysis/report/web/figures.js
 //FILES report/live.js=../lib/analysis/report/web/live.js
 //FILES report/markers.js=../lib/analysis/report/web/markers.js

@@ -42,6 +42,7 @@
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -58,6 +59,7 @@
 //SOURCES ../lib/faults/timeline/LinkChanges.java
 //SOURCES ../lib/faults/timeline/LinkFault.java
 //SOURCES ../lib/faults/timeline/LinkState.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java

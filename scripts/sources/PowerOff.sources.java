@@ -1,6 +1,7 @@
 // Generated for scripts/PowerOff.java by './jbang format'. Do not edit.
 //SOURCES ../KillNode.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
+//SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java
 //SOURCES ../lib/cluster/embedded/ClassArchive.java
 //SOURCES ../lib/cluster/embedded/ClusterAction.java

@@ -104,6 +104,7 @@
 //SOURCES ../lib/clients/witness/ResponseHandler.java
 //SOURCES ../lib/clients/witness/TopicIncarnation.java
 //SOURCES ../lib/clients/witness/Topics.java
+//SOURCES ../lib/clients/witness/TrafficObserver.java
 //SOURCES ../lib/clients/witness/Transaction.java
 //SOURCES ../lib/clients/witness/Transactions.java
 //SOURCES ../lib/clients/witness/UnacknowledgedRecords.java
@@ -147,6 +148,7 @@
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
 //SOURCES ../lib/faults/model/FaultRequest.java
@@ -169,6 +171,7 @@
 //SOURCES ../lib/faults/wire/FetchedPartitions.java
 //SOURCES ../lib/faults/wire/InjectedError.java
 //SOURCES ../lib/faults/wire/RequestAction.java
+//SOURCES ../lib/faults/wire/RequestTopics.java
 //SOURCES ../lib/faults/wire/WireApis.java
 //SOURCES ../lib/faults/wire/WireFault.java
 //SOURCES ../lib/faults/wire/WireFaultParser.java

@@ -75,7 +75,8 @@ final class CrashTestChart {
     private void drawFault(int row, Event fault) {
         long left = x(fault.time("from"));
         long right = fault.has("to") ? x(fault.time("to")) : RIGHT;
-        svg.add(rectangle("period " + fault.text("result"), left, right - 1, 0, bottom).add(Html.of("title", fault.text("fault"))));
+        svg.add(rectangle("period " + fault.text("result"), left, right - 1, 0, bottom)
+                .add(Html.of("title", fault.text("fault"))));
         svg.add(text(String.valueOf(row), (left + right) / 2, TEXT_HEIGHT, "middle"));
         for (Object moment : fault.list("at")) {
             long at = x(new Event(Map.of("at", moment)).time("at"));
@@ -106,7 +107,8 @@ final class CrashTestChart {
             Html shape = switch (state) {
                 case "started", "resumed" -> rectangle("running", left, right, y, BAR_HEIGHT);
                 case "paused" -> rectangle("paused", left, right, y, BAR_HEIGHT);
-                default -> rectangle(state.equals("stopped") ? "stopped" : "died", left - 3, left + 1, y - 4, BAR_HEIGHT + 8);
+                default ->
+                    rectangle(state.equals("stopped") ? "stopped" : "died", left - 3, left + 1, y - 4, BAR_HEIGHT + 8);
             };
             svg.add(shape.add(Html.of("title", "Instance " + number + ": " + state)));
         }
@@ -114,18 +116,32 @@ final class CrashTestChart {
 
     private void drawTimeAxis() {
         long seconds = (to - from) / 1_000_000;
-        long step = TICK_SECONDS.stream().filter(candidate -> seconds / candidate < MAX_TICKS).findFirst().map(Long::valueOf).orElse(seconds / MAX_TICKS);
+        long step = TICK_SECONDS.stream()
+                .filter(candidate -> seconds / candidate < MAX_TICKS)
+                .findFirst()
+                .map(Long::valueOf)
+                .orElse(seconds / MAX_TICKS);
         for (long second = 0; second <= seconds; second += step) {
             svg.add(text(second + " s", x(from + second * 1_000_000), bottom + TEXT_HEIGHT + 2, "middle"));
         }
     }
 
     private static Html rectangle(String style, long left, long right, int y, int height) {
-        return Html.of("rect").with("class", style).with("x", left).with("y", y).with("width", Math.max(1, right - left)).with("height", height);
+        return Html.of("rect")
+                .with("class", style)
+                .with("x", left)
+                .with("y", y)
+                .with("width", Math.max(1, right - left))
+                .with("height", height);
     }
 
     private static Html line(String style, long x1, int y1, long x2, int y2) {
-        return Html.of("line").with("class", style).with("x1", x1).with("y1", y1).with("x2", x2).with("y2", y2);
+        return Html.of("line")
+                .with("class", style)
+                .with("x1", x1)
+                .with("y1", y1)
+                .with("x2", x2)
+                .with("y2", y2);
     }
 
     private static Html text(String content, long x, int y, String anchor) {

@@ -34,7 +34,9 @@ final class CrashTestModel {
 
     void onInstance(Event event) {
         if (instanceChanges++ < MAX_INSTANCE_CHANGES) {
-            instances.computeIfAbsent(event.id("instance"), number -> new ArrayList<>()).add(new InstanceChange(event.time(), event.text("state")));
+            instances
+                    .computeIfAbsent(event.id("instance"), number -> new ArrayList<>())
+                    .add(new InstanceChange(event.time(), event.text("state")));
         }
     }
 

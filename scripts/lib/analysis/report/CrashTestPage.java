@@ -45,28 +45,38 @@ final class CrashTestPage {
         Html main = Html.of("main").add(Html.of("h1", result.sentence()).with("class", result.verdict()));
         result.causes().forEach(cause -> main.add(Html.of("p", cause)));
         if (!model.samples.isEmpty()) {
-            main.add(Html.of("h2", "Timeline")).add(new CrashTestChart(model).draw(result.faults())).add(legend());
+            main.add(Html.of("h2", "Timeline"))
+                    .add(new CrashTestChart(model).draw(result.faults()))
+                    .add(legend());
         }
         if (!result.faults().isEmpty()) {
-            main.add(Html.of("h2", "Faults")).add(table())
-                    .add(Html.of("p", "Recovery is the longest time that an input record had to wait.").with("class", "note"));
+            main.add(Html.of("h2", "Faults"))
+                    .add(table())
+                    .add(Html.of("p", "Recovery is the longest time that an input record had to wait.")
+                            .with("class", "note"));
         }
 
-        result.examples(SHOWN_EXAMPLES).forEach((heading, examples) -> main.add(Html.of("h2", heading)).add(preformatted(examples)));
+        result.examples(SHOWN_EXAMPLES)
+                .forEach((heading, examples) -> main.add(Html.of("h2", heading)).add(preformatted(examples)));
         if (!result.log().isEmpty()) {
             main.add(Html.of("h2", "The application's output")).add(preformatted(result.log()));
         }
         if (result.event().has("repeat")) {
-            main.add(Html.of("h2", "Repeat the failure")).add(preformatted(List.of(result.event().value("repeat").toString())));
+            main.add(Html.of("h2", "Repeat the failure"))
+                    .add(preformatted(List.of(result.event().value("repeat").toString())));
         }
         result.notes().forEach(note -> main.add(Html.of("p", note).with("class", "note")));
 
-        return HEAD + Html.of("title", "kraft-lab: " + runName) + "\n<style>" + style + "</style>\n</head>\n<body>" + main + "</body>\n</html>\n";
+        return HEAD + Html.of("title", "kraft-lab: " + runName) + "\n<style>" + style + "</style>\n</head>\n<body>"
+                + main + "</body>\n</html>\n";
     }
 
     private static Html legend() {
-        return Html.of("p").with("class", "legend")
-                .addAll(LEGEND.stream().map(entry -> Html.of("span", entry.get(1)).with("class", entry.get(0))).toList());
+        return Html.of("p")
+                .with("class", "legend")
+                .addAll(LEGEND.stream()
+                        .map(entry -> Html.of("span", entry.get(1)).with("class", entry.get(0)))
+                        .toList());
     }
 
     private Html table() {
@@ -76,7 +86,9 @@ final class CrashTestPage {
 
         Html table = Html.of("table").add(headings);
         for (int number = 0; number < result.faults().size(); number++) {
-            Html row = Html.of("tr").with("class", result.faults().get(number).text("result")).add(Html.of("td", String.valueOf(number)));
+            Html row = Html.of("tr")
+                    .with("class", result.faults().get(number).text("result"))
+                    .add(Html.of("td", String.valueOf(number)));
             rows.get(number + 1).forEach(cell -> row.add(Html.of("td", cell)));
             table.add(row);
         }

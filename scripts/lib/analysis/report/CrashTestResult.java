@@ -77,13 +77,16 @@ public record CrashTestResult(Event event) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(row("FAULT", columns.values().stream(), "RECOVERY"));
         for (Event fault : faults()) {
-            rows.add(row(fault.text("fault"), columns.keySet().stream().map(field -> count(fault, field)), outcome(fault)));
+            rows.add(row(
+                    fault.text("fault"), columns.keySet().stream().map(field -> count(fault, field)), outcome(fault)));
         }
         return rows;
     }
 
     private static List<String> row(String first, Stream<String> counts, String last) {
-        return Stream.of(Stream.of(first), counts, Stream.of(last)).flatMap(cells -> cells).toList();
+        return Stream.of(Stream.of(first), counts, Stream.of(last))
+                .flatMap(cells -> cells)
+                .toList();
     }
 
     private static String count(Event fault, String field) {

@@ -3,7 +3,6 @@
 
 package scripts.lib.analysis.report;
 
-import java.util.Optional;
 import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,6 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -121,7 +121,8 @@ public final class ReportPage {
 
     private static Optional<CrashTestPage> crashTestPage(List<ReportRun> runs) {
         if (runs.size() > 1 && runs.stream().anyMatch(run -> run.crashTestPage().isPresent())) {
-            throw new Cli.Exit(Cli.USAGE, "A crash test can't be compared with other runs. Specify only its directory.");
+            throw new Cli.Exit(
+                    Cli.USAGE, "A crash test can't be compared with other runs. Specify only its directory.");
         }
         return runs.get(0).crashTestPage();
     }

@@ -1,11 +1,12 @@
 package scripts.lib.checks.output;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import scripts.lib.core.util.Checksum;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import scripts.lib.core.util.Checksum;
 
 /** A record that an application reads or writes. The key and the value may be null. */
 @SuppressWarnings("ArrayRecordComponent") // Records are never compared with equals().

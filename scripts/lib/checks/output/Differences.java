@@ -62,7 +62,8 @@ public final class Differences {
 
     /** Returns the indexes of the affected input records. They are known only if the IDs were compared. */
     public int[] inputs(int period, Kind kind) {
-        return inputs.getOrDefault(new Cell(period, kind), new BitSet()).stream().toArray();
+        return inputs.getOrDefault(new Cell(period, kind), new BitSet()).stream()
+                .toArray();
     }
 
     /** Returns the first few findings. Their text comes from records, and isn't escaped. */

@@ -1,5 +1,8 @@
 package scripts.lib.checks.output;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -9,8 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.math.BigDecimal;
 
 /** Keeps the latest value of each output key, as a compacted topic would. */
 public final class FinalValueTally implements ReferenceTally<FinalValueTally> {
@@ -48,7 +49,11 @@ public final class FinalValueTally implements ReferenceTally<FinalValueTally> {
         Map<String, String> rows = new LinkedHashMap<>();
         lines.forEachRemaining(line -> {
             String[] parts = KEY_SEPARATOR.split(line, 2);
-            rows.put(SINK + parts[0], parts.length == 1 ? "" : AppRecord.summarize(parts[1].strip().getBytes(UTF_8)));
+            rows.put(
+                    SINK + parts[0],
+                    parts.length == 1
+                            ? ""
+                            : AppRecord.summarize(parts[1].strip().getBytes(UTF_8)));
         });
         values.replaceAll(SINK, rows);
         sinkLines = rows.size();
@@ -99,7 +104,8 @@ public final class FinalValueTally implements ReferenceTally<FinalValueTally> {
             return List.of();
         }
 
-        Iterator<MatchResult> expectedNumbers = NUMBER.matcher(expected).results().iterator();
+        Iterator<MatchResult> expectedNumbers =
+                NUMBER.matcher(expected).results().iterator();
         List<BigDecimal> error = new ArrayList<>();
         NUMBER.matcher(actual).results().forEachOrdered(number -> {
             BigDecimal subtrahend = new BigDecimal(expectedNumbers.next().group());

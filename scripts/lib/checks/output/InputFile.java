@@ -1,5 +1,8 @@
 package scripts.lib.checks.output;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,13 +13,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import com.fasterxml.jackson.jr.ob.JSON;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 
 /** Reads --input-file, which has either KEY:VALUE lines or JSON Lines. docs/reference/crash-test.md has the formats. */
 public final class InputFile {
@@ -87,7 +88,10 @@ public final class InputFile {
         totalBytes += record.sizeBytes();
         if (record.sizeBytes() > MAX_RECORD_BYTES) {
             throw error(String.format(
-                    Locale.ROOT, "The record has %,d bytes, but the limit is %,d.", record.sizeBytes(), MAX_RECORD_BYTES));
+                    Locale.ROOT,
+                    "The record has %,d bytes, but the limit is %,d.",
+                    record.sizeBytes(),
+                    MAX_RECORD_BYTES));
         }
         if (records.size() == MAX_RECORDS || totalBytes > MAX_TOTAL_BYTES) {
             throw error(String.format(

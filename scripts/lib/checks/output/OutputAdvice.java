@@ -1,14 +1,15 @@
 package scripts.lib.checks.output;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.header.Header;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Invocation;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import org.apache.kafka.common.header.Header;
 
 /** Suggests the option that fits an application whose output lacks input IDs even without a fault. */
 public final class OutputAdvice {
@@ -31,7 +32,10 @@ public final class OutputAdvice {
             }
         }
 
-        long keys = unmatched.stream().map(record -> AppRecord.summarize(record.key())).distinct().count();
+        long keys = unmatched.stream()
+                .map(record -> AppRecord.summarize(record.key()))
+                .distinct()
+                .count();
         boolean hasKeys = unmatched.stream().allMatch(record -> record.key() != null);
         if (hasKeys && 2 * keys <= unmatched.size()) {
             return "The output has no IDs and its keys repeat, as in an aggregation. Add --compare final-values.";
@@ -55,7 +59,8 @@ public final class OutputAdvice {
                         .results()
                         .filter(match -> input.indexOf(match.group()) != InputRecords.NOT_FOUND)
                         .map(match -> regexFor(value.substring(0, match.start()), match.group())))
-                .filter(regex -> input.sourceOf(record, new RecordId(Pattern.compile(regex), null)) != InputRecords.NOT_FOUND)
+                .filter(regex ->
+                        input.sourceOf(record, new RecordId(Pattern.compile(regex), null)) != InputRecords.NOT_FOUND)
                 .findFirst()
                 .map(regex -> option("--id-in-value", regex));
     }

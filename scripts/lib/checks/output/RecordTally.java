@@ -19,7 +19,8 @@ public final class RecordTally implements ReferenceTally<RecordTally> {
 
     @Override
     public synchronized void add(String topic, AppRecord record) {
-        String identity = topic + ": " + AppRecord.summarize(record.key()) + " = " + AppRecord.summarize(record.value());
+        String identity =
+                topic + ": " + AppRecord.summarize(record.key()) + " = " + AppRecord.summarize(record.value());
         copies.put(identity, copies.current.getOrDefault(identity, 0) + 1);
         topicRecords++;
     }
@@ -27,7 +28,8 @@ public final class RecordTally implements ReferenceTally<RecordTally> {
     @Override
     public synchronized void replaceSink(Iterator<String> lines) {
         Map<String, Integer> counts = new LinkedHashMap<>();
-        lines.forEachRemaining(line -> counts.merge(SINK + AppRecord.summarize(AppRecord.ofLine(line).value()), 1, Integer::sum));
+        lines.forEachRemaining(line ->
+                counts.merge(SINK + AppRecord.summarize(AppRecord.ofLine(line).value()), 1, Integer::sum));
         copies.replaceAll(SINK, counts);
         sinkLines = counts.values().stream().mapToLong(Integer::longValue).sum();
     }
@@ -60,7 +62,8 @@ public final class RecordTally implements ReferenceTally<RecordTally> {
     private List<Integer> periodsOf(String identity, int finalSurplus, RecordTally reference) {
         List<Integer> periods = new ArrayList<>();
         for (int period : copies.periodsWithChanges(identity, reference.copies)) {
-            int surplus = copies.after(period, identity).orElse(0) - reference.copies.after(period, identity).orElse(0);
+            int surplus = copies.after(period, identity).orElse(0)
+                    - reference.copies.after(period, identity).orElse(0);
             int difference = Math.max(0, surplus * Integer.signum(finalSurplus));
             while (periods.size() < difference) {
                 periods.add(period);

@@ -60,7 +60,9 @@ final class ReplayedState<V> {
     SortedSet<Integer> periodsWithChanges(String key, ReplayedState<V> other) {
         SortedSet<Integer> periods = new TreeSet<>();
         for (ReplayedState<V> state : List.of(this, other)) {
-            periods.addAll(state.history.getOrDefault(key, Collections.emptyNavigableMap()).keySet());
+            periods.addAll(state.history
+                    .getOrDefault(key, Collections.emptyNavigableMap())
+                    .keySet());
         }
         return periods;
     }

@@ -1,13 +1,14 @@
 package scripts.lib.checks.output;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
-import scripts.lib.core.cli.Cli;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import scripts.lib.core.cli.Cli;
 
 /** Generates any number of records by cycling through templates, and replaces {id} with a new number in each. */
 public final class TemplateInput implements InputRecords {
@@ -64,7 +65,9 @@ public final class TemplateInput implements InputRecords {
 
     /** Latin-1 maps each byte to one character and back, so binary data stays intact. */
     private static byte[] fill(byte[] template, String id) {
-        return template == null ? null : new String(template, ISO_8859_1).replace(PLACEHOLDER, id).getBytes(ISO_8859_1);
+        return template == null
+                ? null
+                : new String(template, ISO_8859_1).replace(PLACEHOLDER, id).getBytes(ISO_8859_1);
     }
 
     @Override

@@ -1,15 +1,15 @@
 package scripts.lib.checks.reported;
 
-import java.util.Collection;
-import org.apache.kafka.common.header.Headers;
-import scripts.lib.core.cli.Cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
+import scripts.lib.core.cli.Cli;
 
 /**
  * Extracts the ID by which a program refers to a record. By default, the ID is the key, or the whole value if the

@@ -1,7 +1,7 @@
 package scripts.lib.clients.witness;
 
-import java.util.Optional;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;

@@ -1,6 +1,5 @@
 package scripts.lib.clients.witness;
 
-import scripts.lib.faults.wire.RequestTopics;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.requests.RequestHeader;
 import scripts.lib.faults.wire.ErrorResponses;
 import scripts.lib.faults.wire.InjectedError;
 import scripts.lib.faults.wire.RequestAction;
+import scripts.lib.faults.wire.RequestTopics;
 import scripts.lib.faults.wire.WireApis;
 import scripts.lib.faults.wire.WireFault.Kind;
 import scripts.lib.faults.wire.WireFaults;
@@ -328,15 +328,18 @@ final class ProxyConnection {
     /** Returns the action of the first fault that matches the request. */
     private RequestAction faultAction(ApiKeys api, short version, Supplier<Readable> body, boolean expectsResponse) {
         Predicate<Errors> canReturnError = error -> ErrorResponses.canCarryError(error, api, version, body.get());
-        Predicate<String> concernsTopic = topic -> requestTopics.of(api, version, body.get()).contains(topic);
-        return faults.tryHit(new WireRequest(api, client.id(), brokerAddress, expectsResponse, canReturnError, concernsTopic))
+        Predicate<String> concernsTopic =
+                topic -> requestTopics.of(api, version, body.get()).contains(topic);
+        return faults.tryHit(new WireRequest(
+                        api, client.id(), brokerAddress, expectsResponse, canReturnError, concernsTopic))
                 .map(fault -> RequestAction.of(fault, error -> errorResponses.reject(error, api, version, body.get())))
                 .orElse(RequestAction.NONE);
     }
 
     /** Returns the action for a response or an unparsed frame. Only a {@code silence} fault applies to them. */
     private RequestAction silenceAction() {
-        return faults.trySilence(new WireRequest(null, client.id(), brokerAddress, true, error -> false, topic -> false))
+        return faults.trySilence(
+                        new WireRequest(null, client.id(), brokerAddress, true, error -> false, topic -> false))
                 .map(fault -> RequestAction.of(fault, error -> null))
                 .orElse(RequestAction.NONE);
     }

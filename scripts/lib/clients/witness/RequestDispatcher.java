@@ -24,7 +24,8 @@ import org.apache.kafka.common.protocol.Readable;
 
 /** Records the requests that affect the ledger, and chooses the handler for each response. */
 record RequestDispatcher(
-        ClientActivity activity, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits) implements TrafficObserver {
+        ClientActivity activity, Topics topics, WitnessLedger ledger, FetchTracker fetches, CommitTracker commits)
+        implements TrafficObserver {
     /** A member of a consumer group or a Streams group sends one of these before it reads any record. */
     private static final Set<ApiKeys> CONSUMER_GROUP_APIS = Set.of(
             ApiKeys.JOIN_GROUP,

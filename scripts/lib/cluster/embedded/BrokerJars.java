@@ -2,10 +2,6 @@
 
 package scripts.lib.cluster.embedded;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import coursierapi.*;
 import coursierapi.error.CoursierError;
 import java.io.File;
@@ -13,7 +9,11 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
 
 /** The jars of Kafka's broker: those that this script runs with, or another version's from Maven Central. */

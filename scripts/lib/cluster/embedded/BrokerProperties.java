@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import picocli.CommandLine.Option;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.os.OwnFiles;
-import picocli.CommandLine.Option;
 
 /**
  * The --broker-property option. The data directory keeps the settings while any node runs, so that a node that starts
@@ -23,9 +23,10 @@ public final class BrokerProperties {
     private static final String FILE_NAME = "broker-overrides.properties";
 
     /** kraft-lab finds and deletes the nodes through these settings. */
-    private static final Pattern RESERVED = Pattern.compile("(node|broker)\\.id|process\\.roles|(metadata\\.)?log\\.dirs?"
-            + "|(advertised\\.)?listeners|controller\\.(listener\\.names|quorum\\.(voters|bootstrap\\.servers))"
-            + "|inter\\.broker\\.listener\\.name|listener\\.security\\.protocol\\.map");
+    private static final Pattern RESERVED =
+            Pattern.compile("(node|broker)\\.id|process\\.roles|(metadata\\.)?log\\.dirs?"
+                    + "|(advertised\\.)?listeners|controller\\.(listener\\.names|quorum\\.(voters|bootstrap\\.servers))"
+                    + "|inter\\.broker\\.listener\\.name|listener\\.security\\.protocol\\.map");
 
     @HelpLayout.Group("Cluster options")
     @Option(
@@ -39,7 +40,9 @@ public final class BrokerProperties {
     public void validate() {
         for (String key : values.keySet()) {
             if (!key.matches("[\\w.-]+")) {
-                throw new Cli.Exit(Cli.USAGE, "'" + key + "' isn't the name of a broker setting. Use --broker-property KEY=VALUE.");
+                throw new Cli.Exit(
+                        Cli.USAGE,
+                        "'" + key + "' isn't the name of a broker setting. Use --broker-property KEY=VALUE.");
             }
             if (RESERVED.matcher(key).matches()) {
                 throw new Cli.Exit(Cli.USAGE, "kraft-lab sets " + key + " itself. Remove it from --broker-property.");

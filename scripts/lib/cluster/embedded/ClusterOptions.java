@@ -1,14 +1,14 @@
 package scripts.lib.cluster.embedded;
 
+import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import picocli.CommandLine.Mixin;
-import java.util.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.ByteSize;

@@ -1,8 +1,12 @@
 package scripts.lib.cluster.embedded;
 
+import java.io.IOException;
+import java.nio.file.*;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.*;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -10,10 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.io.IOException;
-import java.nio.file.*;
-import java.time.Duration;
-import java.util.*;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.core.cli.Cli;

@@ -5,10 +5,16 @@
 
 package scripts.lib.cluster.embedded;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.*;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -18,18 +24,12 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.raft.DynamicVoters;
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.*;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.util.*;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.metadata.storage.Formatter;
 import org.apache.kafka.metadata.storage.FormatterException;
 import org.apache.kafka.raft.*;
+import org.apache.kafka.raft.DynamicVoters;
 import org.apache.kafka.server.common.KRaftVersion;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Jvm;

@@ -41,7 +41,8 @@ public final class PrivateCluster extends ProcessCluster {
             Path dataDir = parent.resolve("cluster-" + number);
             Optional<RunLock> lock = tryReserve(dataDir, "a " + common.spec.name() + " run that writes to " + run);
             if (lock.isPresent()) {
-                Settings settings = new Settings(KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, run);
+                Settings settings =
+                        new Settings(KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, run);
                 return new PrivateCluster(settings, lock.get(), common, words);
             }
         }

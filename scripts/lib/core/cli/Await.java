@@ -1,6 +1,5 @@
 package scripts.lib.core.cli;
 
-import java.util.function.BooleanSupplier;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;

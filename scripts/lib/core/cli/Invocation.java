@@ -1,13 +1,13 @@
 package scripts.lib.core.cli;
 
+import java.io.*;
 import java.io.File;
+import java.util.*;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.regex.Matcher;
-import java.io.*;
-import java.util.*;
 import java.util.regex.*;
+import java.util.regex.Matcher;
 
 /**
  * Words advice so that the user can type it. Messages use the launcher, as in {@code ./jbang cluster up}.

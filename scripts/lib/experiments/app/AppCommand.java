@@ -26,7 +26,8 @@ public record AppCommand(List<String> words) {
             "QUARKUS_KAFKA_STREAMS_BOOTSTRAP_SERVERS");
 
     /** Without these, the instances and the reference runs would share one directory for their state stores. */
-    private static final List<String> STATE_VARIABLES = List.of("SPRING_KAFKA_STREAMS_STATE_DIR", "KAFKA_STREAMS_STATE_DIR");
+    private static final List<String> STATE_VARIABLES =
+            List.of("SPRING_KAFKA_STREAMS_STATE_DIR", "KAFKA_STREAMS_STATE_DIR");
 
     /** Throws {@link Cli.Exit} if the program doesn't exist, so that a typo is reported before the cluster starts. */
     public void requireProgram() throws IOException, InterruptedException {
@@ -46,7 +47,9 @@ public record AppCommand(List<String> words) {
     }
 
     private List<String> withoutAssignments() {
-        return isShellLine() ? words : words.stream().dropWhile(ASSIGNMENT.asMatchPredicate()).toList();
+        return isShellLine()
+                ? words
+                : words.stream().dropWhile(ASSIGNMENT.asMatchPredicate()).toList();
     }
 
     /** The user may have quoted the whole command. */
@@ -63,7 +66,8 @@ public record AppCommand(List<String> words) {
         // A Python program would otherwise lose its buffered output when it is killed.
         environment.putIfAbsent("PYTHONUNBUFFERED", "1");
 
-        for (String assignment : words.subList(0, words.size() - withoutAssignments().size())) {
+        for (String assignment :
+                words.subList(0, words.size() - withoutAssignments().size())) {
             String[] parts = assignment.split("=", 2);
             environment.put(parts[0], Placeholders.inArgument(parts[1], placeholders));
         }
@@ -80,12 +84,16 @@ public record AppCommand(List<String> words) {
             boolean isScript = !command.isEmpty()
                     && SCRIPT_OPTION.matcher(command.get(command.size() - 1)).matches()
                     && command.stream().anyMatch(SHELL.asMatchPredicate());
-            command.add(isScript ? Placeholders.inShellLine(word, placeholders) : Placeholders.inArgument(word, placeholders));
+            command.add(
+                    isScript
+                            ? Placeholders.inShellLine(word, placeholders)
+                            : Placeholders.inArgument(word, placeholders));
         }
 
         // On Windows, only the shell finds a launcher such as jbang.cmd.
         return Platform.hasPosixShell()
                 ? command
-                : OperatingSystem.inShell(command.stream().map(Invocation::quote).collect(Collectors.joining(" ")));
+                : OperatingSystem.inShell(
+                        command.stream().map(Invocation::quote).collect(Collectors.joining(" ")));
     }
 }

@@ -1,6 +1,9 @@
 package scripts.lib.experiments.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,8 +16,6 @@ import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.faults.model.AppFault;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import java.io.RandomAccessFile;
 
 /** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
 public final class AppInstance {
@@ -69,7 +70,8 @@ public final class AppInstance {
         }
 
         Files.createDirectories(state);
-        ProcessBuilder builder = context.setup.command()
+        ProcessBuilder builder = context.setup
+                .command()
                 .toProcess(context.setup.placeholders(bootstrap(), number, state))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -94,14 +96,16 @@ public final class AppInstance {
 
     /** Returns the process if the supervisor may judge it. It isn't paused, and no crash is aimed at it. */
     Optional<ProcessTree> undisturbedProcess() {
-        boolean isDisturbed = isPaused || traffic.trigger.filter(CrashTrigger::hasFired).isPresent();
+        boolean isDisturbed =
+                isPaused || traffic.trigger.filter(CrashTrigger::hasFired).isPresent();
         return isDisturbed ? Optional.empty() : Optional.ofNullable(process);
     }
 
     /** The trigger stays in place until {@link #disarm} or {@link #crash}. */
     public synchronized CrashTrigger arm(AppFault.Kind kind) {
         Optional.ofNullable(process).ifPresent(ProcessTree::refreshFully);
-        CrashTrigger trigger = new CrashTrigger(kind, () -> Optional.ofNullable(process).ifPresent(ProcessTree::killKnown));
+        CrashTrigger trigger =
+                new CrashTrigger(kind, () -> Optional.ofNullable(process).ifPresent(ProcessTree::killKnown));
         traffic.trigger = Optional.of(trigger);
         return trigger;
     }
@@ -220,7 +224,11 @@ public final class AppInstance {
             in.seek(in.length() - bytes.length);
             in.readFully(bytes);
 
-            List<String> lines = new String(bytes, UTF_8).replace("\t", "    ").strip().lines().toList();
+            List<String> lines = new String(bytes, UTF_8)
+                    .replace("\t", "    ")
+                    .strip()
+                    .lines()
+                    .toList();
             return lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
         } catch (IOException e) {
             return List.of();

@@ -3,13 +3,13 @@ package scripts.lib.experiments.app;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
+import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
-import org.apache.kafka.common.message.SyncGroupRequestData;
-import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.ConsumerGroupHeartbeatRequest;
 import org.apache.kafka.common.requests.LeaveGroupRequest;
@@ -33,29 +33,34 @@ record AppMember(Protocol protocol, String group, String memberId, String static
 
     /** Returns the sender of a heartbeat or a SyncGroup request, and nothing for any other request. */
     static Optional<AppMember> of(ApiKeys api, short version, Readable body) {
-        return Optional.ofNullable(switch (api) {
-            case SYNC_GROUP -> {
-                var request = new SyncGroupRequestData(body, version);
-                yield new AppMember(Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId());
-            }
-            case HEARTBEAT -> {
-                var request = new HeartbeatRequestData(body, version);
-                yield new AppMember(Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId());
-            }
-            case CONSUMER_GROUP_HEARTBEAT -> {
-                var request = new ConsumerGroupHeartbeatRequestData(body, version);
-                yield new AppMember(Protocol.CONSUMER, request.groupId(), request.memberId(), request.instanceId());
-            }
-            case STREAMS_GROUP_HEARTBEAT -> {
-                var request = new StreamsGroupHeartbeatRequestData(body, version);
-                yield new AppMember(Protocol.STREAMS, request.groupId(), request.memberId(), request.instanceId());
-            }
-            case SHARE_GROUP_HEARTBEAT -> {
-                var request = new ShareGroupHeartbeatRequestData(body, version);
-                yield new AppMember(Protocol.SHARE, request.groupId(), request.memberId(), null);
-            }
-            default -> null;
-        });
+        return Optional.ofNullable(
+                switch (api) {
+                    case SYNC_GROUP -> {
+                        var request = new SyncGroupRequestData(body, version);
+                        yield new AppMember(
+                                Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId());
+                    }
+                    case HEARTBEAT -> {
+                        var request = new HeartbeatRequestData(body, version);
+                        yield new AppMember(
+                                Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId());
+                    }
+                    case CONSUMER_GROUP_HEARTBEAT -> {
+                        var request = new ConsumerGroupHeartbeatRequestData(body, version);
+                        yield new AppMember(
+                                Protocol.CONSUMER, request.groupId(), request.memberId(), request.instanceId());
+                    }
+                    case STREAMS_GROUP_HEARTBEAT -> {
+                        var request = new StreamsGroupHeartbeatRequestData(body, version);
+                        yield new AppMember(
+                                Protocol.STREAMS, request.groupId(), request.memberId(), request.instanceId());
+                    }
+                    case SHARE_GROUP_HEARTBEAT -> {
+                        var request = new ShareGroupHeartbeatRequestData(body, version);
+                        yield new AppMember(Protocol.SHARE, request.groupId(), request.memberId(), null);
+                    }
+                    default -> null;
+                });
     }
 
     /** With the classic protocol, a restarted static member takes over at once, and without a rebalance. */
@@ -69,16 +74,26 @@ record AppMember(Protocol protocol, String group, String memberId, String static
             case CLASSIC ->
                 new LeaveGroupRequest.Builder(
                         group,
-                        List.of(new LeaveGroupRequestData.MemberIdentity().setMemberId(memberId).setGroupInstanceId(staticId)));
+                        List.of(new LeaveGroupRequestData.MemberIdentity()
+                                .setMemberId(memberId)
+                                .setGroupInstanceId(staticId)));
             case CONSUMER ->
                 new ConsumerGroupHeartbeatRequest.Builder(new ConsumerGroupHeartbeatRequestData()
-                        .setGroupId(group).setMemberId(memberId).setInstanceId(staticId).setMemberEpoch(LEAVING_EPOCH));
+                        .setGroupId(group)
+                        .setMemberId(memberId)
+                        .setInstanceId(staticId)
+                        .setMemberEpoch(LEAVING_EPOCH));
             case STREAMS ->
                 new StreamsGroupHeartbeatRequest.Builder(new StreamsGroupHeartbeatRequestData()
-                        .setGroupId(group).setMemberId(memberId).setInstanceId(staticId).setMemberEpoch(LEAVING_EPOCH));
+                        .setGroupId(group)
+                        .setMemberId(memberId)
+                        .setInstanceId(staticId)
+                        .setMemberEpoch(LEAVING_EPOCH));
             case SHARE ->
                 new ShareGroupHeartbeatRequest.Builder(new ShareGroupHeartbeatRequestData()
-                        .setGroupId(group).setMemberId(memberId).setMemberEpoch(LEAVING_EPOCH));
+                        .setGroupId(group)
+                        .setMemberId(memberId)
+                        .setMemberEpoch(LEAVING_EPOCH));
         };
     }
 }

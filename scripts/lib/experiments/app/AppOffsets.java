@@ -28,7 +28,9 @@ final class AppOffsets {
         var options = new ListConsumerGroupOffsetsOptions().timeoutMs(REQUEST_TIMEOUT_MS);
         for (String group : traffic.partitionsByGroup.keySet()) {
             try {
-                var response = admin.listConsumerGroupOffsets(group, options).partitionsToOffsetAndMetadata().get();
+                var response = admin.listConsumerGroupOffsets(group, options)
+                        .partitionsToOffsetAndMetadata()
+                        .get();
                 Map<TopicPartition, Long> offsets = new HashMap<>();
                 response.forEach((partition, offset) -> offsets.put(partition, offset == null ? 0 : offset.offset()));
                 byGroup.put(group, offsets);
@@ -45,6 +47,9 @@ final class AppOffsets {
 
     /** Returns the offset that every group that reads the input has reached. */
     long ofInput(TopicPartition partition) {
-        return traffic.inputGroups.stream().mapToLong(group -> get(group, partition)).min().orElse(0);
+        return traffic.inputGroups.stream()
+                .mapToLong(group -> get(group, partition))
+                .min()
+                .orElse(0);
     }
 }

@@ -22,14 +22,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.output.OutputTally;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.wire.WireFaults;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartition;
 
 /** The application on one cluster, together with the threads that feed it, supervise it and read its output. */
 public final class AppSession {
@@ -89,13 +89,17 @@ public final class AppSession {
         feeder = new InputFeeder(setup, partitionCount, connection);
         progress = new InputProgress(feeder, offsets, tally);
         List<TopicPartition> outputPartitions = setup.outputTopics().stream()
-                .flatMap(topic -> IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
+                .flatMap(topic ->
+                        IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
                 .toList();
         outputTopics = new OutputTopics(connection, outputPartitions, tally);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
         sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directory, tally));
         context = new AppInstance.Context(
-                setup, directory, new TimeoutShortcut(admin, connection.client(), traffic), fields -> connection.emit("app-instance", fields.asMap()));
+                setup,
+                directory,
+                new TimeoutShortcut(admin, connection.client(), traffic),
+                fields -> connection.emit("app-instance", fields.asMap()));
     }
 
     /** Uses the brokers' defaults, and returns the number of partitions of each topic. */
@@ -131,11 +135,13 @@ public final class AppSession {
 
     /** The command may fail here, because the application may still have to create its tables. */
     private void requireUnusedSink() throws IOException, InterruptedException {
-        boolean isOwnDirectory = setup.outputCommand().filter(line -> line.contains("{state}")).isPresent();
+        boolean isOwnDirectory =
+                setup.outputCommand().filter(line -> line.contains("{state}")).isPresent();
         if (sink.isPresent() && !isOwnDirectory && sink.get().tryRead(instances).isEmpty() && tally.size() > 0) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
-                    "The sink already contains output, which would hide a loss. Empty it before the run, or keep it in {state}.");
+                    "The sink already contains output, which would hide a loss. Empty it before the run, or keep it in"
+                            + " {state}.");
         }
     }
 
@@ -143,18 +149,27 @@ public final class AppSession {
         int number = instances.size() + 1;
         InstanceTraffic observer = new InstanceTraffic(number, setup, traffic, wireFaults, offsets);
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
-        WitnessProxy proxy = new WitnessProxy(new InetSocketAddress("127.0.0.1", setup.listenPort()), upstream, observer, wireFaults);
+        WitnessProxy proxy = new WitnessProxy(
+                new InetSocketAddress("127.0.0.1", setup.listenPort()), upstream, observer, wireFaults);
 
         AppInstance instance = new AppInstance(number, context, observer, proxy);
         instances.add(instance);
-        AppSupervisor supervisor = new AppSupervisor(instance, () -> progress.handledBefore(feeder.count()), () -> isKafkaImpaired.getAsBoolean(), this::note);
+        AppSupervisor supervisor = new AppSupervisor(
+                instance,
+                () -> progress.handledBefore(feeder.count()),
+                () -> isKafkaImpaired.getAsBoolean(),
+                this::note);
         run(supervisor::supervise, Optional.of(instance));
         return instance;
     }
 
     /** Starts a removed instance again, or else a new one. */
     public void addInstance() throws IOException {
-        instances.stream().filter(instance -> !instance.isWanted()).findFirst().orElseGet(this::createInstance).start();
+        instances.stream()
+                .filter(instance -> !instance.isWanted())
+                .findFirst()
+                .orElseGet(this::createInstance)
+                .start();
     }
 
     private void run(Callable<Void> task, Optional<AppInstance> subject) {
@@ -166,7 +181,8 @@ public final class AppSession {
             offsets.refresh();
             progress.update();
             if (poll % POLLS_PER_EVENT == 0) {
-                connection.emit("app-progress", "input", feeder.count(), "output", tally.size(), "lag", progress.backlog());
+                connection.emit(
+                        "app-progress", "input", feeder.count(), "output", tally.size(), "lag", progress.backlog());
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
@@ -190,7 +206,8 @@ public final class AppSession {
     /** Returns the running instance that most recently wrote or committed. Others may have no partitions. */
     public AppInstance busiestInstance() {
         return instances.stream()
-                .max(Comparator.comparing(AppInstance::isWanted).thenComparingLong(instance -> instance.traffic.productiveAtNanos))
+                .max(Comparator.comparing(AppInstance::isWanted)
+                        .thenComparingLong(instance -> instance.traffic.productiveAtNanos))
                 .orElseThrow();
     }
 
@@ -222,7 +239,10 @@ public final class AppSession {
         List<String> lines = instance.tail();
         return lines.isEmpty()
                 ? lines
-                : Stream.concat(Stream.of("The end of " + instance.log + ":"), lines.stream().map(line -> "  " + line)).toList();
+                : Stream.concat(
+                                Stream.of("The end of " + instance.log + ":"),
+                                lines.stream().map(line -> "  " + line))
+                        .toList();
     }
 
     /** Stops all instances with SIGTERM, which lets them flush their output. */

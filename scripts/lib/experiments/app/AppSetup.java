@@ -42,10 +42,15 @@ public record AppSetup(
 
     Map<String, String> placeholders(String bootstrap, int instance, Path state) {
         return Map.of(
-                "bootstrap", bootstrap,
-                "input", inputTopic,
-                "output", outputTopics.isEmpty() ? "-" : outputTopics.get(0),
-                "instance", String.valueOf(instance),
-                "state", state.toString());
+                "bootstrap",
+                bootstrap,
+                "input",
+                inputTopic,
+                "output",
+                outputTopics.isEmpty() ? "-" : outputTopics.get(0),
+                "instance",
+                String.valueOf(instance),
+                "state",
+                state.toString());
     }
 }

@@ -31,7 +31,8 @@ final class AppSupervisor {
      * @param progress returns a number that changes whenever the application gets through more of its input
      * @param isKafkaImpaired returns true during a fault that may legitimately make the application exit repeatedly
      */
-    AppSupervisor(AppInstance instance, LongSupplier progress, BooleanSupplier isKafkaImpaired, Consumer<String> notes) {
+    AppSupervisor(
+            AppInstance instance, LongSupplier progress, BooleanSupplier isKafkaImpaired, Consumer<String> notes) {
         this.instance = instance;
         this.progress = progress;
         this.isKafkaImpaired = isKafkaImpaired;
@@ -66,7 +67,9 @@ final class AppSupervisor {
                 return;
             }
 
-            String what = exitCode.isPresent() ? "exited with code " + exitCode.getAsInt() : "stopped consuming without exiting";
+            String what = exitCode.isPresent()
+                    ? "exited with code " + exitCode.getAsInt()
+                    : "stopped consuming without exiting";
             requireNoCrashLoop(what);
             notes.accept("Instance " + instance.number + " " + what + ", and was restarted.");
             instance.shortenTimeouts(true);
@@ -87,7 +90,8 @@ final class AppSupervisor {
 
     private void requireNoCrashLoop(String what) {
         if (!hasEverBeenReady && !instance.traffic.isReady) {
-            String subject = instance.number == 1 ? "The application" : "Instance " + instance.number + " of the application";
+            String subject =
+                    instance.number == 1 ? "The application" : "Instance " + instance.number + " of the application";
             throw new Cli.Exit(Cli.INCOMPLETE, subject + " failed to start: it " + what + " before it read any input.");
         }
 

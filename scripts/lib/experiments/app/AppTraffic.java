@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -41,7 +42,9 @@ public final class AppTraffic {
     volatile Duration sessionTimeout = DEFAULT_SESSION_TIMEOUT;
 
     void addPartitions(String group, Collection<TopicPartition> partitions) {
-        partitionsByGroup.computeIfAbsent(group, unused -> ConcurrentHashMap.newKeySet()).addAll(partitions);
+        partitionsByGroup
+                .computeIfAbsent(group, unused -> ConcurrentHashMap.newKeySet())
+                .addAll(partitions);
     }
 
     /** Returns true if the application commits offsets of the input topic to Kafka. */
@@ -63,7 +66,9 @@ public final class AppTraffic {
 
     /** Returns the group that reads the input, if the application has one. */
     public Optional<String> group() {
-        return Stream.of(inputGroups, joinedGroups, shareGroups).flatMap(Set::stream).findFirst();
+        return Stream.of(inputGroups, joinedGroups, shareGroups)
+                .flatMap(Set::stream)
+                .findFirst();
     }
 
     public boolean hasJoinedGroup() {

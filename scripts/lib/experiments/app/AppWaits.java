@@ -17,10 +17,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import scripts.lib.core.cli.Cli;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.cli.Cli;
 
 /** Waits for the application to start, to catch up and to drain its input. A wait lasts as long as there is progress. */
 public final class AppWaits {
@@ -68,7 +68,9 @@ public final class AppWaits {
     /** Input that is fed earlier would be skipped by a consumer with auto.offset.reset=latest. */
     public void awaitStartup() throws Exception {
         Duration timeout = session.setup.startupTimeout();
-        if (within(timeout, () -> startingInstance().isEmpty() && traffic.fetchedPartitions.containsAll(feeder.allPartitions()))) {
+        if (within(
+                timeout,
+                () -> startingInstance().isEmpty() && traffic.fetchedPartitions.containsAll(feeder.allPartitions()))) {
             return;
         }
 
@@ -76,15 +78,17 @@ public final class AppWaits {
         session.suspect(instance);
         String problem = instance.explainConnectionProblem();
         if (problem.isEmpty()) {
-            Set<String> topics = traffic.fetchedPartitions.stream().map(TopicPartition::topic).collect(Collectors.toCollection(TreeSet::new));
+            Set<String> topics = traffic.fetchedPartitions.stream()
+                    .map(TopicPartition::topic)
+                    .collect(Collectors.toCollection(TreeSet::new));
             problem = topics.isEmpty()
                     ? "It connected to the proxy, but fetched no records. Check --input."
                     : "It read from " + String.join(", ", topics) + ". Check --input.";
         }
         throw new Cli.Exit(
                 Cli.INCOMPLETE,
-                "The application didn't read all partitions of " + session.setup.inputTopic() + " within " + timeout.toSeconds()
-                        + " s. " + problem + " If it is only slow, increase --startup-timeout.");
+                "The application didn't read all partitions of " + session.setup.inputTopic() + " within "
+                        + timeout.toSeconds() + " s. " + problem + " If it is only slow, increase --startup-timeout.");
     }
 
     private Optional<AppInstance> startingInstance() {
@@ -106,7 +110,11 @@ public final class AppWaits {
 
     /** Returns how long a healthy application may need to react to new input. */
     public Duration reactionTimeout() {
-        return max(session.connection.timeout, commitDelay.map(delay -> delay.multipliedBy(COMMIT_DELAYS_OF_PATIENCE)).orElse(FIRST_COMMIT_TIMEOUT));
+        return max(
+                session.connection.timeout,
+                commitDelay
+                        .map(delay -> delay.multipliedBy(COMMIT_DELAYS_OF_PATIENCE))
+                        .orElse(FIRST_COMMIT_TIMEOUT));
     }
 
     /** Returns how long the application may go without progress, including the timeouts that it may be waiting for. */
@@ -134,7 +142,8 @@ public final class AppWaits {
 
         // With a continuous input, one partition may be stuck while the others make progress for ever.
         LongSupplier relevantProgress = () -> progress.handledBefore(end);
-        if (!whileProgressing(this::patience, relevantProgress, isCaughtUp) && (startingInstance().isPresent() || progress.handledPrefix() < end)) {
+        if (!whileProgressing(this::patience, relevantProgress, isCaughtUp)
+                && (startingInstance().isPresent() || progress.handledPrefix() < end)) {
             throw notDrained();
         }
     }
@@ -167,7 +176,10 @@ public final class AppWaits {
     private void awaitIntermediateTopics() throws Exception {
         for (int pass = 0; pass < 2; pass++) {
             if (!whileProgressing(this::patience, this::areIntermediateTopicsDrained)) {
-                throw new Cli.Exit(Cli.INCOMPLETE, "The input never drained. Records remained in a topic that the application both writes and reads.");
+                throw new Cli.Exit(
+                        Cli.INCOMPLETE,
+                        "The input never drained. Records remained in a topic that the application both writes and"
+                                + " reads.");
             }
         }
     }
@@ -188,7 +200,8 @@ public final class AppWaits {
             }
             feeder.feedUpTo(feeder.count() + NUDGE_RECORDS);
         }
-        if (!whileProgressing(this::patience, isHandled) && (traffic.commitsOffsets() || !progress.skipOvertakenRecords())) {
+        if (!whileProgressing(this::patience, isHandled)
+                && (traffic.commitsOffsets() || !progress.skipOvertakenRecords())) {
             throw notDrained();
         }
     }
@@ -221,7 +234,10 @@ public final class AppWaits {
             return ends.size() == session.outputTopics.partitions().size() && session.outputTopics.hasReached(ends);
         });
         if (!isRead) {
-            throw new Cli.Exit(Cli.INCOMPLETE, "The output couldn't be read to its end, because a transaction stayed open or a partition was offline.");
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "The output couldn't be read to its end, because a transaction stayed open or a partition was"
+                            + " offline.");
         }
 
         if (session.sink.isPresent()) {
@@ -244,12 +260,17 @@ public final class AppWaits {
     }
 
     /** The result is empty if a leader doesn't respond. */
-    private Optional<Map<TopicPartition, Long>> highWatermarks(Collection<TopicPartition> partitions) throws InterruptedException {
+    private Optional<Map<TopicPartition, Long>> highWatermarks(Collection<TopicPartition> partitions)
+            throws InterruptedException {
         Map<TopicPartition, Long> ends = new HashMap<>();
         try {
             if (!partitions.isEmpty()) {
-                var request = partitions.stream().collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
-                session.admin.listOffsets(request, new ListOffsetsOptions().timeoutMs(REQUEST_TIMEOUT_MS)).all().get()
+                var request = partitions.stream()
+                        .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
+                session.admin
+                        .listOffsets(request, new ListOffsetsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
+                        .all()
+                        .get()
                         .forEach((partition, end) -> ends.put(partition, end.offset()));
             }
             return Optional.of(ends);
@@ -261,9 +282,14 @@ public final class AppWaits {
     private Cli.Exit notDrained() {
         Optional<AppInstance> starting = startingInstance();
         starting.ifPresent(session::suspect);
-        String problem = starting.map(instance -> "Instance " + instance.number + " didn't read its input again after its start.")
-                .orElse(String.format(Locale.ROOT, "%,d records were neither committed nor found in the output, and the application made no progress for %d s.",
-                        progress.backlog(), patience().toSeconds()));
+        String problem = starting.map(
+                        instance -> "Instance " + instance.number + " didn't read its input again after its start.")
+                .orElse(String.format(
+                        Locale.ROOT,
+                        "%,d records were neither committed nor found in the output, and the application made no"
+                                + " progress for %d s.",
+                        progress.backlog(),
+                        patience().toSeconds()));
         return new Cli.Exit(Cli.INCOMPLETE, "The input never drained. " + problem);
     }
 
@@ -272,14 +298,18 @@ public final class AppWaits {
         return whileProgressing(patience, () -> progress.handledBefore(feeder.count()), condition);
     }
 
-    private boolean whileProgressing(Supplier<Duration> patience, LongSupplier inputProgress, Callable<Boolean> condition) throws Exception {
+    private boolean whileProgressing(
+            Supplier<Duration> patience, LongSupplier inputProgress, Callable<Boolean> condition) throws Exception {
         Change input = new Change();
         Change anyTopic = new Change();
         while (!holds(condition)) {
             long limitNanos = patience.get().toNanos();
             long position = inputProgress.getAsLong() + (startingInstance().isPresent() ? 0 : 1);
             long inputIdleNanos = input.nanosSinceChange(position);
-            long idleNanos = anyTopic.nanosSinceChange(position + session.intermediateTopics.committedOffsets().values().stream().mapToLong(Long::longValue).sum());
+            long idleNanos = anyTopic.nanosSinceChange(position
+                    + session.intermediateTopics.committedOffsets().values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum());
             if (idleNanos > limitNanos || inputIdleNanos > INTERMEDIATE_PATIENCE_FACTOR * limitNanos) {
                 return false;
             }

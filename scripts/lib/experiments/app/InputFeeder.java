@@ -5,15 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Properties;
 import java.util.stream.IntStream;
-import scripts.lib.checks.output.AppRecord;
-import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.core.cli.Cli;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
 
 /** Writes the input records to the input topic, and remembers where and when. This class is thread-safe. */
 public final class InputFeeder {
@@ -53,7 +53,14 @@ public final class InputFeeder {
         // The feeder must outlast any outage in a scenario.
         long patienceMs = ExperimentCluster.PATIENCE.toMillis();
         Properties properties = connection.client(
-                "client.id", "crash-test-input", "request.timeout.ms", 5_000, "delivery.timeout.ms", patienceMs, "max.block.ms", patienceMs);
+                "client.id",
+                "crash-test-input",
+                "request.timeout.ms",
+                5_000,
+                "delivery.timeout.ms",
+                patienceMs,
+                "max.block.ms",
+                patienceMs);
         producer = new KafkaProducer<>(properties, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
@@ -111,7 +118,8 @@ public final class InputFeeder {
         int partition = hash % partitionCount;
         remember(index, partition, timestampMs);
 
-        var message = new ProducerRecord<>(setup.inputTopic(), partition, timestampMs, record.key(), record.value(), record.headers());
+        var message = new ProducerRecord<>(
+                setup.inputTopic(), partition, timestampMs, record.key(), record.value(), record.headers());
         var unused = producer.send(message, (stored, error) -> {
             if (error != null) {
                 failure = error;
@@ -162,7 +170,9 @@ public final class InputFeeder {
     }
 
     List<TopicPartition> allPartitions() {
-        return IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(setup.inputTopic(), number)).toList();
+        return IntStream.range(0, partitionCount)
+                .mapToObj(number -> new TopicPartition(setup.inputTopic(), number))
+                .toList();
     }
 
     void close() {

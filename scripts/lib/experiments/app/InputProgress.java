@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import scripts.lib.checks.output.OutputTally;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.output.OutputTally;
 
 /**
  * Tracks how far the application has got through its input. A record is handled once its offset is committed or its
@@ -80,7 +80,8 @@ public final class InputProgress {
     /** Returns how many of the first records are handled. */
     synchronized long handledBefore(int end) {
         int limit = Math.min(end, feeder.count());
-        return Math.min(handledPrefix, limit) + IntStream.range(handledPrefix, limit).filter(this::isHandled).count();
+        return Math.min(handledPrefix, limit)
+                + IntStream.range(handledPrefix, limit).filter(this::isHandled).count();
     }
 
     /**

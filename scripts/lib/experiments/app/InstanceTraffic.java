@@ -8,10 +8,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import scripts.lib.clients.witness.ClientActivity;
-import scripts.lib.clients.witness.ResponseHandler;
-import scripts.lib.clients.witness.TrafficObserver;
-import scripts.lib.faults.wire.WireFaults;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.EndTxnRequestData;
@@ -27,6 +23,10 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Readable;
 import scripts.lib.clients.witness.Client;
+import scripts.lib.clients.witness.ClientActivity;
+import scripts.lib.clients.witness.ResponseHandler;
+import scripts.lib.clients.witness.TrafficObserver;
+import scripts.lib.faults.wire.WireFaults;
 
 /** Follows the requests of one instance of the application. */
 final class InstanceTraffic implements TrafficObserver {
@@ -119,7 +119,8 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler onFetch(FetchRequestData request) {
         for (var topic : request.topics()) {
-            topic.partitions().forEach(entry -> onFetched(partition(topic.topic(), topic.topicId(), entry.partition())));
+            topic.partitions()
+                    .forEach(entry -> onFetched(partition(topic.topic(), topic.topicId(), entry.partition())));
         }
         activeAtNanos = System.nanoTime();
         return null;
@@ -146,20 +147,30 @@ final class InstanceTraffic implements TrafficObserver {
         }
         for (var group : request.groups()) {
             if (group.topics() != null) {
-                group.topics().forEach(topic -> addPartitions(group.groupId(), topics.topicName(topic.name(), topic.topicId()), topic.partitionIndexes()));
+                group.topics()
+                        .forEach(topic -> addPartitions(
+                                group.groupId(),
+                                topics.topicName(topic.name(), topic.topicId()),
+                                topic.partitionIndexes()));
             }
         }
         return null;
     }
 
     private void addPartitions(String group, String topic, List<Integer> numbers) {
-        app.addPartitions(group, numbers.stream().map(number -> new TopicPartition(topic, number)).toList());
+        app.addPartitions(
+                group,
+                numbers.stream()
+                        .map(number -> new TopicPartition(topic, number))
+                        .toList());
     }
 
     private ResponseHandler onCommit(OffsetCommitRequestData request) {
         Map<TopicPartition, Long> committed = new HashMap<>();
         for (var topic : request.topics()) {
-            topic.partitions().forEach(entry -> committed.put(partition(topic.name(), topic.topicId(), entry.partitionIndex()), entry.committedOffset()));
+            topic.partitions()
+                    .forEach(entry -> committed.put(
+                            partition(topic.name(), topic.topicId(), entry.partitionIndex()), entry.committedOffset()));
         }
         return recordCommit(request.groupId(), committed) ? fireCommit() : null;
     }
@@ -167,7 +178,9 @@ final class InstanceTraffic implements TrafficObserver {
     private ResponseHandler onTransactionalCommit(TxnOffsetCommitRequestData request) {
         Map<TopicPartition, Long> committed = new HashMap<>();
         for (var topic : request.topics()) {
-            topic.partitions().forEach(entry -> committed.put(partition(topic.name(), topic.topicId(), entry.partitionIndex()), entry.committedOffset()));
+            topic.partitions()
+                    .forEach(entry -> committed.put(
+                            partition(topic.name(), topic.topicId(), entry.partitionIndex()), entry.committedOffset()));
         }
 
         app.commitsInTransactions = true;
@@ -210,7 +223,8 @@ final class InstanceTraffic implements TrafficObserver {
             app.sessionTimeout = Duration.ofMillis(request.sessionTimeoutMs());
         }
         if (!request.memberId().isEmpty()) {
-            members.add(new AppMember(AppMember.Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId()));
+            members.add(new AppMember(
+                    AppMember.Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId()));
         }
 
         pendingJoins.incrementAndGet();

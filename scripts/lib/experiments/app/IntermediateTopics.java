@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import scripts.lib.core.cli.Cli;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.cli.Cli;
 
 /** Checks the topics that the application both writes and reads, such as repartition topics and retry topics. */
 final class IntermediateTopics {
@@ -38,7 +38,8 @@ final class IntermediateTopics {
     }
 
     /** A group's lag doesn't answer this, because transaction markers and aborted records have offsets too. */
-    synchronized boolean hasUnreadRecords(Map<TopicPartition, Long> committed, Map<TopicPartition, Long> highWatermarks) {
+    synchronized boolean hasUnreadRecords(
+            Map<TopicPartition, Long> committed, Map<TopicPartition, Long> highWatermarks) {
         List<TopicPartition> lagging = committed.keySet().stream()
                 .filter(partition -> committed.get(partition) < highWatermarks.get(partition))
                 .toList();
@@ -53,8 +54,11 @@ final class IntermediateTopics {
         lagging.forEach(partition -> consumer.seek(partition, committed.get(partition)));
 
         long deadlineNanos = System.nanoTime() + SCAN_TIMEOUT.toNanos();
-        while (System.nanoTime() - deadlineNanos < 0 && consumer.poll(POLL_TIMEOUT).isEmpty()) {
-            if (lagging.stream().allMatch(partition -> OutputTopics.position(consumer, partition) >= highWatermarks.get(partition))) {
+        while (System.nanoTime() - deadlineNanos < 0
+                && consumer.poll(POLL_TIMEOUT).isEmpty()) {
+            if (lagging.stream()
+                    .allMatch(
+                            partition -> OutputTopics.position(consumer, partition) >= highWatermarks.get(partition))) {
                 return false;
             }
         }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
-import scripts.lib.checks.output.AppRecord;
-import scripts.lib.checks.output.OutputTally;
-import scripts.lib.core.cli.Cli;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.OutputTally;
+import scripts.lib.core.cli.Cli;
 
 /** Reads the output topics with read_committed while the application writes them. */
 final class OutputTopics {
@@ -31,8 +31,18 @@ final class OutputTopics {
 
     static Consumer<byte[], byte[]> newConsumer(Cli.Common connection) {
         Properties properties = connection.client(
-                "client.id", "crash-test-output", "isolation.level", "read_committed", "auto.offset.reset", "earliest",
-                "fetch.max.wait.ms", 100, "request.timeout.ms", 5_000, "enable.metrics.push", false);
+                "client.id",
+                "crash-test-output",
+                "isolation.level",
+                "read_committed",
+                "auto.offset.reset",
+                "earliest",
+                "fetch.max.wait.ms",
+                100,
+                "request.timeout.ms",
+                5_000,
+                "enable.metrics.push",
+                false);
         return new KafkaConsumer<>(properties, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
@@ -64,6 +74,7 @@ final class OutputTopics {
 
     /** An open transaction keeps the reader below the high watermark. */
     boolean hasReached(Map<TopicPartition, Long> highWatermarks) {
-        return highWatermarks.entrySet().stream().allMatch(end -> positions.getOrDefault(end.getKey(), 0L) >= end.getValue());
+        return highWatermarks.entrySet().stream()
+                .allMatch(end -> positions.getOrDefault(end.getKey(), 0L) >= end.getValue());
     }
 }

@@ -23,11 +23,12 @@ final class Placeholders {
     static String inShellLine(String line, Map<String, String> values) {
         return PLACEHOLDER.matcher(line).replaceAll(match -> {
             String value = values.get(match.group(1));
-            return Matcher.quoteReplacement(switch (openQuote(line.substring(0, match.start()))) {
-                case '\'' -> value.replace("'", "'\\''");
-                case '"' -> Platform.hasPosixShell() ? value.replaceAll("[\\\\$`\"]", "\\\\$0") : value;
-                default -> Invocation.quote(value);
-            });
+            return Matcher.quoteReplacement(
+                    switch (openQuote(line.substring(0, match.start()))) {
+                        case '\'' -> value.replace("'", "'\\''");
+                        case '"' -> Platform.hasPosixShell() ? value.replaceAll("[\\\\$`\"]", "\\\\$0") : value;
+                        default -> Invocation.quote(value);
+                    });
         });
     }
 

@@ -1,17 +1,20 @@
 package scripts.lib.experiments.app;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.OperatingSystem;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /** A process and all processes that it starts, including those whose parents have exited. This class is thread-safe. */
 public final class ProcessTree {
@@ -68,7 +71,9 @@ public final class ProcessTree {
     /** An orphan that has exited stays visible until init reaps it, but it no longer has a command. */
     private boolean isAnyRunning() {
         return root.isAlive()
-                || members.stream().anyMatch(member -> member.isAlive() && member.info().command().isPresent());
+                || members.stream()
+                        .anyMatch(member ->
+                                member.isAlive() && member.info().command().isPresent());
     }
 
     /** Returns the exit code once the program has ended. A launcher that exits with 0 may leave the program running. */
@@ -84,7 +89,9 @@ public final class ProcessTree {
 
     /** Waits for the first process alone. Returns its exit code, or nothing after the timeout. */
     OptionalInt awaitRoot(Duration timeout) throws InterruptedException {
-        return root.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS) ? OptionalInt.of(root.exitValue()) : OptionalInt.empty();
+        return root.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                ? OptionalInt.of(root.exitValue())
+                : OptionalInt.empty();
     }
 
     /** Sends SIGKILL to the known processes without any delay, for a crash that must hit a precise moment. */

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
+import org.apache.kafka.common.utils.Utils;
 import scripts.lib.checks.output.OutputTally;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
-import org.apache.kafka.common.utils.Utils;
 
 /** Runs --output-command, which prints the contents of a database or another sink. */
 final class SinkCommand {
@@ -61,14 +61,16 @@ final class SinkCommand {
         }
 
         try (Stream<String> lines = results.stream().flatMap(SinkCommand::lines)) {
-            tally.replaceSink(lines.map(String::strip).filter(text -> !text.isEmpty()).iterator());
+            tally.replaceSink(
+                    lines.map(String::strip).filter(text -> !text.isEmpty()).iterator());
         }
         return Optional.empty();
     }
 
     private Optional<String> run(AppInstance instance, Path result) throws IOException, InterruptedException {
         Path errors = directory.resolve("sink-errors.log");
-        String command = Placeholders.inShellLine(line, setup.placeholders(connection.bootstrapServer, instance.number, instance.state));
+        String command = Placeholders.inShellLine(
+                line, setup.placeholders(connection.bootstrapServer, instance.number, instance.state));
         ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(command))
                 .redirectOutput(result.toFile())
                 .redirectError(errors.toFile());
@@ -78,11 +80,17 @@ final class SinkCommand {
         try {
             OptionalInt exitCode = process.awaitRoot(connection.timeout);
             if (exitCode.isEmpty()) {
-                return Optional.of("didn't finish within " + connection.timeout.toSeconds() + " s. Increase --timeout.");
+                return Optional.of(
+                        "didn't finish within " + connection.timeout.toSeconds() + " s. Increase --timeout.");
             }
 
-            String lastError = AppInstance.tail(errors).stream().reduce((first, second) -> second).map(text -> ": " + text).orElse(".");
-            return exitCode.getAsInt() == 0 ? Optional.empty() : Optional.of("failed with exit code " + exitCode.getAsInt() + lastError);
+            String lastError = AppInstance.tail(errors).stream()
+                    .reduce((first, second) -> second)
+                    .map(text -> ": " + text)
+                    .orElse(".");
+            return exitCode.getAsInt() == 0
+                    ? Optional.empty()
+                    : Optional.of("failed with exit code " + exitCode.getAsInt() + lastError);
         } finally {
             process.kill();
         }

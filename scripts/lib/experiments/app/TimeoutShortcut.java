@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ExecutionException;
-import scripts.lib.checks.log.NodeConnection;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.common.Node;
 import scripts.KillNode;
+import scripts.lib.checks.log.NodeConnection;
 
 /**
  * Ends the group sessions and the transactions of an instance that is dead or paused. Kafka would do the same after 45
@@ -33,7 +33,8 @@ final class TimeoutShortcut {
         for (AppMember member : members) {
             try {
                 Node coordinator = KillNode.coordinator(admin, member.group());
-                try (NodeConnection connection = new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
+                try (NodeConnection connection =
+                        new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
                     connection.ask(member.leaveRequest());
                 }
             } catch (ExecutionException | IOException e) {
@@ -56,7 +57,9 @@ final class TimeoutShortcut {
         }
 
         try {
-            admin.fenceProducers(ids, new FenceProducersOptions().timeoutMs(TIMEOUT_MS)).all().get();
+            admin.fenceProducers(ids, new FenceProducersOptions().timeoutMs(TIMEOUT_MS))
+                    .all()
+                    .get();
             ids.forEach(id -> traffic.transactionOwners.remove(id, instance));
         } catch (ExecutionException e) {
             // The transactions time out by themselves.

@@ -5,10 +5,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import scripts.lib.checks.output.AppRecord;
-import scripts.lib.checks.output.InputRecords;
-import scripts.lib.clients.witness.ResponseHandler;
-import scripts.lib.faults.wire.WireFaults;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -16,8 +12,12 @@ import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.utils.Utils;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.InputRecords;
+import scripts.lib.clients.witness.ResponseHandler;
+import scripts.lib.faults.wire.WireFaults;
 
 /** Records which input records one Produce request contains the output for, and how the broker responds. */
 final class WriteRecorder implements ResponseHandler {
@@ -27,7 +27,12 @@ final class WriteRecorder implements ResponseHandler {
     private final Map<TopicPartition, int[]> inputsByPartition = new HashMap<>();
     private final boolean isHeld;
 
-    WriteRecorder(ProduceRequestData request, AppSetup setup, AppTraffic traffic, WireFaults topics, Optional<CrashTrigger> trigger) {
+    WriteRecorder(
+            ProduceRequestData request,
+            AppSetup setup,
+            AppTraffic traffic,
+            WireFaults topics,
+            Optional<CrashTrigger> trigger) {
         this.request = request;
         this.topics = topics;
         writes = traffic.writes;
@@ -36,11 +41,15 @@ final class WriteRecorder implements ResponseHandler {
             String name = topics.topicName(topic.name(), topic.topicId());
             traffic.writtenTopics.add(name);
             if (setup.outputTopics().contains(name)) {
-                topic.partitionData().forEach(data -> inputsByPartition.put(new TopicPartition(name, data.index()), findInputs((MemoryRecords) data.records(), setup)));
+                topic.partitionData()
+                        .forEach(data -> inputsByPartition.put(
+                                new TopicPartition(name, data.index()),
+                                findInputs((MemoryRecords) data.records(), setup)));
             }
         }
 
-        int[] inputs = inputsByPartition.values().stream().flatMapToInt(Arrays::stream).toArray();
+        int[] inputs =
+                inputsByPartition.values().stream().flatMapToInt(Arrays::stream).toArray();
         writes.record(inputs, OutputWrites.State.UNACKNOWLEDGED);
         isHeld = trigger.isPresent() && trigger.get().onWrite(inputs);
     }
@@ -50,7 +59,9 @@ final class WriteRecorder implements ResponseHandler {
         try {
             for (var record : records.records()) {
                 AppRecord output = new AppRecord(
-                        Utils.toNullableArray(record.key()), Utils.toNullableArray(record.value()), new RecordHeaders(record.headers()));
+                        Utils.toNullableArray(record.key()),
+                        Utils.toNullableArray(record.value()),
+                        new RecordHeaders(record.headers()));
                 indexes.add(setup.input().sourceOf(output, setup.idLocation()));
             }
         } catch (KafkaException corrupt) {

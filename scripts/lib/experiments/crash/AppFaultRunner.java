@@ -35,7 +35,8 @@ final class AppFaultRunner {
         AppInstance instance = select(request);
         FaultSite.Task task = switch (request.kind()) {
             case CRASH -> () -> crashAndRestart(instance, request.kind(), period);
-            case CRASH_WITH_WRITES_HELD, CRASH_BEFORE_COMMIT, CRASH_AFTER_COMMIT -> () -> aimCrash(instance, request, period);
+            case CRASH_WITH_WRITES_HELD, CRASH_BEFORE_COMMIT, CRASH_AFTER_COMMIT ->
+                () -> aimCrash(instance, request, period);
             case STOP -> () -> stopAndRestart(instance);
             case PAUSE -> () -> pause(instance, request.duration());
             case ADD -> session::addInstance;
@@ -51,7 +52,10 @@ final class AppFaultRunner {
             return session.instances().get(request.instance().getAsInt() - 1);
         }
         return request.kind() == AppFault.Kind.REMOVE
-                ? session.instances().stream().filter(AppInstance::isWanted).reduce((first, second) -> second).orElseThrow()
+                ? session.instances().stream()
+                        .filter(AppInstance::isWanted)
+                        .reduce((first, second) -> second)
+                        .orElseThrow()
                 : session.busiestInstance();
     }
 
@@ -64,14 +68,16 @@ final class AppFaultRunner {
         // The trigger may have fired just before it was disarmed.
         boolean holdsWrites = request.kind() == AppFault.Kind.CRASH_WITH_WRITES_HELD;
         if (!trigger.hasFired()) {
-            period.remark = Optional.of("the application didn't " + (holdsWrites ? "write" : "commit") + " anything for "
-                    + waits.reactionTimeout().toSeconds() + " s");
+            period.remark = Optional.of("the application didn't " + (holdsWrites ? "write" : "commit")
+                    + " anything for " + waits.reactionTimeout().toSeconds() + " s");
             return;
         }
 
         // A correct application never commits a record whose output is held, so this wait needs a limit.
         if (holdsWrites) {
-            waits.within(request.duration().orElseGet(this::holdTime), () -> trigger.heldInputs().anyMatch(session.progress::isCommitted));
+            waits.within(
+                    request.duration().orElseGet(this::holdTime),
+                    () -> trigger.heldInputs().anyMatch(session.progress::isCommitted));
         }
         period.faultTimes.set(period.faultTimes.size() - 1, Instant.now());
         crashAndRestart(instance, request.kind(), period);

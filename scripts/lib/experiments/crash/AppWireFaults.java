@@ -34,7 +34,9 @@ final class AppWireFaults {
 
     /** Returns true while a fault with a "for" clause lasts. */
     boolean isTimedFaultActive() {
-        return all.stream().anyMatch(active -> active.isActive() && active.fault().schedule().duration() != null);
+        return all.stream()
+                .anyMatch(
+                        active -> active.isActive() && active.fault().schedule().duration() != null);
     }
 
     /** Waits until each new fault has hit a request, and has run its course if it has a limit. */
@@ -43,10 +45,14 @@ final class AppWireFaults {
             ActiveWireFault active = pending.remove();
             WireFault.Schedule schedule = active.fault().schedule();
             Duration delay = Objects.requireNonNullElse(active.fault().delay(), Duration.ZERO);
-            if (!waits.within(waits.reactionTimeout().plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
-                period.remark = Optional.of("no request matched '" + active.fault().text() + "'");
+            if (!waits.within(
+                    waits.reactionTimeout().plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
+                period.remark =
+                        Optional.of("no request matched '" + active.fault().text() + "'");
             } else if (schedule.isLimited()) {
-                waits.within(Objects.requireNonNullElse(schedule.duration(), waits.reactionTimeout()), () -> !active.isActive());
+                waits.within(
+                        Objects.requireNonNullElse(schedule.duration(), waits.reactionTimeout()),
+                        () -> !active.isActive());
             }
 
             if (schedule.isLimited() || !active.hasTakenEffect()) {

@@ -40,7 +40,9 @@ final class CrashReport extends RunReport {
         CrashTestResult result = new CrashTestResult(new Event(fields.asMap()));
         List<String> paragraphs = new ArrayList<>();
         if (!verdict.periods.isEmpty()) {
-            List<List<String>> rows = result.table().stream().map(row -> row.stream().map(Cli::printable).toList()).toList();
+            List<List<String>> rows = result.table().stream()
+                    .map(row -> row.stream().map(Cli::printable).toList())
+                    .toList();
             paragraphs.add(TextTable.of(rows, 1).stripTrailing());
         }
         result.causes().forEach(cause -> paragraphs.add(wrap(cause)));
@@ -53,7 +55,9 @@ final class CrashReport extends RunReport {
         }
 
         paragraphs.add("Report: " + Cli.printable(folder.file("report.html")) + "\n"
-                + verdict.repeatCommand.map(command -> "Repeat: " + Cli.printable(Invocation.adapt(command)) + "\n").orElse("")
+                + verdict.repeatCommand
+                        .map(command -> "Repeat: " + Cli.printable(Invocation.adapt(command)) + "\n")
+                        .orElse("")
                 + wrap(end.text()));
         printTerminalSummary("\n" + String.join("\n\n", paragraphs));
     }
@@ -63,6 +67,7 @@ final class CrashReport extends RunReport {
     }
 
     private static String lines(String heading, List<String> items) {
-        return heading + items.stream().map(item -> "\n  " + Cli.printable(item)).collect(Collectors.joining());
+        return heading
+                + items.stream().map(item -> "\n  " + Cli.printable(item)).collect(Collectors.joining());
     }
 }

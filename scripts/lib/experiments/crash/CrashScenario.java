@@ -41,7 +41,8 @@ final class CrashScenario {
     static CrashScenario read(String file, Messages words) {
         List<String> lines = LabScenario.readLines(file);
         CrashScenario classic = new CrashScenario(file, lines, words, ClusterRoles.CLASSIC);
-        ClusterRoles roles = ProcessCluster.rolesOf(classic.parsed.settings.clusterRequest(null).toOptions().make());
+        ClusterRoles roles = ProcessCluster.rolesOf(
+                classic.parsed.settings.clusterRequest(null).toOptions().make());
 
         CrashScenario scenario = new CrashScenario(file, lines, words, roles);
         scenario.parsed.requireNodes(roles);
@@ -68,20 +69,26 @@ final class CrashScenario {
             steps.addAll(List.of("add app", "remove app"));
         }
         steps.addAll(List.of(
-                "step Lost commit response\ndrop " + (commitsInTransactions ? "EndTxn" : "commit") + " after it is written once",
-                "step Rejected write\nrefuse produce" + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",
+                "step Lost commit response\ndrop " + (commitsInTransactions ? "EndTxn" : "commit")
+                        + " after it is written once",
+                "step Rejected write\nrefuse produce"
+                        + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",
                 "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + downtime,
                 "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + downtime));
-        return new CrashScenario(DEFAULT_NAME, String.join("\n\n", steps).lines().toList(), words, ClusterRoles.CLASSIC);
+        return new CrashScenario(
+                DEFAULT_NAME, String.join("\n\n", steps).lines().toList(), words, ClusterRoles.CLASSIC);
     }
 
     int faultCount() {
-        return (int) parsed.actions.stream().filter(action -> action.fault().isPresent()).count();
+        return (int) parsed.actions.stream()
+                .filter(action -> action.fault().isPresent())
+                .count();
     }
 
     /** Throws {@link Cli.Exit} if a step refers to an instance that won't be running then. */
     void requireInstances(AppSetup setup) {
-        SortedSet<Integer> running = IntStream.rangeClosed(1, setup.instances()).boxed().collect(Collectors.toCollection(TreeSet::new));
+        SortedSet<Integer> running =
+                IntStream.rangeClosed(1, setup.instances()).boxed().collect(Collectors.toCollection(TreeSet::new));
         for (ScenarioAction action : parsed.actions) {
             if (action.fault().orElse(null) instanceof AppFault fault) {
                 follow(fault.kind, AppFault.instanceOf(action.target()), running, setup)
@@ -91,12 +98,17 @@ final class CrashScenario {
     }
 
     /** Updates the running instances, and returns the problem if the fault is impossible. */
-    private static Optional<String> follow(AppFault.Kind kind, OptionalInt instance, SortedSet<Integer> running, AppSetup setup) {
+    private static Optional<String> follow(
+            AppFault.Kind kind, OptionalInt instance, SortedSet<Integer> running, AppSetup setup) {
         if (instance.isPresent() && !running.contains(instance.getAsInt())) {
-            return Optional.of("Instance " + instance.getAsInt() + " isn't running here. Increase --instances, or use 'add app' first.");
+            return Optional.of("Instance " + instance.getAsInt()
+                    + " isn't running here. Increase --instances, or use 'add app' first.");
         }
         if (kind == AppFault.Kind.ADD) {
-            running.add(IntStream.iterate(1, running::contains, number -> number + 1).max().orElse(0) + 1);
+            running.add(IntStream.iterate(1, running::contains, number -> number + 1)
+                            .max()
+                            .orElse(0)
+                    + 1);
         } else if (kind == AppFault.Kind.REMOVE) {
             running.remove(instance.orElse(running.last()));
         }
@@ -123,6 +135,9 @@ final class CrashScenario {
         }
 
         int start = lines.subList(0, lineNumber).lastIndexOf("") + 1;
-        return lines.stream().skip(start).takeWhile(line -> !line.isEmpty()).collect(Collectors.joining("\n", "", "\n"));
+        return lines.stream()
+                .skip(start)
+                .takeWhile(line -> !line.isEmpty())
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 }

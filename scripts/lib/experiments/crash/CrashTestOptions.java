@@ -14,6 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.errors.InvalidTopicException;
+import org.apache.kafka.common.internals.Topic;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import scripts.lib.checks.output.InputFile;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.TemplateInput;
@@ -27,11 +32,6 @@ import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.internals.Topic;
 
 /** The options of crash-test that describe the application, its records and the experiment. */
 public final class CrashTestOptions {
@@ -51,27 +51,34 @@ public final class CrashTestOptions {
     @Parameters(
             paramLabel = "COMMAND",
             arity = "0..*",
-            description = "The application's command, after '--'. It must connect to $$KAFKA_BOOTSTRAP or to {bootstrap}."
-                    + " The other placeholders are {input}, {output}, {instance} and {state}, which is a directory that"
-                    + " survives the instance's restarts.")
+            description =
+                    "The application's command, after '--'. It must connect to $$KAFKA_BOOTSTRAP or to {bootstrap}."
+                        + " The other placeholders are {input}, {output}, {instance} and {state}, which is a directory"
+                        + " that survives the instance's restarts.")
     List<String> command = new ArrayList<>();
 
     @HelpLayout.Group("Input options")
-    @Option(names = "--input", paramLabel = "TOPIC", required = true, description = "The topic that the application reads.")
+    @Option(
+            names = "--input",
+            paramLabel = "TOPIC",
+            required = true,
+            description = "The topic that the application reads.")
     String input;
 
     @Option(
             names = "--input-value",
             paramLabel = "TEMPLATE",
-            description = "Feed this value, in which {id} is replaced with the record's ID (default: {\"id\":\"{id}\"}). The"
-                    + " ID is a number, and is also the key.")
+            description =
+                    "Feed this value, in which {id} is replaced with the record's ID (default: {\"id\":\"{id}\"}). The"
+                            + " ID is a number, and is also the key.")
     String inputValue;
 
     @Option(
             names = "--input-file",
             paramLabel = "FILE",
-            description = "Feed the records in this file, which has KEY:VALUE lines or JSON Lines. If they contain {id},"
-                    + " they are repeated with new IDs.")
+            description =
+                    "Feed the records in this file, which has KEY:VALUE lines or JSON Lines. If they contain {id},"
+                            + " they are repeated with new IDs.")
     Path inputFile;
 
     @Option(names = "--rate", paramLabel = "N", description = "Feed this many records per second (default: 200).")
@@ -98,14 +105,18 @@ public final class CrashTestOptions {
                     + " match the ID, as in '\"id\":\"(\\d+)\"'.")
     Pattern idInValue;
 
-    @Option(names = "--id-in-header", paramLabel = "NAME", description = "Find the input's ID in this header of the output.")
+    @Option(
+            names = "--id-in-header",
+            paramLabel = "NAME",
+            description = "Find the input's ID in this header of the output.")
     String idInHeader;
 
     @Option(
             names = "--compare",
             paramLabel = "ids|records|final-values",
-            description = "Compare the output's IDs with the input's (the default), or compare with a run without faults:"
-                    + " all records for filters and fan-out, or each key's final value for aggregations.")
+            description =
+                    "Compare the output's IDs with the input's (the default), or compare with a run without faults:"
+                            + " all records for filters and fan-out, or each key's final value for aggregations.")
     Compare compare;
 
     @Option(
@@ -119,7 +130,8 @@ public final class CrashTestOptions {
     @Option(
             names = "--instances",
             paramLabel = "N",
-            description = "Run this many instances (default: 1). With two or more, the default scenario also rebalances.")
+            description =
+                    "Run this many instances (default: 1). With two or more, the default scenario also rebalances.")
     int instances = 1;
 
     @Option(
@@ -135,18 +147,25 @@ public final class CrashTestOptions {
     Duration startupTimeout = Duration.ofSeconds(60);
 
     @HelpLayout.Group("Experiment options")
-    @Option(names = "--scenario", paramLabel = "FILE", description = "Inject the faults in this file instead of the default ones.")
+    @Option(
+            names = "--scenario",
+            paramLabel = "FILE",
+            description = "Inject the faults in this file instead of the default ones.")
     String scenario;
 
     @Option(
             names = "--timeouts",
             paramLabel = "fast|default",
             description = "With 'fast' (the default), the brokers detect failures sooner, and crash-test ends the group"
-                    + " session and the transactions of a dead instance. With 'default', it waits for Kafka's timeouts.")
+                    + " session and the transactions of a dead instance. With 'default', it waits for Kafka's"
+                    + " timeouts.")
     Timeouts timeouts;
 
     @HelpLayout.Group("Cluster options")
-    @Option(names = "--kafka", paramLabel = "VERSION", description = "Run this version of Kafka, such as 3.9.1 (default: " + BrokerJars.OWN + ").")
+    @Option(
+            names = "--kafka",
+            paramLabel = "VERSION",
+            description = "Run this version of Kafka, such as 3.9.1 (default: " + BrokerJars.OWN + ").")
     String kafka;
 
     @Mixin
@@ -156,7 +175,9 @@ public final class CrashTestOptions {
     InputRecords validate() throws IOException, InterruptedException {
         new AppCommand(command).requireProgram();
         validateTopics();
-        require(instances >= 1 && instances <= AppSession.MAX_INSTANCES, "--instances must be between 1 and " + AppSession.MAX_INSTANCES + ".");
+        require(
+                instances >= 1 && instances <= AppSession.MAX_INSTANCES,
+                "--instances must be between 1 and " + AppSession.MAX_INSTANCES + ".");
         require(rate == null || (rate >= 1 && rate <= MAX_RATE), "--rate must be between 1 and " + MAX_RATE + ".");
         require(!startupTimeout.isZero(), "--startup-timeout must be greater than 0.");
         require(inputValue == null || inputFile == null, "Use either --input-value or --input-file, not both.");
@@ -177,17 +198,27 @@ public final class CrashTestOptions {
     }
 
     private void validateTopics() {
-        require(!outputs.isEmpty() || outputCommand != null, "Specify where the application writes, with --output TOPIC or --output-command COMMAND.");
-        require(outputCommand == null || !outputCommand.isBlank(), "--output-command is empty. Specify a command that prints the stored IDs.");
+        require(
+                !outputs.isEmpty() || outputCommand != null,
+                "Specify where the application writes, with --output TOPIC or --output-command COMMAND.");
+        require(
+                outputCommand == null || !outputCommand.isBlank(),
+                "--output-command is empty. Specify a command that prints the stored IDs.");
 
         Set<String> seen = new HashSet<>();
         for (String topic : Stream.concat(Stream.of(input), outputs.stream()).toList()) {
             try {
                 Topic.validate(topic);
             } catch (InvalidTopicException e) {
-                throw new Cli.Exit(Cli.USAGE, "'" + topic + "' isn't a valid topic name. Use up to 249 letters, digits, dots, dashes and underscores.");
+                throw new Cli.Exit(
+                        Cli.USAGE,
+                        "'" + topic
+                                + "' isn't a valid topic name. Use up to 249 letters, digits, dots, dashes and"
+                                + " underscores.");
             }
-            require(seen.add(topic), "The topic " + topic + " appears twice. --input and each --output must be different topics.");
+            require(
+                    seen.add(topic),
+                    "The topic " + topic + " appears twice. --input and each --output must be different topics.");
         }
     }
 
@@ -201,7 +232,10 @@ public final class CrashTestOptions {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress("127.0.0.1", listenPort));
         } catch (IOException | IllegalArgumentException e) {
-            throw new Cli.Exit(Cli.USAGE, "Cannot listen on port " + listenPort + ": " + Cli.reason(e) + ". Free the port, or choose another.");
+            throw new Cli.Exit(
+                    Cli.USAGE,
+                    "Cannot listen on port " + listenPort + ": " + Cli.reason(e)
+                            + ". Free the port, or choose another.");
         }
     }
 
@@ -215,11 +249,13 @@ public final class CrashTestOptions {
 
         require(
                 compare != Compare.IDS || repeatedId.isEmpty(),
-                "Several records in " + inputFile + " have the ID '" + repeatedId.orElse("") + "', so a duplicate could hide a loss. Locate a"
+                "Several records in " + inputFile + " have the ID '" + repeatedId.orElse("")
+                        + "', so a duplicate could hide a loss. Locate a"
                         + " unique ID with --id-in-value or --id-in-header, or use --compare records.");
         require(
                 compare == Compare.IDS || canRepeatRun,
-                "--compare " + compare + " runs the application again, which needs an empty sink. Keep the sink in {state},"
+                "--compare " + compare
+                        + " runs the application again, which needs an empty sink. Keep the sink in {state},"
                         + " and use that placeholder in --output-command.");
     }
 

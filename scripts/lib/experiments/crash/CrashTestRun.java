@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+import scripts.KillNode;
 import scripts.lib.checks.output.FinalValueTally;
 import scripts.lib.checks.output.IdTally;
 import scripts.lib.checks.output.InputRecords;
@@ -44,15 +47,13 @@ import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
-import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Model.OptionSpec;
-import scripts.KillNode;
 
 /** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
 public final class CrashTestRun extends RecordedRun {
     private static final String SCENARIO_FILE = "scenario.txt";
     private static final String FAILURE_FILE = "failure.txt";
-    private static final LabFolder.Contents FILES = new LabFolder.Contents(List.of(SCENARIO_FILE, FAILURE_FILE), List.of());
+    private static final LabFolder.Contents FILES =
+            new LabFolder.Contents(List.of(SCENARIO_FILE, FAILURE_FILE), List.of());
 
     /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
     private static final String DEFAULT_PARTITIONS = "4";
@@ -98,13 +99,25 @@ public final class CrashTestRun extends RecordedRun {
     @Override
     protected void prepare() throws Exception {
         InputRecords input = options.validate();
-        Optional<CrashScenario> own = Optional.ofNullable(options.scenario).map(file -> CrashScenario.read(file, words));
+        Optional<CrashScenario> own =
+                Optional.ofNullable(options.scenario).map(file -> CrashScenario.read(file, words));
         ScenarioSettings declared = own.map(file -> file.parsed.settings).orElseGet(ScenarioSettings::new);
-        timeouts = Objects.requireNonNullElse(options.timeouts, declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
-        rate = Objects.requireNonNullElse(options.rate, declared.get("rate").map(Integer::valueOf).orElse(InputPacing.DEFAULT_RATE));
+        timeouts = Objects.requireNonNullElse(
+                options.timeouts,
+                declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
+        rate = Objects.requireNonNullElse(
+                options.rate, declared.get("rate").map(Integer::valueOf).orElse(InputPacing.DEFAULT_RATE));
         setup = new AppSetup(
-                new AppCommand(options.command), options.input, options.outputs, Optional.ofNullable(options.outputCommand), input,
-                options.idLocation(), options.instances, options.listenPort, options.startupTimeout, timeouts == Timeouts.FAST);
+                new AppCommand(options.command),
+                options.input,
+                options.outputs,
+                Optional.ofNullable(options.outputCommand),
+                input,
+                options.idLocation(),
+                options.instances,
+                options.listenPort,
+                options.startupTimeout,
+                timeouts == Timeouts.FAST);
 
         scenario = own.orElseGet(() -> CrashScenario.standard(setup, timeouts, false, words));
         scenario.requireInstances(setup);
@@ -121,7 +134,8 @@ public final class CrashTestRun extends RecordedRun {
         if (setup.input().limit() < needed) {
             throw new Cli.Exit(
                     Cli.USAGE,
-                    "The scenario needs at least " + needed + " input records, but " + options.inputFile + " has only " + setup.input().limit()
+                    "The scenario needs at least " + needed + " input records, but " + options.inputFile + " has only "
+                            + setup.input().limit()
                             + ". Add records, or put {id} into each, so that they can be repeated.");
         }
     }
@@ -132,7 +146,8 @@ public final class CrashTestRun extends RecordedRun {
             return LabFolder.create(Clock.systemDefaultZone(), FILES);
         }
         if (Files.exists(out) && !(Files.isDirectory(out) && OwnFiles.isEmpty(out))) {
-            throw new Cli.Exit(Cli.REFUSED, out + " already exists and isn't an empty directory. Choose another with --out.");
+            throw new Cli.Exit(
+                    Cli.REFUSED, out + " already exists and isn't an empty directory. Choose another with --out.");
         }
         return new LabFolder(out, FILES);
     }
@@ -219,7 +234,10 @@ public final class CrashTestRun extends RecordedRun {
 
         ReferenceRuns references = new ReferenceRuns(workload, folder, common, this::newReferenceCluster);
         try {
-            verdict.differences = Optional.of(tally instanceof RecordTally records ? references.compare(records) : references.compare((FinalValueTally) tally));
+            verdict.differences = Optional.of(
+                    tally instanceof RecordTally records
+                            ? references.compare(records)
+                            : references.compare((FinalValueTally) tally));
         } catch (Cli.Exit e) {
             verdict.checkFailure = Optional.of(e.getMessage());
             verdict.log = references.failureLog;
@@ -230,7 +248,12 @@ public final class CrashTestRun extends RecordedRun {
     private PrivateCluster newReferenceCluster() throws Exception {
         Path dataDir = cluster.dataDir().orElseThrow();
         Cli.Common silent = Connection.of("crash-test", ExperimentCluster.quiet(), event -> {});
-        PrivateCluster reference = PrivateCluster.in(dataDir.resolveSibling(dataDir.getFileName() + "-reference"), timeouts, folder.absolute(), silent, words);
+        PrivateCluster reference = PrivateCluster.in(
+                dataDir.resolveSibling(dataDir.getFileName() + "-reference"),
+                timeouts,
+                folder.absolute(),
+                silent,
+                words);
         reference.require(scenario.parsed.settings.clusterRequest(options.kafka));
         reference.brokerProperties = ((ProcessCluster) cluster).brokerProperties;
         return reference;
@@ -252,10 +275,12 @@ public final class CrashTestRun extends RecordedRun {
     }
 
     private void explain(Causes causes) {
-        List<Period> failing = verdict.periods.stream().filter(verdict::isFailing).toList();
+        List<Period> failing =
+                verdict.periods.stream().filter(verdict::isFailing).toList();
         Set<String> explained = new HashSet<>();
         for (Period period : failing) {
-            Optional<String> duplicates = options.guarantee.forbidsDuplicates() ? causes.explainDuplicates(period) : Optional.empty();
+            Optional<String> duplicates =
+                    options.guarantee.forbidsDuplicates() ? causes.explainDuplicates(period) : Optional.empty();
 
             // Several faults often reveal the same bug, whose explanations differ only in their numbers.
             Stream.concat(causes.explainLoss(period).stream(), duplicates.stream())
@@ -273,11 +298,13 @@ public final class CrashTestRun extends RecordedRun {
             return;
         }
 
-        List<String> arguments = new ArrayList<>(List.of("--scenario", folder.file(FAILURE_FILE).toString()));
+        List<String> arguments =
+                new ArrayList<>(List.of("--scenario", folder.file(FAILURE_FILE).toString()));
         ParseResult typed = common.spec.commandLine().getParseResult();
         typed.matchedOptions().stream()
                 .distinct()
-                .filter(option -> !List.of("--scenario", "--out", "--events", "--junit", "--json").contains(option.longestName()))
+                .filter(option -> !List.of("--scenario", "--out", "--events", "--junit", "--json")
+                        .contains(option.longestName()))
                 .forEach(option -> arguments.addAll(argumentsOf(option)));
         arguments.add("--");
         arguments.addAll(options.command);
@@ -287,27 +314,36 @@ public final class CrashTestRun extends RecordedRun {
     private static List<String> argumentsOf(OptionSpec option) {
         return option.arity().max() == 0
                 ? List.of(option.longestName())
-                : option.originalStringValues().stream().flatMap(value -> Stream.of(option.longestName(), value)).toList();
+                : option.originalStringValues().stream()
+                        .flatMap(value -> Stream.of(option.longestName(), value))
+                        .toList();
     }
 
     private void addNotes(AppSession session) {
         verdict.periods.stream()
                 .filter(Period::isSkipped)
-                .collect(Collectors.groupingBy(period -> period.remark.orElseThrow(), LinkedHashMap::new, Collectors.counting()))
-                .forEach((reason, count) -> verdict.notes.add((count == 1 ? "One fault was" : count + " faults were") + " skipped, because " + reason + "."));
-        new LinkedHashMap<>(session.notes).forEach((note, count) -> verdict.notes.add(count == 1 ? note : note + " This happened " + count + " times."));
+                .collect(Collectors.groupingBy(
+                        period -> period.remark.orElseThrow(), LinkedHashMap::new, Collectors.counting()))
+                .forEach((reason, count) -> verdict.notes.add(
+                        (count == 1 ? "One fault was" : count + " faults were") + " skipped, because " + reason + "."));
+        new LinkedHashMap<>(session.notes)
+                .forEach((note, count) ->
+                        verdict.notes.add(count == 1 ? note : note + " This happened " + count + " times."));
         if (verdict.hasFailed()) {
             verdict.doubt().ifPresent(verdict.notes::add);
         }
-        if (options.compare == CrashTestOptions.Compare.RECORDS && setup.input().repeatedId().isPresent()) {
+        if (options.compare == CrashTestOptions.Compare.RECORDS
+                && setup.input().repeatedId().isPresent()) {
             verdict.notes.add("The input's keys repeat, so whole records were compared with a run without faults.");
         }
         if (setup.shortensTimeouts() && verdict.periods.stream().anyMatch(period -> period.affectsApp)) {
-            verdict.notes.add("crash-test ended the sessions and transactions of dead or paused instances early, so recovery takes longer in"
-                    + " production. Use --timeouts default to wait for Kafka's timeouts.");
+            verdict.notes.add(
+                    "crash-test ended the sessions and transactions of dead or paused instances early, so recovery"
+                            + " takes longer in production. Use --timeouts default to wait for Kafka's timeouts.");
         }
         if (keepsCluster) {
-            verdict.notes.add("The cluster is still running at " + common.bootstrapServer + ". To delete it, run " + cluster.endCommand());
+            verdict.notes.add("The cluster is still running at " + common.bootstrapServer + ". To delete it, run "
+                    + cluster.endCommand());
         }
     }
 

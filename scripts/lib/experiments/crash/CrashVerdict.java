@@ -1,5 +1,9 @@
 package scripts.lib.experiments.crash;
 
+import static scripts.lib.checks.output.Differences.Kind.DUPLICATED;
+import static scripts.lib.checks.output.Differences.Kind.LOST;
+import static scripts.lib.checks.output.Differences.Kind.WRONG;
+
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -8,15 +12,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import scripts.lib.checks.output.Differences;
+import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.RunVerdict;
 import scripts.lib.experiments.engine.ScenarioFailure;
-import static scripts.lib.checks.output.Differences.Kind.DUPLICATED;
-import static scripts.lib.checks.output.Differences.Kind.LOST;
-import static scripts.lib.checks.output.Differences.Kind.WRONG;
 
 /** The result of a crash test. */
 final class CrashVerdict extends RunVerdict {
@@ -95,12 +97,16 @@ final class CrashVerdict extends RunVerdict {
     Optional<String> doubt() {
         Optional<String> missed = periods.stream()
                 .filter(Period::hasMissed)
-                .map(period -> "The fault '" + period.title + "' never fired, because " + period.remark.orElseThrow() + ".")
+                .map(period ->
+                        "The fault '" + period.title + "' never fired, because " + period.remark.orElseThrow() + ".")
                 .findFirst();
-        return scenarioFailure.map(ScenarioFailure::reason)
+        return scenarioFailure
+                .map(ScenarioFailure::reason)
                 .or(() -> checkFailure)
                 .or(() -> missed)
-                .or(() -> injectedFaults() == 0 ? Optional.of("No fault in the scenario applies to this application.") : Optional.empty());
+                .or(() -> injectedFaults() == 0
+                        ? Optional.of("No fault in the scenario applies to this application.")
+                        : Optional.empty());
     }
 
     private long injectedFaults() {
@@ -117,7 +123,10 @@ final class CrashVerdict extends RunVerdict {
     public String sentence(Messages words, LabFolder folder) {
         return switch (exitCode()) {
             case Cli.ANOMALY -> "FAIL: " + describeFailure();
-            case Cli.MISSED -> format("FAIL: No record was lost, but %d of the scenario's expectations weren't met.", unmetExpectations());
+            case Cli.MISSED ->
+                format(
+                        "FAIL: No record was lost, but %d of the scenario's expectations weren't met.",
+                        unmetExpectations());
             case Cli.OK -> "PASS: " + describePass();
             default -> "INCOMPLETE: " + doubt().orElse("The run ended early.");
         };
@@ -126,26 +135,37 @@ final class CrashVerdict extends RunVerdict {
     private String describeFailure() {
         long expected = differences.orElseThrow().expected;
         if (options.compare == CrashTestOptions.Compare.FINAL_VALUES) {
-            return format("%,d of %,d keys ended with another value than in a run without faults.", total(WRONG), Math.max(expected, total(WRONG)));
+            return format(
+                    "%,d of %,d keys ended with another value than in a run without faults.",
+                    total(WRONG), Math.max(expected, total(WRONG)));
         }
         if (total(LOST) > 0) {
             return options.compare == CrashTestOptions.Compare.IDS
                     ? format("%,d of %,d input records never reached %s.", total(LOST), expected, destination)
-                    : format("%,d of the %,d output records of a run without faults are missing.", total(LOST), expected);
+                    : format(
+                            "%,d of the %,d output records of a run without faults are missing.",
+                            total(LOST), expected);
         }
         return total(WRONG) > 0
-                ? format("The output has %s that a run without faults doesn't produce.", quantity(total(WRONG), "record"))
-                : format("%s reached %s, but the guarantee is exactly-once.", quantity(total(DUPLICATED), "duplicate"), destination);
+                ? format(
+                        "The output has %s that a run without faults doesn't produce.",
+                        quantity(total(WRONG), "record"))
+                : format(
+                        "%s reached %s, but the guarantee is exactly-once.",
+                        quantity(total(DUPLICATED), "duplicate"), destination);
     }
 
     private String describePass() {
         long expected = differences.orElseThrow().expected;
         String despite = " despite " + quantity(injectedFaults(), "fault");
-        String duplicates = ", with " + (total(DUPLICATED) == 0 ? "no duplicates" : quantity(total(DUPLICATED), "duplicate"));
+        String duplicates =
+                ", with " + (total(DUPLICATED) == 0 ? "no duplicates" : quantity(total(DUPLICATED), "duplicate"));
         return switch (options.compare) {
             case IDS -> format("All %,d input records reached %s%s%s.", expected, destination, despite, duplicates);
-            case RECORDS -> format("The output has all %,d records of a run without faults%s%s.", expected, despite, duplicates);
-            case FINAL_VALUES -> format("All %,d keys ended with the same value as in a run without faults%s.", expected, despite);
+            case RECORDS ->
+                format("The output has all %,d records of a run without faults%s%s.", expected, despite, duplicates);
+            case FINAL_VALUES ->
+                format("All %,d keys ended with the same value as in a run without faults%s.", expected, despite);
         };
     }
 
@@ -162,11 +182,16 @@ final class CrashVerdict extends RunVerdict {
         Map<String, Integer> occurrences = new HashMap<>();
         for (Period period : periods) {
             int occurrence = occurrences.merge(period.title, 1, Integer::sum);
-            var test = new JUnitReport.TestCase(TEST_CLASS, period.title + (occurrence == 1 ? "" : " (" + occurrence + ")"));
+            var test = new JUnitReport.TestCase(
+                    TEST_CLASS, period.title + (occurrence == 1 ? "" : " (" + occurrence + ")"));
             if (period.isSkipped()) {
                 junit.addSkipped(test, "Skipped, because " + period.remark.orElseThrow() + ".");
             } else if (isFailing(period)) {
-                junit.addResult(test, format("%,d lost, %,d duplicated, %,d wrong. %s", count(period, LOST), count(period, DUPLICATED), count(period, WRONG), lastLine));
+                junit.addResult(
+                        test,
+                        format(
+                                "%,d lost, %,d duplicated, %,d wrong. %s",
+                                count(period, LOST), count(period, DUPLICATED), count(period, WRONG), lastLine));
             } else if (!isChecked(period) || period.hasMissed()) {
                 junit.addError(test, lastLine);
             } else {
@@ -174,7 +199,9 @@ final class CrashVerdict extends RunVerdict {
             }
         }
 
-        expectations.forEach(result -> junit.addResult(new JUnitReport.TestCase(TEST_CLASS, "expect " + result.fields().get("condition")), result.isMet() ? null : lastLine));
+        expectations.forEach(result -> junit.addResult(
+                new JUnitReport.TestCase(TEST_CLASS, "expect " + result.condition()),
+                result.isMet() ? null : lastLine));
         var completeness = new JUnitReport.TestCase(TEST_CLASS, JUnitReport.COMPLETENESS_TEST);
         if (hasBrokenOff || doubt().isPresent()) {
             junit.addError(completeness, doubt().filter(reason -> !hasBrokenOff).orElse(lastLine));
@@ -201,7 +228,9 @@ final class CrashVerdict extends RunVerdict {
                 .with("firstLost", found.examples(LOST))
                 .with("firstDuplicated", found.examples(DUPLICATED))
                 .with("firstWrong", found.examples(WRONG)));
-        json.with("faults", periods.stream().map(this::describe).toList()).with("causes", causes).with("notes", notes);
+        json.with("faults", periods.stream().map(this::describe).toList())
+                .with("causes", causes)
+                .with("notes", notes);
         if (exitCode() == Cli.INCOMPLETE) {
             json.with("log", log);
         }
@@ -215,12 +244,15 @@ final class CrashVerdict extends RunVerdict {
             return row;
         }
 
-        row.with("from", period.start.toString()).with("at", period.faultTimes.stream().map(Instant::toString).toList());
+        row.with("from", period.start.toString())
+                .with("at", period.faultTimes.stream().map(Instant::toString).toList());
         if (period.end != null) {
             row.with("to", period.end.toString());
         }
         if (isChecked(period)) {
-            row.with("lost", count(period, LOST)).with("duplicated", count(period, DUPLICATED)).with("wrong", count(period, WRONG));
+            row.with("lost", count(period, LOST))
+                    .with("duplicated", count(period, DUPLICATED))
+                    .with("wrong", count(period, WRONG));
         }
         return period.end != null && period.hasFault() ? row.with("recoveryMs", period.recovery.toMillis()) : row;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.checks.output.IdTally;
 import scripts.lib.checks.output.OutputTally;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -21,7 +22,6 @@ import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Takes the application through a scenario. Before each fault, it lets the application drain its input, so that every
@@ -137,18 +137,24 @@ final class CrashWorkload implements Workload {
     private Optional<String> whyInapplicable(ScenarioAction action) {
         AppTraffic traffic = session.traffic;
         AppFault.Kind kind = action.fault().orElseThrow() instanceof AppFault fault ? fault.kind : null;
-        Set<ApiKeys> apis = action.isWireFault() ? WireFaultParser.parse(action.text()).target().apis() : Set.of();
+        Set<ApiKeys> apis = action.isWireFault()
+                ? WireFaultParser.parse(action.text()).target().apis()
+                : Set.of();
 
         boolean needsWrites = kind == AppFault.Kind.CRASH_WITH_WRITES_HELD || apis.contains(ApiKeys.PRODUCE);
-        boolean needsCommits = kind == AppFault.Kind.CRASH_BEFORE_COMMIT || kind == AppFault.Kind.CRASH_AFTER_COMMIT || apis.contains(ApiKeys.OFFSET_COMMIT);
-        boolean isOnlySink = session.setup.outputCommand().isPresent() && traffic.writtenTopics().isEmpty();
+        boolean needsCommits = kind == AppFault.Kind.CRASH_BEFORE_COMMIT
+                || kind == AppFault.Kind.CRASH_AFTER_COMMIT
+                || apis.contains(ApiKeys.OFFSET_COMMIT);
+        boolean isOnlySink = session.setup.outputCommand().isPresent()
+                && traffic.writtenTopics().isEmpty();
         if (needsWrites && isOnlySink) {
             return Optional.of("the application doesn't write to Kafka");
         }
         if (needsCommits && !traffic.commitsOffsets()) {
             return Optional.of("the application doesn't commit offsets");
         }
-        if (("coordinator:" + groupAlias()).equals(action.target()) && traffic.group().isEmpty()) {
+        if (("coordinator:" + groupAlias()).equals(action.target())
+                && traffic.group().isEmpty()) {
             return Optional.of("the application has no group");
         }
         boolean needsSignals = action.needs(Fault.Need.CLIENT_SIGNALS) || action.needs(Fault.Need.NODE_SIGNALS);

@@ -67,7 +67,8 @@ final class InputPacing {
         // The trickle may borrow from later periods, because a fault can outlast its share.
         int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - periodsLeft * MIN_RECORDS_PER_PERIOD);
         int end = limit == InputRecords.UNLIMITED ? limit : feeder.count() + Math.max(budget, borrowed);
-        feeder.setPace(new InputFeeder.Pace(periodRate, feeder.count() + budget, Math.min(periodRate, throughput) * TRICKLE_FRACTION, end));
+        feeder.setPace(new InputFeeder.Pace(
+                periodRate, feeder.count() + budget, Math.min(periodRate, throughput) * TRICKLE_FRACTION, end));
     }
 
     private int takeShare() {

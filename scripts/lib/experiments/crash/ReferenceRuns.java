@@ -46,7 +46,9 @@ final class ReferenceRuns {
         List<Integer> ends = original.periodEnds;
         T first = run(1, actual.newTally(), ends.subList(ends.size() - 1, ends.size()));
         if (first.size() == 0) {
-            throw new Cli.Exit(Cli.INCOMPLETE, "The application produced no output even without faults. Check --output and the input records.");
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "The application produced no output even without faults. Check --output and the input records.");
         }
         Differences differences = actual.compareWith(first);
         if (differences.isEmpty()) {
@@ -56,9 +58,13 @@ final class ReferenceRuns {
         T second = run(2, actual.newTally(), ends);
         if (!second.compareWith(first).isEmpty()) {
             String advice = actual instanceof RecordTally
-                    ? "For an aggregation, use --compare final-values. If the output contains times or random values, use --compare ids."
+                    ? "For an aggregation, use --compare final-values. If the output contains times or random values,"
+                            + " use --compare ids."
                     : "The final values must depend only on the input.";
-            throw new Cli.Exit(Cli.INCOMPLETE, "Two runs without faults produced different output, so there is nothing to compare with. " + advice);
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "Two runs without faults produced different output, so there is nothing to compare with. "
+                            + advice);
         }
         return actual.compareWith(second);
     }

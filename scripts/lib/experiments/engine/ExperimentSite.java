@@ -1,6 +1,5 @@
 package scripts.lib.experiments.engine;
 
-import scripts.lib.faults.model.AppFault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +10,7 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.experiments.workload.BuiltInGroup;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.node.Faults;

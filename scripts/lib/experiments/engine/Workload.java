@@ -1,9 +1,9 @@
 package scripts.lib.experiments.engine;
 
-import scripts.lib.experiments.scenario.ScenarioAction;
-import scripts.lib.faults.model.AppFault;
 import java.util.Optional;
+import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.BuiltInGroup;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.wire.WireFault;
 

@@ -10,7 +10,14 @@ import scripts.lib.core.cli.HelpLayout;
 /** The options of {@code lab --explore}. */
 public final class ExploreOptions {
     private static final List<String> CONFLICTING_OPTIONS = List.of(
-            "--scenario", "--mystery", "--dashboard", "--keep", "--runtime", "--wait-duration", "--batch-replication", "--broker-property");
+            "--scenario",
+            "--mystery",
+            "--dashboard",
+            "--keep",
+            "--runtime",
+            "--wait-duration",
+            "--batch-replication",
+            "--broker-property");
 
     @HelpLayout.Group("Random fault schedules")
     @Option(

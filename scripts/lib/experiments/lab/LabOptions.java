@@ -1,6 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import scripts.lib.cluster.embedded.BrokerJars;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +12,7 @@ import scripts.KillNode;
 import scripts.lib.checks.reported.ProcessedOption;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.verdict.GuaranteeOption;
+import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
@@ -287,7 +287,9 @@ public final class LabOptions {
         if (settings.batchReplication) {
             command.append(" --batch-replication");
         }
-        settings.brokerProperties.toArguments().forEach(argument -> command.append(' ').append(shellQuote(argument)));
+        settings.brokerProperties
+                .toArguments()
+                .forEach(argument -> command.append(' ').append(shellQuote(argument)));
         if (mystery.isEnabled) {
             command.append(mystery.reproductionArguments());
         } else if (!scenario.name.equals("classic")) {

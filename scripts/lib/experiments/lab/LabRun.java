@@ -2,7 +2,6 @@
 
 package scripts.lib.experiments.lab;
 
-import scripts.lib.experiments.scenario.ScenarioAction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -40,6 +39,7 @@ import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
 import scripts.lib.teaching.mystery.MysteryFault;

@@ -1,9 +1,9 @@
 package scripts.lib.experiments.lab;
 
-import scripts.lib.cluster.embedded.BrokerProperties;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.embedded.BrokerJars;
+import scripts.lib.cluster.embedded.BrokerProperties;
 import scripts.lib.core.cli.HelpLayout;
 
 /** The options that change the Kafka version and the durability settings of an experiment. */

@@ -2,9 +2,8 @@
 
 package scripts.lib.experiments.scenario;
 
-import java.io.File;
-import java.util.function.Predicate;
 import java.io.*;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -188,7 +188,9 @@ public final class LabScenario {
     /** Reads a scenario file without parsing it. Throws {@link Cli.Exit} if it is unreadable. */
     public static List<String> readLines(String file) {
         try (InputStream in = TextFile.open(new File(file))) {
-            return TextFile.requireUtf8(file, new String(in.readAllBytes(), StandardCharsets.UTF_8)).lines().toList();
+            return TextFile.requireUtf8(file, new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                    .lines()
+                    .toList();
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read the scenario " + file + ": " + TextFile.describeError(e) + ".");
         }

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.scenario;
 
-import scripts.lib.faults.model.AppFault;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -16,6 +15,7 @@ import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.FaultRequest;

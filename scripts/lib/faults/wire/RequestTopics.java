@@ -3,6 +3,7 @@ package scripts.lib.faults.wire;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -12,7 +13,6 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Readable;
-import java.util.function.BiFunction;
 
 /** Finds the topics that the requests of one connection concern, for a fault with a "topic" clause. */
 public final class RequestTopics {
@@ -46,11 +46,14 @@ public final class RequestTopics {
         Stream<String> topics = switch (api) {
             case FETCH, SHARE_FETCH -> fetchedTopics.stream();
             case PRODUCE ->
-                new ProduceRequestData(body, version).topicData().stream().map(topic -> names.apply(topic.name(), topic.topicId()));
+                new ProduceRequestData(body, version)
+                        .topicData().stream().map(topic -> names.apply(topic.name(), topic.topicId()));
             case OFFSET_COMMIT ->
-                new OffsetCommitRequestData(body, version).topics().stream().map(topic -> names.apply(topic.name(), topic.topicId()));
+                new OffsetCommitRequestData(body, version)
+                        .topics().stream().map(topic -> names.apply(topic.name(), topic.topicId()));
             case TXN_OFFSET_COMMIT ->
-                new TxnOffsetCommitRequestData(body, version).topics().stream().map(topic -> names.apply(topic.name(), topic.topicId()));
+                new TxnOffsetCommitRequestData(body, version)
+                        .topics().stream().map(topic -> names.apply(topic.name(), topic.topicId()));
             default -> Stream.empty();
         };
         return topics.toList();

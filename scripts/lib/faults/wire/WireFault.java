@@ -58,7 +58,10 @@ public record WireFault(String text, Kind kind, Target target, Schedule schedule
             boolean apiMatches = apis.isEmpty() || (request.api() != null && apis.contains(request.api()));
             boolean clientMatches = clientId == null || clientId.equals(request.clientId());
             boolean nodeMatches = nodeId == null || nodeId == destinationNodeId;
-            return apiMatches && clientMatches && nodeMatches && (topic == null || request.concernsTopic().test(topic));
+            return apiMatches
+                    && clientMatches
+                    && nodeMatches
+                    && (topic == null || request.concernsTopic().test(topic));
         }
     }
 

@@ -1,12 +1,12 @@
 package scripts.lib.faults.wire;
 
-import org.apache.kafka.common.Uuid;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.MetadataResponseData;
 import scripts.lib.core.cli.Cli;
 

@@ -14,4 +14,9 @@ import org.apache.kafka.common.protocol.Errors;
  * @param concernsTopic tests whether the request writes to, reads from or commits offsets for a given topic
  */
 public record WireRequest(
-        ApiKeys api, String clientId, String brokerAddress, boolean expectsResponse, Predicate<Errors> canCarryError, Predicate<String> concernsTopic) {}
+        ApiKeys api,
+        String clientId,
+        String brokerAddress,
+        boolean expectsResponse,
+        Predicate<Errors> canCarryError,
+        Predicate<String> concernsTopic) {}

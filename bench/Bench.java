@@ -1,6 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
+//SOURCES CrashTestCost.java
 //SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
@@ -45,6 +46,8 @@ import scripts.lib.core.cli.Cli;
  *
  * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
+ * <p>{@code crash-test}: the time of its default scenario, and its memory with ten times as many records (Linux only).
+ *
  * <p>{@code ledger}: the JVM of {@code resilient-producer} with and without --ledger, at --rate: records/s over the
  * time that it prints, and CPU of the process.
  *
@@ -84,7 +87,7 @@ import scripts.lib.core.cli.Cli;
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
             "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale,"
-                    + " accuracy, paused-broker or soak";
+                    + " accuracy, paused-broker, crash-test or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
     String what;
@@ -119,6 +122,13 @@ class Bench implements Callable<Integer> {
     @Option(names = "--lab-options", defaultValue = "", description = "The options of both labs in the lab benchmark.")
     String labOptions;
 
+    @Option(
+            names = "--application",
+            paramLabel = "COMMAND",
+            defaultValue = "./jbang examples/your-application/Invoicer.java",
+            description = "The application in the crash-test benchmark, which must copy orders to invoices.")
+    String application;
+
     /** Plain nodes have a static quorum, which needs no directory ids. */
     private static final String VOTERS = "1@127.0.0.1:29193,2@127.0.0.1:29293,3@127.0.0.1:29393";
 
@@ -140,6 +150,7 @@ class Bench implements Callable<Integer> {
                 case "start" -> compareStart();
                 case "command" -> compareCommand();
                 case "lab" -> new LabTime(commands, labOptions).compare(rounds);
+                case "crash-test" -> new CrashTestCost(commands, application).compare(rounds);
                 case "perf" -> producers(loads("perf")).withApacheOnCluster();
                 case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
                 case "stub" ->

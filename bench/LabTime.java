@@ -44,7 +44,7 @@ final class LabTime {
     }
 
     /** A first run builds the script and creates the class data sharing archives. */
-    private void warmUp() throws Exception {
+    void warmUp() throws Exception {
         commands.time(commands.jbang() + " lab --timeouts fast --records 1000 --out " + emptyRunDirectory());
 
         long deadlineNanos = System.nanoTime() + ARCHIVE_TIMEOUT_NANOS;

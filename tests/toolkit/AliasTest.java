@@ -35,6 +35,7 @@ class AliasTest {
         Files.createSymbolicLink(
                 folder.resolve("cache"), TestCluster.HOME.resolve("cache").toRealPath());
         Files.writeString(folder.resolve("pause.txt"), "pause 1 for 100ms\n");
+        Files.writeString(folder.resolve("crash.txt"), "set nodes 1\ncrash app\n");
     }
 
     @AfterAll

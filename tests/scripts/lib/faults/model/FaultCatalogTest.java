@@ -17,7 +17,7 @@ class FaultCatalogTest {
             case NODE_FOR_DURATION -> List.of("title", "question", "done");
             case LINKS -> List.of("title", "one-way-title", "question", "done", "usual", "outage");
             case LINKS_WITH_DELAY -> List.of("title", "question", "done", "usual", "outage");
-            case REQUESTS -> List.of("title", "question", "usual");
+            case REQUESTS, APP -> List.of("title", "question", "usual");
             case MEMBER, MEMBER_FOR_DURATION -> List.of("title", "question", "done", "usual");
         };
     }

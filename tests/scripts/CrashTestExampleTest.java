@@ -1,0 +1,110 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
+import support.FinishedCrashTest;
+import support.Repository;
+import support.TestCluster;
+
+/** Runs the example of "Test your application" through the default scenario, with and without its bug. */
+@Tag("shapes")
+class CrashTestExampleTest {
+    private static final String JBANG = Repository.ROOT.resolve("jbang").toString();
+    private static final String EXAMPLE =
+            Repository.ROOT.resolve("examples/your-application/Invoicer.java").toString();
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void freeTheMachine() throws Exception {
+        TestCluster.down();
+    }
+
+    private FinishedCrashTest run(List<String> options, String... arguments) throws Exception {
+        List<String> all = new ArrayList<>(options);
+        all.addAll(List.of("--input", "orders", "--output", "invoices", "--startup-timeout", "3m", "--", JBANG, EXAMPLE));
+        all.addAll(List.of(arguments));
+        return FinishedCrashTest.run(directory.resolve("run"), all);
+    }
+
+    @Test
+    void findsTheBugAndCountsWhatTheTopicsShow() throws Exception {
+        FinishedCrashTest run = run(List.of("--keep"), "--bug");
+        Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)").matcher(run.text());
+        assertTrue(kept.find(), run.text());
+
+        try {
+            run.exits(Cli.ANOMALY);
+            List<String> invoices = readKeys(kept.group(1), "invoices");
+            Set<String> missing = new HashSet<>(readKeys(kept.group(1), "orders"));
+            assertEquals(missing.size(), run.verdict().whole("input"));
+
+            invoices.forEach(missing::remove);
+            assertEquals(missing.size(), run.verdict().whole("lost"));
+            assertEquals(invoices.size() - Set.copyOf(invoices).size(), run.verdict().whole("duplicated"));
+            assertTrue(missing.containsAll(run.verdict().list("firstLost")));
+        } finally {
+            TestCluster.cluster(kept.group(2), "delete").exits(Cli.OK);
+        }
+
+        assertEquals(0, run.fault("No fault").whole("lost"));
+        assertTrue(run.fault("Crash with unacknowledged writes").whole("lost") > 0, run.text());
+        assertTrue(run.text().contains("before Kafka had acknowledged the output for offset"), run.text());
+        assertTrue(run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
+        assertEquals("crash app with writes held\n", Files.readString(run.out().resolve("failure.txt")));
+        assertTrue(run.report().contains(run.verdict().list("firstLost").get(0).toString()));
+    }
+
+    @Test
+    void passesTheCorrectVersionThroughEveryFault() throws Exception {
+        Path junit = directory.resolve("junit.xml");
+        FinishedCrashTest run = run(List.of("--instances", "2", "--junit", junit.toString())).exits(Cli.OK);
+
+        List<Event> faults = run.verdict().objects("faults");
+        assertEquals(List.of("pass"), faults.stream().map(row -> row.text("result")).distinct().toList());
+        assertEquals(12, faults.size());
+        assertTrue(run.fault("Crash before a commit").whole("duplicated") > 0, run.text());
+        assertTrue(run.lastLine().startsWith("PASS: "), run.text());
+        assertTrue(run.report().contains("Instance 2: started"));
+        assertTrue(Files.readString(junit).contains("tests=\"13\" failures=\"0\" errors=\"0\""));
+        assertFalse(TestCluster.isRunning("Invoicer"));
+    }
+
+    private static List<String> readKeys(String bootstrap, String topic) {
+        List<String> keys = new ArrayList<>();
+        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap, "auto.offset.reset", "earliest");
+        try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
+                    .map(info -> new TopicPartition(topic, info.partition()))
+                    .toList();
+            consumer.assign(partitions);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+            while (partitions.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
+                consumer.poll(Duration.ofMillis(100)).forEach(record -> keys.add(record.key()));
+            }
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,95 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
+import support.TestCluster;
+
+/** crash-test reports bad input before it starts or writes anything. */
+class CrashTestUsageTest {
+    @TempDir
+    Path directory;
+
+    private void assertRefused(String options, String message) {
+        Path out = directory.resolve("run");
+        List<String> arguments = new ArrayList<>(List.of("--out", out.toString(), "--input", "in"));
+        arguments.addAll(List.of(options.split(" +")));
+
+        TestCluster.Run run = TestCluster.run(CrashTest::run, arguments.toArray(String[]::new)).exits(Cli.USAGE);
+        assertTrue(run.err().contains(message), run.err());
+        assertFalse(Files.exists(out));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        --output out | Specify the application's command
+        --output out -- no-such-program | 'no-such-program' wasn't found
+        -- sh | Specify where the application writes
+        --output in -- sh | appears twice
+        --output a/b -- sh | isn't a valid topic name
+        --output out --instances 0 -- sh | --instances must be between
+        --output out --instances 2 --listen 19092 -- sh | only with one instance
+        --output out --listen 70000 -- sh | Cannot listen on port 70000
+        --output out --input-value x -- sh | must contain {id}
+        --output out --input-file absent.txt -- sh | Cannot read absent.txt
+        --output out --id-in-value id -- sh | needs a capturing group
+        --output out --broker-property log.dirs=/ -- sh | sets log.dirs itself
+        --output out -b localhost:1 -- sh | always starts its own cluster
+        --output-command ls --compare records -- sh | needs an empty sink
+        """)
+    void refusesBadOptions(String options, String message) {
+        assertRefused(options, message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        crash app before comit | 'before comit' isn't expected here
+        crash 1 | Use 'app'
+        crash app for 2s | 'for' isn't expected here
+        crash app 2 | Instance 2 isn't running here
+        add app;remove app;stop app 2 | line 3: Instance 2 isn't running here
+        remove app | would remove the last instance
+        crash app;probe | line 2: Only 'lab' supports this step
+        kill 4 | has no node 4
+        drop join topic in | only with produce, fetch and commit
+        """)
+    void refusesBadScenarios(String steps, String message) throws Exception {
+        Path scenario = Files.writeString(directory.resolve("s.txt"), steps.replace(';', '\n'));
+
+        assertRefused("--output out --scenario " + scenario + " -- sh", message);
+    }
+
+    @Test
+    void refusesAFileThatCannotShowALoss() throws Exception {
+        Path file = Files.writeString(directory.resolve("input.txt"), "a:1\na:2\n");
+
+        assertRefused("--output out --compare ids --input-file " + file + " -- sh", "have the ID 'a'");
+        assertRefused("--output out --input-file " + file + " -- sh", "needs at least 22 input records");
+    }
+
+    @Test
+    void leavesADirectoryWithOtherFilesAlone() throws Exception {
+        Path own = Files.writeString(directory.resolve("app-1.log"), "mine");
+
+        TestCluster.run(CrashTest::run, "--out", directory.toString(), "--input", "in", "--output", "out", "--", "sh").exits(Cli.REFUSED);
+        assertEquals("mine", Files.readString(own));
+    }
+
+    @Test
+    void theLabRefusesAFaultOnAnApplication() throws Exception {
+        Path scenario = Files.writeString(directory.resolve("s.txt"), "stop app\n");
+
+        TestCluster.Run run = TestCluster.run(Lab::run, "--scenario", scenario.toString()).exits(Cli.USAGE);
+        assertTrue(run.err().contains("crash-test"), run.err());
+    }
+}

@@ -1,0 +1,162 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.core.cli.Cli;
+import support.ChildArchive;
+import support.FinishedCrashTest;
+import support.SampleApp;
+import support.TestCluster;
+
+/** Runs crash-test on applications of different kinds, each with a short scenario on one node. */
+@Tag("shapes")
+@Tag("nightly")
+class CrashTestVerdictsTest {
+    private static final String BEFORE_COMMIT = "Crash before a commit";
+    private static final List<String> TOPIC = List.of("--output", "out");
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void freeTheMachine() throws Exception {
+        TestCluster.down();
+    }
+
+    /** The directory's name needs quoting in a shell. */
+    private Path out() {
+        return directory.resolve("it's a $run");
+    }
+
+    private List<String> arguments(String steps, List<String> options, String traits) throws Exception {
+        Path scenario = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
+        List<String> all = new ArrayList<>(List.of("--scenario", scenario.toString(), "--input", "in"));
+        all.addAll(options);
+        all.add("--");
+        all.addAll(ChildArchive.java());
+        all.addAll(List.of(SampleApp.class.getName(), "{state}"));
+        all.addAll(List.of(traits.split(" ")));
+        return all;
+    }
+
+    private FinishedCrashTest run(String steps, List<String> options, String traits) throws Exception {
+        return FinishedCrashTest.run(out(), arguments(steps, options, traits));
+    }
+
+    private static List<String> topicAnd(String options) {
+        List<String> all = new ArrayList<>(TOPIC);
+        all.addAll(List.of(options.split(" ")));
+        return all;
+    }
+
+    @Test
+    void duplicatesFailOnlyExactlyOnce() throws Exception {
+        FinishedCrashTest run = run("crash app before commit", topicAnd("--guarantee exactly-once"), "new-protocol").exits(Cli.ANOMALY);
+
+        assertEquals(0, run.verdict().whole("lost"));
+        assertEquals(run.verdict().whole("duplicated"), run.fault(BEFORE_COMMIT).whole("duplicated"));
+        assertTrue(run.text().contains("so Kafka delivered them again"), run.text());
+    }
+
+    @Test
+    void aTransactionalApplicationPassesExactlyOnce() throws Exception {
+        String steps = "crash app with writes held for 1s;crash app before commit;crash app after commit;pause app";
+
+        run(steps, topicAnd("--guarantee exactly-once"), "transactional").exits(Cli.OK);
+    }
+
+    @Test
+    void aSinkThatCommitsFirstLosesRecords() throws Exception {
+        List<String> options = List.of("--output-command", "cat {state}/rows");
+        FinishedCrashTest run = run("crash app with writes held;crash app after commit", options, "sink commits-first").exits(Cli.ANOMALY);
+
+        long rows = Files.readAllLines(out().resolve("state-1/rows")).size();
+        assertEquals(run.verdict().whole("input") - rows, run.fault("Crash after a commit").whole("lost"));
+        assertEquals("skipped", run.fault("Crash with unacknowledged writes").text("result"));
+        assertTrue(run.text().contains("Store the records before you commit."), run.text());
+    }
+
+    @Test
+    void aFilterWithRepeatedKeysIsComparedWithAReferenceRun() throws Exception {
+        Path file = Files.write(directory.resolve("input.txt"), IntStream.range(0, 900).mapToObj(number -> "k" + number % 7 + ":<v" + number).toList());
+        FinishedCrashTest run = run("stop app;crash app with writes held for 1s", topicAnd("--input-file " + file), "filter commits-first").exits(Cli.ANOMALY);
+
+        assertEquals("records", run.verdict().text("compare"));
+        assertEquals(900, run.verdict().whole("input"));
+        assertTrue(run.fault("Crash with unacknowledged writes").whole("lost") > 0, run.text());
+        assertEquals(0, run.fault("No fault").whole("lost"));
+        assertTrue(run.report().contains("&lt;v") && !run.report().contains("<v"));
+    }
+
+    @Test
+    void aCountThatRepeatsRecordsEndsWithAWrongValue() throws Exception {
+        FinishedCrashTest run = run("crash app before commit;drop commit after it is written once", topicAnd("--compare final-values"), "count").exits(Cli.ANOMALY);
+
+        assertEquals(1, run.fault(BEFORE_COMMIT).whole("wrong"));
+        assertEquals(0, run.verdict().objects("faults").get(2).whole("wrong"));
+        assertTrue(run.text().contains(" instead of " + run.verdict().whole("input")), run.text());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock = """
+                crash app | --rate 200 | rekey | Add --id-in-value '"id":"(\\d+)'.
+                crash app | --rate 200 | filter | add --compare records
+                crash app | --rate 200 | count | Add --compare final-values.
+                crash app | --compare records | random | Two runs without faults produced different output
+                crash app | --output-command false | plain | The output command failed with exit code 1
+                crash app | --timeout 5s | stalls-after-restart | The input never drained.
+                drop produce topic other once | --timeout 5s | plain | never fired
+                """)
+    void missingEvidenceIsIncomplete(String steps, String options, String traits, String reason) throws Exception {
+        FinishedCrashTest run = run(steps, topicAnd(options), traits).exits(Cli.INCOMPLETE);
+
+        assertTrue(run.lastLine().startsWith("INCOMPLETE: ") && run.lastLine().contains(reason), run.text());
+    }
+
+    @Test
+    void aCrashLoopEndsTheRunAndShowsTheEscapedOutput() throws Exception {
+        FinishedCrashTest run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.INCOMPLETE);
+
+        assertTrue(run.lastLine().contains("crash loop"), run.text());
+        assertTrue(run.text().contains("poisoned \\u001b[31m<b>"), run.text());
+        assertTrue(run.report().contains("[31m&lt;b&gt;"));
+    }
+
+    @Test
+    void aProgramThatIgnoresTheProxyIsNamed() throws Exception {
+        List<String> all = List.of("--input", "in", "--output", "out", "--startup-timeout", "1s", "--", "sh", "-c", "echo elsewhere; sleep 999999981");
+        FinishedCrashTest run = FinishedCrashTest.run(out(), all).exits(Cli.INCOMPLETE);
+
+        assertTrue(run.lastLine().contains("No client connected") && run.text().contains("  elsewhere"), run.text());
+        assertFalse(TestCluster.isRunning("999999981"));
+    }
+
+    @Test
+    void ctrlCStopsThePausedApplicationAndTheCluster() throws Exception {
+        TestCluster.Child child = FinishedCrashTest.start(out(), arguments("pause app for 10m", TOPIC, "marked-999999982"));
+        Path events = out().resolve("events.jsonl");
+        TestCluster.await(
+                "the pause",
+                () -> !child.process().isAlive() || (Files.exists(events) && Files.readString(events).contains("\"paused\"")));
+
+        assertEquals(Cli.INTERRUPTED, child.interrupt(), child.text());
+        assertFalse(TestCluster.isRunning("marked-999999982"));
+        assertEquals(List.of(), TestCluster.processesOf(TestCluster.HOME.resolve("crash-test/cluster-1")));
+    }
+}

@@ -1,0 +1,58 @@
+package support;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import scripts.CrashTest;
+import scripts.lib.core.events.Event;
+
+/** A run of crash-test in its own process. The text contains both stdout and stderr. */
+public record FinishedCrashTest(Path out, int code, String text) {
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    public static TestCluster.Child start(Path out, List<String> args) throws Exception {
+        List<String> all = new ArrayList<>(List.of("--out", out.toString()));
+        all.addAll(args);
+        Map<String, String> environment = Map.of("KRAFT_LAB_HOME", TestCluster.HOME.toString());
+        return TestCluster.child(environment, CrashTest.class, all.toArray(String[]::new));
+    }
+
+    public static FinishedCrashTest run(Path out, List<String> args) throws Exception {
+        TestCluster.Child child = start(out, args);
+        int code = child.awaitExit(PATIENCE);
+        return new FinishedCrashTest(out, code, child.text());
+    }
+
+    /** Also checks the events against their documented schema. */
+    public FinishedCrashTest exits(int expected) throws Exception {
+        assertEquals(expected, code, text);
+        TestCluster.events(Files.readAllLines(out.resolve("events.jsonl")));
+        return this;
+    }
+
+    public String lastLine() {
+        return text.strip().lines().reduce((first, second) -> second).orElse("");
+    }
+
+    public Event verdict() throws IOException {
+        return new Event(JSON.std.mapFrom(out.resolve("verdict.json").toFile()));
+    }
+
+    public Event fault(String title) throws IOException {
+        return verdict().objects("faults").stream()
+                .filter(row -> row.text("fault").equals(title))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("There is no row '" + title + "' in " + text));
+    }
+
+    public String report() throws IOException {
+        return Files.readString(out.resolve("report.html"));
+    }
+}

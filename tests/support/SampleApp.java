@@ -1,0 +1,125 @@
+package support;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/**
+ * An application for the tests of crash-test, which reads "in" and writes "out". The first argument is its state
+ * directory, and the others select its behavior.
+ */
+public final class SampleApp {
+    private final Set<String> traits;
+    private final Path state;
+    private final KafkaConsumer<String, String> consumer;
+    private final KafkaProducer<String, String> producer;
+
+    private SampleApp(Path state, Set<String> traits) {
+        this.state = state;
+        this.traits = traits;
+
+        Map<String, Object> shared = Map.of("bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP"));
+        Map<String, Object> reading = new HashMap<>(shared);
+        reading.putAll(Map.of("group.id", "sample", "enable.auto.commit", false));
+        reading.put("group.protocol", traits.contains("new-protocol") ? "consumer" : "classic");
+        consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
+
+        Map<String, Object> writing = new HashMap<>(shared);
+        if (traits.contains("transactional")) {
+            writing.put("transactional.id", "sample-" + ProcessHandle.current().pid());
+        }
+        producer = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
+    }
+
+    public static void main(String... args) throws Exception {
+        System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
+        try {
+            new SampleApp(Path.of(args[0]), Set.copyOf(List.of(args).subList(1, args.length))).run();
+        } finally {
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    private void run() throws Exception {
+        boolean isRestart = !state.resolve("started").toFile().createNewFile();
+        if (traits.contains("transactional")) {
+            producer.initTransactions();
+        }
+
+        consumer.subscribe(List.of("in"));
+        while (true) {
+            ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
+            if (isRestart && traits.contains("dies-after-restart") && !records.isEmpty()) {
+                System.out.println("poisoned \u001b[31m<b>");
+                return;
+            }
+            if (isRestart && traits.contains("stalls-after-restart")) {
+                consumer.pause(consumer.assignment());
+            } else if (!records.isEmpty()) {
+                handle(records);
+            }
+        }
+    }
+
+    private void handle(ConsumerRecords<String, String> records) throws Exception {
+        if (traits.contains("transactional")) {
+            producer.beginTransaction();
+            process(records);
+            producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+            producer.commitTransaction();
+        } else if (traits.contains("commits-first")) {
+            consumer.commitSync();
+            process(records);
+        } else {
+            process(records);
+            consumer.commitSync();
+        }
+    }
+
+    private void process(ConsumerRecords<String, String> records) throws Exception {
+        for (ConsumerRecord<String, String> record : records) {
+            if (traits.contains("sink")) {
+                append("rows", record.key());
+            } else if (!traits.contains("filter") || record.value().hashCode() % 2 == 0) {
+                producer.send(outputFor(record)).get();
+            }
+        }
+    }
+
+    private ProducerRecord<String, String> outputFor(ConsumerRecord<String, String> input) throws IOException {
+        if (traits.contains("count")) {
+            append("counted", "x");
+            return new ProducerRecord<>("out", "total", "" + Files.size(state.resolve("counted")) / 2);
+        }
+        if (traits.contains("random")) {
+            return new ProducerRecord<>("out", input.key(), "" + System.nanoTime());
+        }
+
+        var output = new ProducerRecord<>("out", traits.contains("rekey") ? null : input.key(), input.value());
+        input.headers().forEach(output.headers()::add);
+        return output;
+    }
+
+    private void append(String file, String line) throws IOException {
+        Files.writeString(
+                state.resolve(file),
+                line + "\n",
+                StandardCharsets.UTF_8,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+}

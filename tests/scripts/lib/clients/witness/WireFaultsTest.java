@@ -33,6 +33,8 @@ import support.TestCluster;
 /** Tests how each wire fault affects the client and the broker. */
 @Timeout(60)
 class WireFaultsTest {
+    private static final short LAST_PRODUCE_VERSION_WITH_NAMES = 12;
+
     private final WireFixture wire;
 
     WireFaultsTest() throws Exception {
@@ -127,6 +129,23 @@ class WireFaultsTest {
         }
 
         assertReceived(API_VERSIONS);
+    }
+
+    @Test
+    void aTopicRestrictsAFaultToTheRequestsThatIncludeIt() throws Exception {
+        ActiveWireFault fault = inject("drop produce topic orders");
+
+        try (var client = wire.client("app")) {
+            for (String topic : List.of("other", "orders")) {
+                var request = WireClient.produceRequest(0, new SimpleRecord(new byte[1]));
+                request.topicData().iterator().next().setName(topic);
+                client.sendRequest(PRODUCE, LAST_PRODUCE_VERSION_WITH_NAMES, request);
+            }
+            assertNull(client.readHeartbeat());
+        }
+
+        assertReceived(PRODUCE, API_VERSIONS);
+        assertEquals(1, fault.hits());
     }
 
     @Test

@@ -23,13 +23,14 @@ class BrokerSettingsTest {
 
         try {
             TestCluster.Run start =
-                    TestCluster.cluster(data, "up", "--batch-replication").exits(Cli.OK);
+                    TestCluster.cluster(data, "up", "--batch-replication", "--broker-property", "num.partitions=5").exits(Cli.OK);
             assertFalse(start.err().contains("batched"), start.err());
             try (Admin admin = TestCluster.admin()) {
                 Map<String, String> settings = BrokerSettings.nonDefault(admin, List.of(1, 2, 3));
 
                 assertEquals("1048576", settings.get("replica.fetch.min.bytes"), settings.toString());
                 assertEquals("25", settings.get("replica.fetch.wait.max.ms"), settings.toString());
+                assertEquals("5", settings.get("num.partitions"), settings.toString());
                 assertEquals("2", settings.get("min.insync.replicas"), settings.toString());
                 assertTrue(settings.containsKey("metrics.jmx.exclude"), settings.toString());
                 for (String name : List.of("offsets.topic.replication.factor", "listeners", "node.id", "log.dirs")) {
@@ -39,6 +40,8 @@ class BrokerSettingsTest {
 
             String warning = TestCluster.cluster(data, "up").exits(Cli.OK).err();
             assertTrue(warning.contains("still batched on the brokers that were already running (kafka01, "), warning);
+            TestCluster.cluster(data, "up", "--broker-property", "num.partitions=5").exits(Cli.OK);
+            TestCluster.cluster(data, "up", "--broker-property", "num.partitions=6").exits(Cli.REFUSED);
         } finally {
             TestCluster.cluster(data, "delete");
         }

@@ -79,9 +79,14 @@ class CrashTestVerdictsTest {
     }
 
     @Test
+    void outputInNewPartitionsAndAfterTheCommitIsFound() throws Exception {
+        run("drop commit after it is written once", TOPIC, "adds-partitions delays-output").exits(Cli.OK);
+    }
+
+    @Test
     void aSinkThatCommitsFirstLosesRecords() throws Exception {
         List<String> options = List.of("--output-command", "cat {state}/rows");
-        FinishedCrashTest run = run("crash app with writes held;crash app after commit", options, "sink commits-first").exits(Cli.ANOMALY);
+        FinishedCrashTest run = run("crash app with writes held;crash app after commit", options, "sink commits-first announces-start").exits(Cli.ANOMALY);
 
         long rows = Files.readAllLines(out().resolve("state-1/rows")).size();
         assertEquals(run.verdict().whole("input") - rows, run.fault("Crash after a commit").whole("lost"));

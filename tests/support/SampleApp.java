@@ -1,5 +1,9 @@
 package support;
 
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,6 +64,15 @@ public final class SampleApp {
             producer.initTransactions();
         }
 
+        if (traits.contains("adds-partitions") && !isRestart) {
+            try (Admin admin = Admin.create(Map.of("bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP")))) {
+                admin.createPartitions(Map.of("out", NewPartitions.increaseTo(6))).all().get();
+            }
+        }
+        if (traits.contains("announces-start")) {
+            producer.send(new ProducerRecord<>("status", "started")).get();
+        }
+
         consumer.subscribe(List.of("in"));
         while (true) {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
@@ -95,8 +108,16 @@ public final class SampleApp {
             if (traits.contains("sink")) {
                 append("rows", record.key());
             } else if (!traits.contains("filter") || record.value().hashCode() % 2 == 0) {
-                producer.send(outputFor(record)).get();
+                write(outputFor(record));
             }
+        }
+    }
+
+    private void write(ProducerRecord<String, String> output) throws Exception {
+        if (traits.contains("delays-output")) {
+            CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Runnable::run).execute(() -> producer.send(output));
+        } else {
+            producer.send(output).get();
         }
     }
 

@@ -295,9 +295,7 @@ final class ProxyConnection {
         ResponseHandler handler = observer.dispatch(client, api, version, body.get());
         errorResponses.onRequest(api, version, body.get());
         requestTopics.onRequest(api, version, body.get());
-        if (handler != null && handler.holdsRequest()) {
-            return new PendingRequest(api, version, header.correlationId(), handler, RequestAction.held());
-        }
+        discardsRequests |= handler != null && handler.holdsRequest();
 
         boolean expectsResponse = handler == null || handler.expectsResponse();
         RequestAction action = discardsRequests ? RequestAction.NONE : faultAction(api, version, body, expectsResponse);

@@ -8,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -197,20 +196,16 @@ public final class WitnessProxy implements AutoCloseable {
             }
         }
 
-        disconnectClients();
-        faults.stopAll();
-    }
-
-    /** Closes the current connections, which discards any held requests, and waits until the observer has seen that. */
-    public void disconnectClients() throws InterruptedException {
+        // Wait for each connection to record its pending requests in the ledger.
         synchronized (connections) {
-            Set<ProxyConnection> closing = Set.copyOf(connections);
-            closing.forEach(connection -> observer.onDisconnectedByProxy(connection.client()));
-            closing.forEach(ProxyConnection::close);
-            while (!Collections.disjoint(connections, closing)) {
+            connections.forEach(connection -> observer.onDisconnectedByProxy(connection.client()));
+            connections.forEach(ProxyConnection::close);
+            while (!connections.isEmpty()) {
                 connections.wait();
             }
         }
+
+        faults.stopAll();
     }
 
     /** Returns true if a client still has its end of a connection open. */

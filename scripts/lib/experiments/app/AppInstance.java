@@ -119,8 +119,6 @@ public final class AppInstance {
         endProcess("crashed", new EventFields());
         if (kind == AppFault.Kind.CRASH_AFTER_COMMIT) {
             proxy.awaitClients(DELIVERY_TIMEOUT);
-        } else if (kind != AppFault.Kind.CRASH) {
-            proxy.disconnectClients();
         }
         disarm();
     }

@@ -37,6 +37,7 @@ public final class AppTraffic {
     /** Maps a transactional ID to the number of the instance that initialized it last. */
     final Map<String, Integer> transactionOwners = new ConcurrentHashMap<>();
 
+    volatile long lastWriteAtNanos = System.nanoTime();
     volatile boolean commitsInTransactions;
     volatile Duration transactionTimeout = Duration.ZERO;
     volatile Duration sessionTimeout = DEFAULT_SESSION_TIMEOUT;
@@ -58,6 +59,10 @@ public final class AppTraffic {
 
     public Duration sessionTimeout() {
         return sessionTimeout;
+    }
+
+    public boolean hasWrittenSince(long nanoTime) {
+        return lastWriteAtNanos - nanoTime > 0;
     }
 
     public SortedSet<String> writtenTopics() {

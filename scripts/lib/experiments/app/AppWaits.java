@@ -1,33 +1,22 @@
 package scripts.lib.experiments.app;
 
-import java.io.IOException;
+import java.util.stream.IntStream;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 
-/** Waits for the application to start, to catch up and to drain its input. A wait lasts as long as there is progress. */
+/** Waits for the application. How long a wait may last depends on how often it commits, and on its progress. */
 public final class AppWaits {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
-    private static final Duration SINK_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration QUIET_TIME = Duration.ofMillis(300);
-    private static final int REQUEST_TIMEOUT_MS = 2_000;
 
     /** Kafka Connect commits every 60 seconds by default, and Kafka Streams every 30. */
     private static final Duration FIRST_COMMIT_TIMEOUT = Duration.ofSeconds(75);
@@ -38,14 +27,12 @@ public final class AppWaits {
     /** Flink's default is an hour, but it ends its own transactions after a restart. */
     private static final Duration MAX_TRANSACTION_WAIT = Duration.ofSeconds(70);
 
+    private static final Duration REBALANCE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration OFFSET_LOOKUP_TIME = Duration.ofSeconds(1);
     private static final int COMMIT_DELAYS_OF_PATIENCE = 3;
 
-    /** Progress in other topics alone extends a wait only by this factor, because it may be an endless retry loop. */
+    /** Progress in the other topics alone extends a wait only by this factor, because it may be an endless retry loop. */
     private static final int INTERMEDIATE_PATIENCE_FACTOR = 5;
-
-    private static final Duration MIN_NUDGE_DELAY = Duration.ofSeconds(3);
-    private static final int NUDGE_RECORDS = 24;
-    private static final int MAX_NUDGES = 2;
 
     private final AppSession session;
     private final InputFeeder feeder;
@@ -54,9 +41,6 @@ public final class AppWaits {
 
     /** How long a record waits to be committed without a fault. It is empty until that has been measured. */
     private Optional<Duration> commitDelay = Optional.empty();
-
-    private int drainedCount;
-    private long sinkReadAtNanos = System.nanoTime();
 
     public AppWaits(AppSession session) {
         this.session = session;
@@ -71,6 +55,7 @@ public final class AppWaits {
         if (within(
                 timeout,
                 () -> startingInstance().isEmpty() && traffic.fetchedPartitions.containsAll(feeder.allPartitions()))) {
+            awaitFirstRebalance();
             return;
         }
 
@@ -91,17 +76,40 @@ public final class AppWaits {
                         + timeout.toSeconds() + " s. " + problem + " If it is only slow, increase --startup-timeout.");
     }
 
-    private Optional<AppInstance> startingInstance() {
+    /** The first instance may have fetched every partition before the others joined. An idle instance never fetches. */
+    private void awaitFirstRebalance() throws Exception {
+        if (session.instances().size() > 1) {
+            within(REBALANCE_TIMEOUT, () -> session.instances().stream().allMatch(instance -> instance.traffic.hasFetchedInput));
+            watchFor(OFFSET_LOOKUP_TIME);
+        }
+    }
+
+    Optional<AppInstance> startingInstance() {
         return session.instances().stream().filter(AppInstance::isStarting).findFirst();
     }
 
     /** Finds out whether and how often the application commits. Call this after the first input has drained. */
     public void measureCommits() throws Exception {
         if (traffic.shareGroups.isEmpty()) {
-            Duration timeout = traffic.hasJoinedGroup() ? FIRST_COMMIT_TIMEOUT : FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP;
-            within(timeout, () -> progress.committedOffsets().values().stream().anyMatch(offset -> offset > 0));
+            boolean usesGroup = traffic.hasJoinedGroup() || !traffic.partitionsByGroup.isEmpty();
+            within(usesGroup ? FIRST_COMMIT_TIMEOUT : FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP, traffic::commitsOffsets);
+        }
+
+        // With auto.offset.reset=latest, a restart would skip the records of a partition that has no commit yet.
+        if (traffic.commitsOffsets()) {
+            Set<TopicPartition> fed = IntStream.range(0, feeder.count()).mapToObj(feeder::partition).collect(Collectors.toSet());
+            within(session.connection.timeout, () -> fed.stream().allMatch(partition -> session.offsets.ofInput(partition) > 0));
         }
         commitDelay = Optional.of(traffic.commitsOffsets() ? progress.longestCommitDelay() : Duration.ZERO);
+    }
+
+    boolean hasMeasuredCommits() {
+        return commitDelay.isPresent();
+    }
+
+    /** Returns how long to wait for the request that a fault is aimed at. One measurement may miss a long interval. */
+    public Duration triggerTimeout() {
+        return max(reactionTimeout(), session.connection.timeout.multipliedBy(COMMIT_DELAYS_OF_PATIENCE));
     }
 
     public Duration commitDelay() {
@@ -109,7 +117,7 @@ public final class AppWaits {
     }
 
     /** Returns how long a healthy application may need to react to new input. */
-    public Duration reactionTimeout() {
+    Duration reactionTimeout() {
         return max(
                 session.connection.timeout,
                 commitDelay
@@ -118,7 +126,7 @@ public final class AppWaits {
     }
 
     /** Returns how long the application may go without progress, including the timeouts that it may be waiting for. */
-    private Duration patience() {
+    Duration patience() {
         Duration patience = reactionTimeout();
         boolean isShortened = session.setup.shortensTimeouts();
         if (!isShortened) {
@@ -130,175 +138,16 @@ public final class AppWaits {
         return startingInstance().isPresent() ? patience.plus(session.setup.startupTimeout()) : patience;
     }
 
-    private static Duration max(Duration first, Duration second) {
+    static Duration max(Duration first, Duration second) {
         return Collections.max(List.of(first, second));
     }
 
-    /** Waits until every instance works, and the application has committed a record that was fed after this call. */
-    public void awaitCaughtUp() throws Exception {
-        int end = feeder.count() + (feeder.willFeedMore() ? 1 : 0);
-        Callable<Boolean> isCaughtUp = () -> startingInstance().isEmpty()
-                && (traffic.commitsOffsets() ? progress.committedPrefix() >= end : hasOutputFrom(end - 1));
-
-        // With a continuous input, one partition may be stuck while the others make progress for ever.
-        LongSupplier relevantProgress = () -> progress.handledBefore(end);
-        if (!whileProgressing(this::patience, relevantProgress, isCaughtUp)
-                && (startingInstance().isPresent() || progress.handledPrefix() < end)) {
-            throw notDrained();
-        }
-    }
-
-    private boolean hasOutputFrom(int firstIndex) throws Exception {
-        pollSink();
-        return IntStream.range(firstIndex, feeder.count()).anyMatch(session.tally::contains);
-    }
-
-    /**
-     * Pauses the input, and waits until all of it has been handled and the tally contains its output.
-     *
-     * @param grace how long to wait for records that are committed but missing, in case they are still in a buffer
-     */
-    public void drain(Duration grace) throws Exception {
-        feeder.pause();
-        awaitHandled();
-        if (!isAllInOutput()) {
-            awaitIntermediateTopics();
-        }
-
-        readOutput();
-        if (!isAllInOutput()) {
-            awaitLateOutput(grace);
-        }
-        drainedCount = feeder.count();
-    }
-
-    /** One pass isn't enough, because a record may move to a topic that the pass has already checked. */
-    private void awaitIntermediateTopics() throws Exception {
-        for (int pass = 0; pass < 2; pass++) {
-            if (!whileProgressing(this::patience, this::areIntermediateTopicsDrained)) {
-                throw new Cli.Exit(
-                        Cli.INCOMPLETE,
-                        "The input never drained. Records remained in a topic that the application both writes and"
-                                + " reads.");
-            }
-        }
-    }
-
-    /** An application may skip the last records of a partition, and commit past them only when more arrive. */
-    private void awaitHandled() throws Exception {
-        Callable<Boolean> isHandled = () -> {
-            if (progress.handledPrefix() < feeder.count()) {
-                pollSink();
-            }
-            return progress.handledPrefix() == feeder.count();
-        };
-
-        Duration nudgeDelay = max(MIN_NUDGE_DELAY, commitDelay().multipliedBy(2));
-        for (int nudge = 0; nudge < MAX_NUDGES && commitDelay.isPresent(); nudge++) {
-            if (whileProgressing(() -> nudgeDelay, isHandled)) {
-                return;
-            }
-            feeder.feedUpTo(feeder.count() + NUDGE_RECORDS);
-        }
-        if (!whileProgressing(this::patience, isHandled)
-                && (traffic.commitsOffsets() || !progress.skipOvertakenRecords())) {
-            throw notDrained();
-        }
-    }
-
-    private void awaitLateOutput(Duration grace) throws Exception {
-        long deadlineNanos = System.nanoTime() + reactionTimeout().toNanos();
-        long size;
-        do {
-            size = session.tally.size();
-            within(max(grace, QUIET_TIME), () -> {
-                pollSink();
-                return isAllInOutput();
-            });
-            readOutput();
-        } while (session.tally.size() != size && !isAllInOutput() && System.nanoTime() - deadlineNanos < 0);
-    }
-
-    /** Checks only the records since the previous drain. */
-    private boolean isAllInOutput() {
-        return IntStream.range(drainedCount, feeder.count()).allMatch(session.tally::contains);
-    }
-
-    /** Brings the tally up to date with the output topics and the sink. */
-    public void readOutput() throws Exception {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        boolean isRead = within(patience(), () -> {
-            if (ends.isEmpty()) {
-                highWatermarks(session.outputTopics.partitions()).ifPresent(ends::putAll);
-            }
-            return ends.size() == session.outputTopics.partitions().size() && session.outputTopics.hasReached(ends);
-        });
-        if (!isRead) {
-            throw new Cli.Exit(
-                    Cli.INCOMPLETE,
-                    "The output couldn't be read to its end, because a transaction stayed open or a partition was"
-                            + " offline.");
-        }
-
-        if (session.sink.isPresent()) {
-            session.sink.get().read(session.instances());
-        }
-    }
-
-    private void pollSink() throws IOException, InterruptedException {
-        if (session.sink.isPresent() && System.nanoTime() - sinkReadAtNanos > SINK_INTERVAL.toNanos()) {
-            session.sink.get().tryRead(session.instances());
-            sinkReadAtNanos = System.nanoTime();
-        }
-    }
-
-    private boolean areIntermediateTopicsDrained() throws InterruptedException {
-        Map<TopicPartition, Long> committed = session.intermediateTopics.committedOffsets();
-        return highWatermarks(committed.keySet())
-                .filter(ends -> !session.intermediateTopics.hasUnreadRecords(committed, ends))
-                .isPresent();
-    }
-
-    /** The result is empty if a leader doesn't respond. */
-    private Optional<Map<TopicPartition, Long>> highWatermarks(Collection<TopicPartition> partitions)
-            throws InterruptedException {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        try {
-            if (!partitions.isEmpty()) {
-                var request = partitions.stream()
-                        .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
-                session.admin
-                        .listOffsets(request, new ListOffsetsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
-                        .all()
-                        .get()
-                        .forEach((partition, end) -> ends.put(partition, end.offset()));
-            }
-            return Optional.of(ends);
-        } catch (ExecutionException e) {
-            return Optional.empty();
-        }
-    }
-
-    private Cli.Exit notDrained() {
-        Optional<AppInstance> starting = startingInstance();
-        starting.ifPresent(session::suspect);
-        String problem = starting.map(
-                        instance -> "Instance " + instance.number + " didn't read its input again after its start.")
-                .orElse(String.format(
-                        Locale.ROOT,
-                        "%,d records were neither committed nor found in the output, and the application made no"
-                                + " progress for %d s.",
-                        progress.backlog(),
-                        patience().toSeconds()));
-        return new Cli.Exit(Cli.INCOMPLETE, "The input never drained. " + problem);
-    }
-
     /** Returns false if the application makes no progress for the given time. */
-    private boolean whileProgressing(Supplier<Duration> patience, Callable<Boolean> condition) throws Exception {
+    boolean whileProgressing(Supplier<Duration> patience, Callable<Boolean> condition) throws Exception {
         return whileProgressing(patience, () -> progress.handledBefore(feeder.count()), condition);
     }
 
-    private boolean whileProgressing(
+    boolean whileProgressing(
             Supplier<Duration> patience, LongSupplier inputProgress, Callable<Boolean> condition) throws Exception {
         Change input = new Change();
         Change anyTopic = new Change();
@@ -306,7 +155,7 @@ public final class AppWaits {
             long limitNanos = patience.get().toNanos();
             long position = inputProgress.getAsLong() + (startingInstance().isPresent() ? 0 : 1);
             long inputIdleNanos = input.nanosSinceChange(position);
-            long idleNanos = anyTopic.nanosSinceChange(position
+            long idleNanos = anyTopic.nanosSinceChange(position + session.tally.size()
                     + session.intermediateTopics.committedOffsets().values().stream()
                             .mapToLong(Long::longValue)
                             .sum());
@@ -328,6 +177,11 @@ public final class AppWaits {
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
         return true;
+    }
+
+    /** Lets the time pass. Throws if the application fails meanwhile. */
+    public void watchFor(Duration time) throws Exception {
+        within(time, () -> false);
     }
 
     private boolean holds(Callable<Boolean> condition) throws Exception {

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.app;
 
+import java.util.HashSet;
+import java.util.Set;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -114,8 +116,7 @@ public final class InputFeeder {
     private void send(long timestampMs) {
         int index = count;
         AppRecord record = setup.input().get(index);
-        int hash = record.key() == null ? index : Utils.toPositive(Utils.murmur2(record.key()));
-        int partition = hash % partitionCount;
+        int partition = choosePartition(index, record);
         remember(index, partition, timestampMs);
 
         var message = new ProducerRecord<>(
@@ -129,6 +130,23 @@ public final class InputFeeder {
                 offsets[index] = Math.toIntExact(stored.offset());
             }
         });
+    }
+
+    private int choosePartition(int index, AppRecord record) {
+        int hash = record.key() == null ? index : Utils.toPositive(Utils.murmur2(record.key()));
+        return hash % partitionCount;
+    }
+
+    /** Returns how many records it takes to reach every partition that the first {@code end} records reach. */
+    public int recordsToCoverPartitions(int end) {
+        Set<Integer> reached = new HashSet<>();
+        int needed = 0;
+        for (int index = 0; index < end && reached.size() < partitionCount; index++) {
+            if (reached.add(choosePartition(index, setup.input().get(index)))) {
+                needed = index + 1;
+            }
+        }
+        return needed;
     }
 
     private void remember(int index, int partition, long timestampMs) {

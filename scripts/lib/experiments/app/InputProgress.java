@@ -1,5 +1,7 @@
 package scripts.lib.experiments.app;
 
+import java.time.Instant;
+import java.util.Optional;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,6 +25,8 @@ public final class InputProgress {
 
     private int handledPrefix;
 
+    private long outputSize;
+    private Instant lastOutputAt = Instant.now();
     private long longestWaitMs;
     private long longestCommitDelayMs;
 
@@ -33,6 +37,11 @@ public final class InputProgress {
     }
 
     synchronized void update() {
+        if (output.size() != outputSize) {
+            outputSize = output.size();
+            lastOutputAt = Instant.now();
+        }
+
         int fed = feeder.count();
         longestWaitMs = Math.max(longestWaitMs, ageMs(handledPrefix, fed));
         longestCommitDelayMs = Math.max(longestCommitDelayMs, ageMs(committedPrefix, fed));
@@ -56,6 +65,11 @@ public final class InputProgress {
 
     private boolean isHandled(int index) {
         return output.contains(index) || isCommitted(index);
+    }
+
+    /** Returns when the output last changed, or nothing if it is empty. */
+    public synchronized Optional<Instant> lastOutputAt() {
+        return outputSize == 0 ? Optional.empty() : Optional.of(lastOutputAt);
     }
 
     public synchronized int committedPrefix() {

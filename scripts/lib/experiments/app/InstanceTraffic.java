@@ -48,6 +48,8 @@ final class InstanceTraffic implements TrafficObserver {
     /** Whether the current process has fetched records or is a member of a group. */
     volatile boolean isReady;
 
+    volatile boolean hasFetchedInput;
+
     /** The time of the latest fetch or group request. */
     volatile long activeAtNanos;
 
@@ -137,6 +139,7 @@ final class InstanceTraffic implements TrafficObserver {
     private void onFetched(TopicPartition partition) {
         app.fetchedPartitions.add(partition);
         if (partition.topic().equals(setup.inputTopic())) {
+            hasFetchedInput = true;
             isReady = true;
         }
     }

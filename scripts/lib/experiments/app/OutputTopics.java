@@ -1,5 +1,9 @@
 package scripts.lib.experiments.app;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +23,9 @@ final class OutputTopics {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
     private final Cli.Common connection;
-    private final List<TopicPartition> partitions;
     private final OutputTally tally;
     private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
+    private volatile List<TopicPartition> partitions;
 
     OutputTopics(Cli.Common connection, List<TopicPartition> partitions, OutputTally tally) {
         this.connection = connection;
@@ -49,12 +53,15 @@ final class OutputTopics {
     /** Runs until it is interrupted. */
     Void run() {
         try (Consumer<byte[], byte[]> consumer = newConsumer(connection)) {
-            consumer.assign(partitions);
             while (true) {
+                List<TopicPartition> current = partitions;
+                if (consumer.assignment().size() != current.size()) {
+                    consumer.assign(current);
+                }
                 for (var record : consumer.poll(POLL_TIMEOUT)) {
                     tally.add(record.topic(), new AppRecord(record.key(), record.value(), record.headers()));
                 }
-                partitions.forEach(partition -> positions.put(partition, position(consumer, partition)));
+                current.forEach(partition -> positions.put(partition, position(consumer, partition)));
             }
         }
     }
@@ -65,6 +72,20 @@ final class OutputTopics {
             return consumer.position(partition, Duration.ZERO);
         } catch (TimeoutException e) {
             return 0;
+        }
+    }
+
+    /** The application may have added partitions, as Spring's KafkaAdmin does for a declared topic. */
+    void refreshPartitions(Admin admin) throws InterruptedException {
+        List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
+        try {
+            Set<TopicPartition> all = new LinkedHashSet<>(partitions);
+            for (var topic : admin.describeTopics(topics).allTopicNames().get().values()) {
+                topic.partitions().forEach(info -> all.add(new TopicPartition(topic.name(), info.partition())));
+            }
+            partitions = List.copyOf(all);
+        } catch (ExecutionException e) {
+            throw new Cli.Exit(Cli.INCOMPLETE, "The output topics couldn't be described: " + Cli.reason(e));
         }
     }
 

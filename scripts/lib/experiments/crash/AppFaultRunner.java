@@ -61,7 +61,7 @@ final class AppFaultRunner {
 
     private void aimCrash(AppInstance instance, AppFault.Request request, Period period) throws Exception {
         CrashTrigger trigger = instance.arm(request.kind());
-        if (!waits.within(waits.reactionTimeout(), trigger::hasFired)) {
+        if (!waits.within(waits.triggerTimeout(), trigger::hasFired)) {
             instance.disarm();
         }
 
@@ -69,7 +69,7 @@ final class AppFaultRunner {
         boolean holdsWrites = request.kind() == AppFault.Kind.CRASH_WITH_WRITES_HELD;
         if (!trigger.hasFired()) {
             period.remark = Optional.of("the application didn't " + (holdsWrites ? "write" : "commit")
-                    + " anything for " + waits.reactionTimeout().toSeconds() + " s");
+                    + " anything for " + waits.triggerTimeout().toSeconds() + " s");
             return;
         }
 
@@ -90,6 +90,7 @@ final class AppFaultRunner {
 
     private void crashAndRestart(AppInstance instance, AppFault.Kind kind, Period period) throws Exception {
         instance.crash(kind);
+        period.fedAtCrash = session.feeder.count();
         instance.shortenTimeouts(true);
         period.committedAtCrash = session.currentInputOffsets();
         instance.start();
@@ -112,7 +113,7 @@ final class AppFaultRunner {
         instance.pause();
         try {
             if (duration.isPresent()) {
-                waits.within(duration.get(), () -> false);
+                waits.watchFor(duration.get());
             } else {
                 outlastSession(instance);
             }
@@ -131,7 +132,7 @@ final class AppFaultRunner {
             pause = pause.plus(session.traffic.sessionTimeout());
         }
 
-        waits.within(pause, () -> false);
+        waits.watchFor(pause);
         if (session.instances().stream().anyMatch(other -> other != paused && other.isWanted())) {
             waits.within(TAKEOVER_TIMEOUT, () -> session.progress.committedPrefix() > fedBefore);
         }

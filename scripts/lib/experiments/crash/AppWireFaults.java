@@ -46,12 +46,12 @@ final class AppWireFaults {
             WireFault.Schedule schedule = active.fault().schedule();
             Duration delay = Objects.requireNonNullElse(active.fault().delay(), Duration.ZERO);
             if (!waits.within(
-                    waits.reactionTimeout().plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
+                    waits.triggerTimeout().plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
                 period.remark =
                         Optional.of("no request matched '" + active.fault().text() + "'");
             } else if (schedule.isLimited()) {
                 waits.within(
-                        Objects.requireNonNullElse(schedule.duration(), waits.reactionTimeout()),
+                        Objects.requireNonNullElse(schedule.duration(), waits.triggerTimeout()),
                         () -> !active.isActive());
             }
 

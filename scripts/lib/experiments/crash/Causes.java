@@ -92,7 +92,7 @@ final class Causes {
 
     Optional<String> explainDuplicates(Period period) {
         int[] redelivered = IntStream.of(differences.inputs(period.number, Differences.Kind.DUPLICATED))
-                .filter(index -> !period.committedAtCrash.isEmpty() && offset(index) >= committedAtCrash(period, index))
+                .filter(index -> index < period.fedAtCrash && offset(index) >= committedAtCrash(period, index))
                 .toArray();
         if (redelivered.length == 0) {
             return Optional.empty();

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.crash;
 
+import scripts.lib.experiments.app.AppTraffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -55,9 +56,10 @@ final class CrashScenario {
         return scenario;
     }
 
-    /** @param commitsInTransactions selects the request whose response completes a commit */
-    static CrashScenario standard(AppSetup setup, Timeouts timeouts, boolean commitsInTransactions, Messages words) {
-        Optional<String> output = setup.outputTopics().stream().findFirst();
+    /** @param traffic determines the topic and the kind of commit that the faults are aimed at */
+    static CrashScenario standard(AppSetup setup, Timeouts timeouts, AppTraffic traffic, Messages words) {
+        // A dead-letter topic gets no writes without a fault.
+        Optional<String> output = setup.outputTopics().stream().filter(traffic.writtenTopics()::contains).findFirst();
         String downtime = " for " + NODE_DOWNTIME.get(timeouts) + "\nawait caught-up\nawait in-sync";
         List<String> steps = new ArrayList<>(List.of(
                 "crash app with writes held",
@@ -69,7 +71,7 @@ final class CrashScenario {
             steps.addAll(List.of("add app", "remove app"));
         }
         steps.addAll(List.of(
-                "step Lost commit response\ndrop " + (commitsInTransactions ? "EndTxn" : "commit")
+                "step Lost commit response\ndrop " + (traffic.commitsInTransactions() ? "EndTxn" : "commit")
                         + " after it is written once",
                 "step Rejected write\nrefuse produce"
                         + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.crash;
 
+import scripts.lib.experiments.app.AppTraffic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +120,7 @@ public final class CrashTestRun extends RecordedRun {
                 options.startupTimeout,
                 timeouts == Timeouts.FAST);
 
-        scenario = own.orElseGet(() -> CrashScenario.standard(setup, timeouts, false, words));
+        scenario = own.orElseGet(() -> CrashScenario.standard(setup, timeouts, new AppTraffic(), words));
         scenario.requireInstances(setup);
         requireEnoughInput();
         ClusterRequest request = declared.clusterRequest(options.kafka);
@@ -198,7 +199,7 @@ public final class CrashTestRun extends RecordedRun {
     @Override
     public LabScenario scenario() throws IOException {
         if (options.scenario == null) {
-            scenario = CrashScenario.standard(setup, timeouts, workload.session.traffic.commitsInTransactions(), words);
+            scenario = CrashScenario.standard(setup, timeouts, workload.session.traffic, words);
         }
         folder.write(SCENARIO_FILE, scenario.text());
         return scenario.parsed;

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.crash;
 
+import scripts.lib.experiments.app.AppDrain;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,18 +32,18 @@ final class CrashWorkload implements Workload {
     /** The input runs for this long before a fault, so that the application is busy. */
     private static final Duration LEAD_TIME = Duration.ofMillis(500);
 
-    // A faulty application commits first, so its output may arrive after the input has drained.
-    private static final Duration BASELINE_GRACE = Duration.ofSeconds(5);
+    /** A faulty application commits first, so its output may arrive after the input has drained. */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     final AppSession session;
-    final AppWaits waits;
     final List<Period> periods = new ArrayList<>();
 
     /** The number of input records at the end of each period that has drained. */
     final List<Integer> periodEnds = new ArrayList<>();
 
     private final Rig rig;
+    private final AppWaits waits;
+    private final AppDrain drain;
     private final OutputTally tally;
     private final InputPacing pacing;
     private final AppFaultRunner appFaults;
@@ -52,6 +53,7 @@ final class CrashWorkload implements Workload {
     private Period current;
 
     private boolean hasCaughtUp;
+    private boolean writesToKafka;
 
     CrashWorkload(Rig rig, AppSession session, OutputTally tally, InputPacing pacing) {
         this.rig = rig;
@@ -59,6 +61,7 @@ final class CrashWorkload implements Workload {
         this.tally = tally;
         this.pacing = pacing;
         waits = new AppWaits(session);
+        drain = new AppDrain(session, waits);
         appFaults = new AppFaultRunner(session, waits);
         wireFaults = new AppWireFaults(session, waits);
         session.isKafkaImpaired = this::isLastingFaultActive;
@@ -72,9 +75,16 @@ final class CrashWorkload implements Workload {
 
         open("No fault", 0);
         int records = pacing.startBaseline();
+        waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= records / 2);
+        long halfwayNanos = System.nanoTime();
         waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= records);
-        waits.drain(tally instanceof IdTally ? BASELINE_GRACE : Duration.ZERO);
-        pacing.onBaselineDrained(Duration.between(current.start, Instant.now()));
+        Duration feeding = Duration.between(current.start, Instant.now());
+
+        drain.drain(tally instanceof IdTally ? AppDrain.MAX_OUTPUT_DELAY : Duration.ZERO);
+        pacing.onBaselineDrained(feeding, Duration.between(current.start, session.progress.lastOutputAt().orElseGet(Instant::now)));
+
+        // A sink may write to Kafka only at its start, as a Kafka Connect worker does.
+        writesToKafka = session.setup.outputCommand().isEmpty() || session.traffic.hasWrittenSince(halfwayNanos);
 
         BaselineCheck.requireProxiedWrites(session, tally);
         if (tally instanceof IdTally ids) {
@@ -121,7 +131,7 @@ final class CrashWorkload implements Workload {
         if (current == null) {
             open(title, action.position().line());
             pacing.startFault();
-            waits.within(LEAD_TIME, () -> false);
+            waits.watchFor(LEAD_TIME);
         } else {
             current.title += " + " + title;
         }
@@ -145,9 +155,7 @@ final class CrashWorkload implements Workload {
         boolean needsCommits = kind == AppFault.Kind.CRASH_BEFORE_COMMIT
                 || kind == AppFault.Kind.CRASH_AFTER_COMMIT
                 || apis.contains(ApiKeys.OFFSET_COMMIT);
-        boolean isOnlySink = session.setup.outputCommand().isPresent()
-                && traffic.writtenTopics().isEmpty();
-        if (needsWrites && isOnlySink) {
+        if (needsWrites && !writesToKafka) {
             return Optional.of("the application doesn't write to Kafka");
         }
         if (needsCommits && !traffic.commitsOffsets()) {
@@ -163,7 +171,7 @@ final class CrashWorkload implements Workload {
 
     private void finishPeriod() throws Exception {
         awaitCaughtUp(null);
-        waits.drain(tally instanceof IdTally ? GRACE : Duration.ZERO);
+        drain.drain(tally instanceof IdTally ? GRACE : Duration.ZERO);
         close();
     }
 
@@ -178,7 +186,7 @@ final class CrashWorkload implements Workload {
         if (pacing.hasUnfedFile()) {
             open("No fault (rest of the file)", 0);
             session.feeder.feedUpTo(session.setup.input().limit());
-            waits.drain(BASELINE_GRACE);
+            drain.drain(Duration.ZERO);
             close();
         }
     }
@@ -187,7 +195,7 @@ final class CrashWorkload implements Workload {
     public void awaitCaughtUp(LabJournal.Since since) throws Exception {
         if (current != null && !hasCaughtUp) {
             wireFaults.awaitEffects(current);
-            waits.awaitCaughtUp();
+            drain.awaitCaughtUp();
             hasCaughtUp = !isLastingFaultActive();
         }
     }
@@ -235,8 +243,7 @@ final class CrashWorkload implements Workload {
         session.feeder.pause();
         session.wireFaults.stopAll();
         if (current == null) {
-            session.stopApplication();
-            waits.readOutput();
+            drain.finish();
         }
         tally.endPeriod(current == null ? periodEnds.size() - 1 : current.number);
     }

@@ -16,8 +16,15 @@ final class InputPacing {
     /** Each period needs a record before its fault and one after it. */
     static final int MIN_RECORDS_PER_PERIOD = 2;
 
+    /** An application keeps up if it finishes the first period's records this soon after the last one was fed. */
+    private static final Duration MAX_LAG = Duration.ofMillis(1_200);
+
+    /** The first period grows by up to this factor, so that every partition gets a committed offset. */
+    private static final int MAX_BASELINE_FACTOR = 5;
+
     private static final double BASELINE_SECONDS = 2;
     private static final double MIN_BUDGET_SECONDS = 1;
+    private static final double MAX_BUDGET_SECONDS = 60;
 
     /** A period's budget is what the application can handle in this time. */
     private static final double BUDGET_SECONDS = 8;
@@ -50,19 +57,25 @@ final class InputPacing {
     /** Returns the number of records that the period without a fault gets. */
     int startBaseline() {
         int share = takeShare();
-        int records = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
+        int usual = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
+        int records = Math.max(usual, feeder.recordsToCoverPartitions(Math.min(limit / 2, MAX_BASELINE_FACTOR * usual)));
         feeder.setPace(new InputFeeder.Pace(rateFor(share), records, 0, records));
         return records;
     }
 
-    void onBaselineDrained(Duration took) {
-        throughput = feeder.count() / LabJournal.seconds(took);
+    /**
+     * @param feeding how long it took to feed the records of the first period
+     * @param processing how long it took the application to produce their output
+     */
+    void onBaselineDrained(Duration feeding, Duration processing) {
+        boolean keepsUp = processing.minus(feeding).compareTo(MAX_LAG) < 0;
+        throughput = keepsUp ? Double.POSITIVE_INFINITY : feeder.count() / LabJournal.seconds(processing);
     }
 
     void startFault() {
         int share = takeShare();
         double periodRate = rateFor(share);
-        int budget = (int) Math.min(share, Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
+        int budget = (int) Math.min(Math.min(share, periodRate * MAX_BUDGET_SECONDS), Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
 
         // The trickle may borrow from later periods, because a fault can outlast its share.
         int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - periodsLeft * MIN_RECORDS_PER_PERIOD);

@@ -39,6 +39,9 @@ final class Period {
     /** The committed offsets after a crash and before the restart. The map is empty if the period had no crash. */
     Map<TopicPartition, Long> committedAtCrash = Map.of();
 
+    /** The number of input records at the crash, or 0 if the period had none. */
+    int fedAtCrash;
+
     boolean affectsApp;
 
     Period(int number, String title, int line) {

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.crash;
 
+import scripts.lib.experiments.app.AppDrain;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,17 +95,17 @@ final class ReferenceRuns {
 
     private void replay(AppSession session, OutputTally tally, List<Integer> periodEnds) throws Exception {
         AppWaits waits = new AppWaits(session);
+        AppDrain drain = new AppDrain(session, waits);
         session.start();
         waits.awaitStartup();
 
         for (int period = 0; period < periodEnds.size(); period++) {
             session.feeder.replayUpTo(periodEnds.get(period), original.session.feeder);
-            waits.drain(Duration.ZERO);
+            drain.drain(Duration.ZERO);
             tally.endPeriod(period);
         }
 
-        session.stopApplication();
-        waits.readOutput();
+        drain.finish();
         tally.endPeriod(periodEnds.size() - 1);
     }
 }

@@ -39,11 +39,6 @@ public record RequestAction(ActiveWireFault fault, CompletableFuture<Void> relea
         };
     }
 
-    /** Returns an action that never releases the request. */
-    public static RequestAction held() {
-        return new RequestAction(null, new CompletableFuture<>(), null);
-    }
-
     private static CompletableFuture<Void> completeAfter(long delayMs) {
         return new CompletableFuture<Void>().completeOnTimeout(null, delayMs, TimeUnit.MILLISECONDS);
     }

@@ -234,7 +234,10 @@ class LabProgramTest {
         TestCluster.healthy();
         Path scenario = Files.writeString(
                 directory.resolve("s.txt"), "kill controller as dead\nwait 8s\nstart dead\nawait in-sync\n");
-        String command = "timeout 25 " + producerCommand("--rate 100");
+        String awaitFault = "until grep -q '\"type\":\"fault\"' '" + directory.resolve("run/events.jsonl")
+                + "'; do sleep 0.2; done";
+        String command =
+                producerCommand("--rate 100") + " & " + awaitFault + "; kill $!; wait; exit " + TIMEOUT_EXIT_CODE;
 
         TestCluster.Run run = TestCluster.run(Lab::run, labArgs(command, "--scenario", scenario.toString()));
 

@@ -53,7 +53,7 @@ class LabConsumersTest {
     @BeforeEach
     void connectToCluster() throws Exception {
         TestCluster.healthy();
-        TestCluster.createTopic(TOPIC, "--partitions", "2");
+        TestCluster.createTopic(TOPIC, "--partitions", "2", "--if-not-exists");
 
         Path dataDir = Path.of(TestCluster.DATA);
         var settings = new ExperimentCluster.Settings(

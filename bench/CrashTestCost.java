@@ -43,7 +43,8 @@ final class CrashTestCost {
             memoryRatios.add(tenfold.get(round).megabytes / usual.get(round).megabytes);
             recordRatios.add(tenfold.get(round).records / usual.get(round).records);
         }
-        System.out.println("Default rate, seconds: " + Commands.spread(usual.stream().map(Cost::seconds).toList()));
+        System.out.println("Default rate, seconds: "
+                + Commands.spread(usual.stream().map(Cost::seconds).toList()));
         System.out.println("Ratio of the records: " + Commands.spread(recordRatios));
         System.out.println("Ratio of the memory: " + Commands.spread(memoryRatios));
     }
@@ -52,8 +53,19 @@ final class CrashTestCost {
         Path run = commands.home.resolve("run");
         Commands.delete(run);
         Path log = commands.home.resolve("crash-test.log");
-        ProcessBuilder builder = new ProcessBuilder(commands.jbang().toString(), "crash-test", "--input", "orders", "--output", "invoices",
-                        "--rate", String.valueOf(rate), "--out", run.toString(), "--", application)
+        ProcessBuilder builder = new ProcessBuilder(
+                        commands.jbang().toString(),
+                        "crash-test",
+                        "--input",
+                        "orders",
+                        "--output",
+                        "invoices",
+                        "--rate",
+                        String.valueOf(rate),
+                        "--out",
+                        run.toString(),
+                        "--",
+                        application)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().put("KRAFT_LAB_HOME", commands.home.toString());
@@ -68,7 +80,8 @@ final class CrashTestCost {
             throw new IOException("crash-test didn't pass: " + Files.readString(log));
         }
 
-        Number records = (Number) JSON.std.mapFrom(run.resolve("verdict.json").toFile()).get("input");
+        Number records =
+                (Number) JSON.std.mapFrom(run.resolve("verdict.json").toFile()).get("input");
         Cost cost = new Cost((System.nanoTime() - startNanos) / 1e9, megabytes, records.doubleValue());
         System.out.println("--rate " + rate + ": " + cost);
         return cost;

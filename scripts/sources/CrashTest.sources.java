@@ -278,6 +278,7 @@
 //SOURCES ../lib/core/util/OffsetRanges.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/app/AppCommand.java
+//SOURCES ../lib/experiments/app/AppDrain.java
 //SOURCES ../lib/experiments/app/AppInstance.java
 //SOURCES ../lib/experiments/app/AppMember.java
 //SOURCES ../lib/experiments/app/AppOffsets.java

@@ -44,7 +44,8 @@ class CrashTestExampleTest {
 
     private FinishedCrashTest run(List<String> options, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(options);
-        all.addAll(List.of("--input", "orders", "--output", "invoices", "--startup-timeout", "3m", "--", JBANG, EXAMPLE));
+        all.addAll(
+                List.of("--input", "orders", "--output", "invoices", "--startup-timeout", "3m", "--", JBANG, EXAMPLE));
         all.addAll(List.of(arguments));
         return FinishedCrashTest.run(directory.resolve("run"), all);
     }
@@ -52,7 +53,8 @@ class CrashTestExampleTest {
     @Test
     void findsTheBugAndCountsWhatTheTopicsShow() throws Exception {
         FinishedCrashTest run = run(List.of("--keep"), "--bug");
-        Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)").matcher(run.text());
+        Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)")
+                .matcher(run.text());
         assertTrue(kept.find(), run.text());
 
         try {
@@ -63,7 +65,8 @@ class CrashTestExampleTest {
 
             invoices.forEach(missing::remove);
             assertEquals(missing.size(), run.verdict().whole("lost"));
-            assertEquals(invoices.size() - Set.copyOf(invoices).size(), run.verdict().whole("duplicated"));
+            assertEquals(
+                    invoices.size() - Set.copyOf(invoices).size(), run.verdict().whole("duplicated"));
             assertTrue(missing.containsAll(run.verdict().list("firstLost")));
         } finally {
             TestCluster.cluster(kept.group(2), "delete").exits(Cli.OK);
@@ -72,7 +75,8 @@ class CrashTestExampleTest {
         assertEquals(0, run.fault("No fault").whole("lost"));
         assertTrue(run.fault("Crash with unacknowledged writes").whole("lost") > 0, run.text());
         assertTrue(run.text().contains("before Kafka had acknowledged the output for offset"), run.text());
-        assertTrue(run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
+        assertTrue(
+                run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
         assertEquals("crash app with writes held\n", Files.readString(run.out().resolve("failure.txt")));
         assertTrue(run.report().contains(run.verdict().list("firstLost").get(0).toString()));
     }
@@ -80,10 +84,13 @@ class CrashTestExampleTest {
     @Test
     void passesTheCorrectVersionThroughEveryFault() throws Exception {
         Path junit = directory.resolve("junit.xml");
-        FinishedCrashTest run = run(List.of("--instances", "2", "--junit", junit.toString())).exits(Cli.OK);
+        FinishedCrashTest run =
+                run(List.of("--instances", "2", "--junit", junit.toString())).exits(Cli.OK);
 
         List<Event> faults = run.verdict().objects("faults");
-        assertEquals(List.of("pass"), faults.stream().map(row -> row.text("result")).distinct().toList());
+        assertEquals(
+                List.of("pass"),
+                faults.stream().map(row -> row.text("result")).distinct().toList());
         assertEquals(12, faults.size());
         assertTrue(run.fault("Crash before a commit").whole("duplicated") > 0, run.text());
         assertTrue(run.lastLine().startsWith("PASS: "), run.text());

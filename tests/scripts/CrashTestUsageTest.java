@@ -25,7 +25,8 @@ class CrashTestUsageTest {
         List<String> arguments = new ArrayList<>(List.of("--out", out.toString(), "--input", "in"));
         arguments.addAll(List.of(options.split(" +")));
 
-        TestCluster.Run run = TestCluster.run(CrashTest::run, arguments.toArray(String[]::new)).exits(Cli.USAGE);
+        TestCluster.Run run = TestCluster.run(CrashTest::run, arguments.toArray(String[]::new))
+                .exits(Cli.USAGE);
         assertTrue(run.err().contains(message), run.err());
         assertFalse(Files.exists(out));
     }
@@ -81,7 +82,8 @@ class CrashTestUsageTest {
     void leavesADirectoryWithOtherFilesAlone() throws Exception {
         Path own = Files.writeString(directory.resolve("app-1.log"), "mine");
 
-        TestCluster.run(CrashTest::run, "--out", directory.toString(), "--input", "in", "--output", "out", "--", "sh").exits(Cli.REFUSED);
+        TestCluster.run(CrashTest::run, "--out", directory.toString(), "--input", "in", "--output", "out", "--", "sh")
+                .exits(Cli.REFUSED);
         assertEquals("mine", Files.readString(own));
     }
 
@@ -89,7 +91,8 @@ class CrashTestUsageTest {
     void theLabRefusesAFaultOnAnApplication() throws Exception {
         Path scenario = Files.writeString(directory.resolve("s.txt"), "stop app\n");
 
-        TestCluster.Run run = TestCluster.run(Lab::run, "--scenario", scenario.toString()).exits(Cli.USAGE);
+        TestCluster.Run run =
+                TestCluster.run(Lab::run, "--scenario", scenario.toString()).exits(Cli.USAGE);
         assertTrue(run.err().contains("crash-test"), run.err());
     }
 }

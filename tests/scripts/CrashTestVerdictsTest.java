@@ -42,7 +42,8 @@ class CrashTestVerdictsTest {
     }
 
     private List<String> arguments(String steps, List<String> options, String traits) throws Exception {
-        Path scenario = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
+        Path scenario =
+                Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
         List<String> all = new ArrayList<>(List.of("--scenario", scenario.toString(), "--input", "in"));
         all.addAll(options);
         all.add("--");
@@ -64,7 +65,8 @@ class CrashTestVerdictsTest {
 
     @Test
     void duplicatesFailOnlyExactlyOnce() throws Exception {
-        FinishedCrashTest run = run("crash app before commit", topicAnd("--guarantee exactly-once"), "new-protocol").exits(Cli.ANOMALY);
+        FinishedCrashTest run = run("crash app before commit", topicAnd("--guarantee exactly-once"), "new-protocol")
+                .exits(Cli.ANOMALY);
 
         assertEquals(0, run.verdict().whole("lost"));
         assertEquals(run.verdict().whole("duplicated"), run.fault(BEFORE_COMMIT).whole("duplicated"));
@@ -80,24 +82,39 @@ class CrashTestVerdictsTest {
 
     @Test
     void outputInNewPartitionsAndAfterTheCommitIsFound() throws Exception {
-        run("drop commit after it is written once", TOPIC, "adds-partitions delays-output").exits(Cli.OK);
+        run("drop commit after it is written once", TOPIC, "adds-partitions delays-output")
+                .exits(Cli.OK);
     }
 
     @Test
     void aSinkThatCommitsFirstLosesRecords() throws Exception {
         List<String> options = List.of("--output-command", "cat {state}/rows");
-        FinishedCrashTest run = run("crash app with writes held;crash app after commit", options, "sink commits-first announces-start").exits(Cli.ANOMALY);
+        FinishedCrashTest run = run(
+                        "crash app with writes held;crash app after commit",
+                        options,
+                        "sink commits-first announces-start")
+                .exits(Cli.ANOMALY);
 
         long rows = Files.readAllLines(out().resolve("state-1/rows")).size();
-        assertEquals(run.verdict().whole("input") - rows, run.fault("Crash after a commit").whole("lost"));
+        assertEquals(
+                run.verdict().whole("input") - rows,
+                run.fault("Crash after a commit").whole("lost"));
         assertEquals("skipped", run.fault("Crash with unacknowledged writes").text("result"));
         assertTrue(run.text().contains("Store the records before you commit."), run.text());
     }
 
     @Test
     void aFilterWithRepeatedKeysIsComparedWithAReferenceRun() throws Exception {
-        Path file = Files.write(directory.resolve("input.txt"), IntStream.range(0, 900).mapToObj(number -> "k" + number % 7 + ":<v" + number).toList());
-        FinishedCrashTest run = run("stop app;crash app with writes held for 1s", topicAnd("--input-file " + file), "filter commits-first").exits(Cli.ANOMALY);
+        Path file = Files.write(
+                directory.resolve("input.txt"),
+                IntStream.range(0, 900)
+                        .mapToObj(number -> "k" + number % 7 + ":<v" + number)
+                        .toList());
+        FinishedCrashTest run = run(
+                        "stop app;crash app with writes held for 1s",
+                        topicAnd("--input-file " + file),
+                        "filter commits-first")
+                .exits(Cli.ANOMALY);
 
         assertEquals("records", run.verdict().text("compare"));
         assertEquals(900, run.verdict().whole("input"));
@@ -108,7 +125,11 @@ class CrashTestVerdictsTest {
 
     @Test
     void aCountThatRepeatsRecordsEndsWithAWrongValue() throws Exception {
-        FinishedCrashTest run = run("crash app before commit;drop commit after it is written once", topicAnd("--compare final-values"), "count").exits(Cli.ANOMALY);
+        FinishedCrashTest run = run(
+                        "crash app before commit;drop commit after it is written once",
+                        topicAnd("--compare final-values"),
+                        "count")
+                .exits(Cli.ANOMALY);
 
         assertEquals(1, run.fault(BEFORE_COMMIT).whole("wrong"));
         assertEquals(0, run.verdict().objects("faults").get(2).whole("wrong"));
@@ -116,18 +137,15 @@ class CrashTestVerdictsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock = """
-                crash app | --rate 200 | rekey | Add --id-in-value '"id":"(\\d+)'.
-                crash app | --rate 200 | filter | add --compare records
-                crash app | --rate 200 | count | Add --compare final-values.
-                crash app | --compare records | random | Two runs without faults produced different output
-                crash app | --output-command false | plain | The output command failed with exit code 1
-                crash app | --timeout 5s | stalls-after-restart | The input never drained.
-                drop produce topic other once | --timeout 5s | plain | never fired
-                """)
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        crash app | --rate 200 | rekey | Add --id-in-value '"id":"(\\d+)'.
+        crash app | --rate 200 | filter | add --compare records
+        crash app | --rate 200 | count | Add --compare final-values.
+        crash app | --compare records | random | Two runs without faults produced different output
+        crash app | --output-command false | plain | The output command failed with exit code 1
+        crash app | --timeout 5s | stalls-after-restart | The input never drained.
+        drop produce topic other once | --timeout 5s | plain | never fired
+        """)
     void missingEvidenceIsIncomplete(String steps, String options, String traits, String reason) throws Exception {
         FinishedCrashTest run = run(steps, topicAnd(options), traits).exits(Cli.INCOMPLETE);
 
@@ -145,7 +163,17 @@ class CrashTestVerdictsTest {
 
     @Test
     void aProgramThatIgnoresTheProxyIsNamed() throws Exception {
-        List<String> all = List.of("--input", "in", "--output", "out", "--startup-timeout", "1s", "--", "sh", "-c", "echo elsewhere; sleep 999999981");
+        List<String> all = List.of(
+                "--input",
+                "in",
+                "--output",
+                "out",
+                "--startup-timeout",
+                "1s",
+                "--",
+                "sh",
+                "-c",
+                "echo elsewhere; sleep 999999981");
         FinishedCrashTest run = FinishedCrashTest.run(out(), all).exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("No client connected") && run.text().contains("  elsewhere"), run.text());
@@ -154,11 +182,13 @@ class CrashTestVerdictsTest {
 
     @Test
     void ctrlCStopsThePausedApplicationAndTheCluster() throws Exception {
-        TestCluster.Child child = FinishedCrashTest.start(out(), arguments("pause app for 10m", TOPIC, "marked-999999982"));
+        TestCluster.Child child =
+                FinishedCrashTest.start(out(), arguments("pause app for 10m", TOPIC, "marked-999999982"));
         Path events = out().resolve("events.jsonl");
         TestCluster.await(
                 "the pause",
-                () -> !child.process().isAlive() || (Files.exists(events) && Files.readString(events).contains("\"paused\"")));
+                () -> !child.process().isAlive()
+                        || (Files.exists(events) && Files.readString(events).contains("\"paused\"")));
 
         assertEquals(Cli.INTERRUPTED, child.interrupt(), child.text());
         assertFalse(TestCluster.isRunning("marked-999999982"));

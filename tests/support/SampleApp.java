@@ -1,9 +1,5 @@
 package support;
 
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitions;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -66,7 +66,9 @@ public final class SampleApp {
 
         if (traits.contains("adds-partitions") && !isRestart) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP")))) {
-                admin.createPartitions(Map.of("out", NewPartitions.increaseTo(6))).all().get();
+                admin.createPartitions(Map.of("out", NewPartitions.increaseTo(6)))
+                        .all()
+                        .get();
             }
         }
         if (traits.contains("announces-start")) {
@@ -115,7 +117,8 @@ public final class SampleApp {
 
     private void write(ProducerRecord<String, String> output) throws Exception {
         if (traits.contains("delays-output")) {
-            CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Runnable::run).execute(() -> producer.send(output));
+            CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS, Runnable::run)
+                    .execute(() -> producer.send(output));
         } else {
             producer.send(output).get();
         }

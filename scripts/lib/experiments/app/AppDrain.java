@@ -12,10 +12,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import scripts.lib.core.cli.Cli;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.cli.Cli;
 
 /** Decides when the application has caught up with its input, and when its output is complete. */
 public final class AppDrain {
@@ -147,8 +147,10 @@ public final class AppDrain {
 
         session.stopApplication();
         readTopics();
-        if (session.sink.isPresent() && session.sink.get().tryRead(session.instances()).isPresent()) {
-            session.note("The output command failed after the application had stopped, so its previous result was used.");
+        if (session.sink.isPresent()
+                && session.sink.get().tryRead(session.instances()).isPresent()) {
+            session.note(
+                    "The output command failed after the application had stopped, so its previous result was used.");
         }
     }
 

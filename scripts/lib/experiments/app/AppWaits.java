@@ -1,6 +1,5 @@
 package scripts.lib.experiments.app;
 
-import java.util.stream.IntStream;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.cli.Cli;
 
@@ -79,7 +79,9 @@ public final class AppWaits {
     /** The first instance may have fetched every partition before the others joined. An idle instance never fetches. */
     private void awaitFirstRebalance() throws Exception {
         if (session.instances().size() > 1) {
-            within(REBALANCE_TIMEOUT, () -> session.instances().stream().allMatch(instance -> instance.traffic.hasFetchedInput));
+            within(
+                    REBALANCE_TIMEOUT,
+                    () -> session.instances().stream().allMatch(instance -> instance.traffic.hasFetchedInput));
             watchFor(OFFSET_LOOKUP_TIME);
         }
     }
@@ -97,8 +99,12 @@ public final class AppWaits {
 
         // With auto.offset.reset=latest, a restart would skip the records of a partition that has no commit yet.
         if (traffic.commitsOffsets()) {
-            Set<TopicPartition> fed = IntStream.range(0, feeder.count()).mapToObj(feeder::partition).collect(Collectors.toSet());
-            within(session.connection.timeout, () -> fed.stream().allMatch(partition -> session.offsets.ofInput(partition) > 0));
+            Set<TopicPartition> fed = IntStream.range(0, feeder.count())
+                    .mapToObj(feeder::partition)
+                    .collect(Collectors.toSet());
+            within(
+                    session.connection.timeout,
+                    () -> fed.stream().allMatch(partition -> session.offsets.ofInput(partition) > 0));
         }
         commitDelay = Optional.of(traffic.commitsOffsets() ? progress.longestCommitDelay() : Duration.ZERO);
     }
@@ -147,15 +153,16 @@ public final class AppWaits {
         return whileProgressing(patience, () -> progress.handledBefore(feeder.count()), condition);
     }
 
-    boolean whileProgressing(
-            Supplier<Duration> patience, LongSupplier inputProgress, Callable<Boolean> condition) throws Exception {
+    boolean whileProgressing(Supplier<Duration> patience, LongSupplier inputProgress, Callable<Boolean> condition)
+            throws Exception {
         Change input = new Change();
         Change anyTopic = new Change();
         while (!holds(condition)) {
             long limitNanos = patience.get().toNanos();
             long position = inputProgress.getAsLong() + (startingInstance().isPresent() ? 0 : 1);
             long inputIdleNanos = input.nanosSinceChange(position);
-            long idleNanos = anyTopic.nanosSinceChange(position + session.tally.size()
+            long idleNanos = anyTopic.nanosSinceChange(position
+                    + session.tally.size()
                     + session.intermediateTopics.committedOffsets().values().stream()
                             .mapToLong(Long::longValue)
                             .sum());

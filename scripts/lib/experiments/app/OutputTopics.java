@@ -1,14 +1,14 @@
 package scripts.lib.experiments.app;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import org.apache.kafka.clients.admin.Admin;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
@@ -77,7 +77,8 @@ final class OutputTopics {
 
     /** The application may have added partitions, as Spring's KafkaAdmin does for a declared topic. */
     void refreshPartitions(Admin admin) throws InterruptedException {
-        List<String> topics = partitions.stream().map(TopicPartition::topic).distinct().toList();
+        List<String> topics =
+                partitions.stream().map(TopicPartition::topic).distinct().toList();
         try {
             Set<TopicPartition> all = new LinkedHashSet<>(partitions);
             for (var topic : admin.describeTopics(topics).allTopicNames().get().values()) {

@@ -41,9 +41,10 @@ final class WriteRecorder implements ResponseHandler {
             String name = topics.topicName(topic.name(), topic.topicId());
             traffic.writtenTopics.add(name);
             traffic.lastWriteAtNanos = System.nanoTime();
-            
+
             // An ID that several input records share doesn't identify the one that is being written.
-            if (setup.outputTopics().contains(name) && setup.input().repeatedId().isEmpty()) {
+            if (setup.outputTopics().contains(name)
+                    && setup.input().repeatedId().isEmpty()) {
                 topic.partitionData()
                         .forEach(data -> inputsByPartition.put(
                                 new TopicPartition(name, data.index()),

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.crash;
 
-import scripts.lib.experiments.app.AppTraffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +15,7 @@ import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.app.AppSetup;
+import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.AppFault;
@@ -59,7 +59,9 @@ final class CrashScenario {
     /** @param traffic determines the topic and the kind of commit that the faults are aimed at */
     static CrashScenario standard(AppSetup setup, Timeouts timeouts, AppTraffic traffic, Messages words) {
         // A dead-letter topic gets no writes without a fault.
-        Optional<String> output = setup.outputTopics().stream().filter(traffic.writtenTopics()::contains).findFirst();
+        Optional<String> output = setup.outputTopics().stream()
+                .filter(traffic.writtenTopics()::contains)
+                .findFirst();
         String downtime = " for " + NODE_DOWNTIME.get(timeouts) + "\nawait caught-up\nawait in-sync";
         List<String> steps = new ArrayList<>(List.of(
                 "crash app with writes held",

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.crash;
 
-import scripts.lib.experiments.app.AppTraffic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +36,7 @@ import scripts.lib.core.os.OwnFiles;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
+import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;

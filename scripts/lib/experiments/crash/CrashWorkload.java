@@ -1,6 +1,5 @@
 package scripts.lib.experiments.crash;
 
-import scripts.lib.experiments.app.AppDrain;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -12,6 +11,7 @@ import scripts.lib.checks.output.IdTally;
 import scripts.lib.checks.output.OutputTally;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.experiments.app.AppDrain;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.app.AppWaits;
@@ -81,7 +81,9 @@ final class CrashWorkload implements Workload {
         Duration feeding = Duration.between(current.start, Instant.now());
 
         drain.drain(tally instanceof IdTally ? AppDrain.MAX_OUTPUT_DELAY : Duration.ZERO);
-        pacing.onBaselineDrained(feeding, Duration.between(current.start, session.progress.lastOutputAt().orElseGet(Instant::now)));
+        pacing.onBaselineDrained(
+                feeding,
+                Duration.between(current.start, session.progress.lastOutputAt().orElseGet(Instant::now)));
 
         // A sink may write to Kafka only at its start, as a Kafka Connect worker does.
         writesToKafka = session.setup.outputCommand().isEmpty() || session.traffic.hasWrittenSince(halfwayNanos);

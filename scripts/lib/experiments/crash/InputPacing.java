@@ -58,7 +58,8 @@ final class InputPacing {
     int startBaseline() {
         int share = takeShare();
         int usual = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
-        int records = Math.max(usual, feeder.recordsToCoverPartitions(Math.min(limit / 2, MAX_BASELINE_FACTOR * usual)));
+        int records =
+                Math.max(usual, feeder.recordsToCoverPartitions(Math.min(limit / 2, MAX_BASELINE_FACTOR * usual)));
         feeder.setPace(new InputFeeder.Pace(rateFor(share), records, 0, records));
         return records;
     }
@@ -75,7 +76,9 @@ final class InputPacing {
     void startFault() {
         int share = takeShare();
         double periodRate = rateFor(share);
-        int budget = (int) Math.min(Math.min(share, periodRate * MAX_BUDGET_SECONDS), Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
+        int budget = (int) Math.min(
+                Math.min(share, periodRate * MAX_BUDGET_SECONDS),
+                Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
 
         // The trickle may borrow from later periods, because a fault can outlast its share.
         int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - periodsLeft * MIN_RECORDS_PER_PERIOD);

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.crash;
 
-import scripts.lib.experiments.app.AppDrain;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +12,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.RunLock;
+import scripts.lib.experiments.app.AppDrain;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppWaits;
 import scripts.lib.experiments.engine.LabFolder;

@@ -41,12 +41,20 @@ class InputFileTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"a:x:1\nb:\u00e9\n", "{\"key\":\"a\",\"value\":\"x:1\"}\n{\"key\":\"b\",\"value\":\"\u00e9\"}\n"})
+    @ValueSource(
+            strings = {"a:x:1\nb:\u00e9\n", "{\"key\":\"a\",\"value\":\"x:1\"}\n{\"key\":\"b\",\"value\":\"\u00e9\"}\n"
+            })
     void readsTheSameRecordsHoweverTheFileWasSaved(String text) throws IOException {
         List<String> expected = List.of("a=x:1", "b=\u00e9");
 
-        for (String saved : List.of(text, text.strip(), "\ufeff" + text, text.replace("\n", "\r\n"), text.replace("\n", "\r"),
-                "\n \n" + text.replace("\n", "\n\t\n"), text.replace("\n", "\n\ufeff"))) {
+        for (String saved : List.of(
+                text,
+                text.strip(),
+                "\ufeff" + text,
+                text.replace("\n", "\r\n"),
+                text.replace("\n", "\r"),
+                "\n \n" + text.replace("\n", "\n\t\n"),
+                text.replace("\n", "\n\ufeff"))) {
             assertEquals(expected, describe(read(saved)), saved);
         }
         assertEquals(expected, describe(read(text.getBytes(UTF_16))));

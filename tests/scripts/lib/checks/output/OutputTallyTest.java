@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 import scripts.lib.checks.reported.RecordId;
 
 class OutputTallyTest {
-    private static final InputRecords INPUT =
-            new ListedInput(Stream.of("a", "b", "c", "d").map(OutputTallyTest::record).toList(), RecordId.KEY);
+    private static final InputRecords INPUT = new ListedInput(
+            Stream.of("a", "b", "c", "d").map(OutputTallyTest::record).toList(), RecordId.KEY);
 
     private static AppRecord record(String keyAndValue) {
         String[] parts = (keyAndValue + "=").split("=", -1);
@@ -33,7 +33,9 @@ class OutputTallyTest {
     }
 
     private static List<Long> byPeriod(Differences differences, Differences.Kind kind, int periods) {
-        return IntStream.range(0, periods).mapToObj(period -> differences.count(period, kind)).toList();
+        return IntStream.range(0, periods)
+                .mapToObj(period -> differences.count(period, kind))
+                .toList();
     }
 
     @Test
@@ -79,7 +81,8 @@ class OutputTallyTest {
     void longRecordsThatDifferOnlyAtTheEndAreDifferent() {
         String common = "k=" + "x".repeat(1_000);
 
-        Differences differences = fill(new RecordTally(), common + "a").compareWith(fill(new RecordTally(), common + "b"));
+        Differences differences =
+                fill(new RecordTally(), common + "a").compareWith(fill(new RecordTally(), common + "b"));
         assertEquals(1, differences.total(LOST));
     }
 
@@ -99,6 +102,7 @@ class OutputTallyTest {
         withHeader.headers().add("source", "c".getBytes(UTF_8));
 
         assertTrue(OutputAdvice.suggest(INPUT, List.of(withHeader)).endsWith("--id-in-header source."));
-        assertTrue(OutputAdvice.suggest(INPUT, List.of(record("x={\"n\":1,\"order\":\"b\"}"))).contains("'\"order\":\"([\\w.@-]+)'"));
+        assertTrue(OutputAdvice.suggest(INPUT, List.of(record("x={\"n\":1,\"order\":\"b\"}")))
+                .contains("'\"order\":\"([\\w.@-]+)'"));
     }
 }

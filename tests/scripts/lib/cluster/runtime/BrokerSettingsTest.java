@@ -22,8 +22,9 @@ class BrokerSettingsTest {
         TestCluster.down();
 
         try {
-            TestCluster.Run start =
-                    TestCluster.cluster(data, "up", "--batch-replication", "--broker-property", "num.partitions=5").exits(Cli.OK);
+            TestCluster.Run start = TestCluster.cluster(
+                            data, "up", "--batch-replication", "--broker-property", "num.partitions=5")
+                    .exits(Cli.OK);
             assertFalse(start.err().contains("batched"), start.err());
             try (Admin admin = TestCluster.admin()) {
                 Map<String, String> settings = BrokerSettings.nonDefault(admin, List.of(1, 2, 3));
@@ -40,8 +41,10 @@ class BrokerSettingsTest {
 
             String warning = TestCluster.cluster(data, "up").exits(Cli.OK).err();
             assertTrue(warning.contains("still batched on the brokers that were already running (kafka01, "), warning);
-            TestCluster.cluster(data, "up", "--broker-property", "num.partitions=5").exits(Cli.OK);
-            TestCluster.cluster(data, "up", "--broker-property", "num.partitions=6").exits(Cli.REFUSED);
+            TestCluster.cluster(data, "up", "--broker-property", "num.partitions=5")
+                    .exits(Cli.OK);
+            TestCluster.cluster(data, "up", "--broker-property", "num.partitions=6")
+                    .exits(Cli.REFUSED);
         } finally {
             TestCluster.cluster(data, "delete");
         }

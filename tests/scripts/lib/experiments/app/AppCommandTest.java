@@ -27,7 +27,13 @@ class AppCommandTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"printf %s {state}", "printf %s '{state}'", "printf %s \"{state}\"", ": \"'\" \\\"; printf %s {state}"})
+    @ValueSource(
+            strings = {
+                "printf %s {state}",
+                "printf %s '{state}'",
+                "printf %s \"{state}\"",
+                ": \"'\" \\\"; printf %s {state}"
+            })
     void aShellGetsEachPlaceholderLiterally(String line) throws Exception {
         assertEquals(STATE, outputOf("sh", "-c", line));
         assertEquals(STATE, outputOf(line));
@@ -36,14 +42,17 @@ class AppCommandTest {
     @Test
     void argumentsAndVariablesAreNotQuoted() throws Exception {
         assertEquals(STATE + " {other}", outputOf("printf", "%s", "{state} {other}"));
-        assertEquals("in\n127.0.0.1:1\n", outputOf("TOPIC={input}", "sh", "-c", "echo $TOPIC; echo $SPRING_KAFKA_BOOTSTRAP_SERVERS"));
+        assertEquals(
+                "in\n127.0.0.1:1\n",
+                outputOf("TOPIC={input}", "sh", "-c", "echo $TOPIC; echo $SPRING_KAFKA_BOOTSTRAP_SERVERS"));
     }
 
     @Test
     void aKillReachesAnOrphanThatIgnoresSigterm(@TempDir Path directory) throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/environ")), "there is no /proc");
         Path ready = directory.resolve("ready");
-        ProcessTree tree = new ProcessTree(new ProcessBuilder("sh", "-c", "(trap '' TERM; touch \"$0\"; exec sleep 999999971) &", ready.toString()));
+        ProcessTree tree = new ProcessTree(new ProcessBuilder(
+                "sh", "-c", "(trap '' TERM; touch \"$0\"; exec sleep 999999971) &", ready.toString()));
         TestCluster.await("the orphan", () -> Files.exists(ready) && TestCluster.isRunning("999999971"));
 
         assertTrue(tree.exitCode().isEmpty());

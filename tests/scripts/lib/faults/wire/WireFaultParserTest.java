@@ -18,7 +18,7 @@ import scripts.lib.faults.wire.WireFault.Target;
 
 /** Tests the syntax of wire faults, and the error messages for invalid faults. */
 class WireFaultParserTest {
-    private static final Target ALL_REQUESTS = new Target(Set.of(), null, null);
+    private static final Target ALL_REQUESTS = new Target(Set.of(), null, null, null);
     private static final Schedule ALWAYS = new Schedule(Duration.ZERO, null, 1, Integer.MAX_VALUE);
 
     @Test
@@ -26,7 +26,7 @@ class WireFaultParserTest {
         for (String text : List.of(
                 "delay fetch client app-1 node 2 by 200ms after 5s for 30s each 10th 3 times",
                 "delay 3 times each 10th for 30s after 5s by 200ms node 2 client app-1 fetch")) {
-            Target target = new Target(Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH), "app-1", 2);
+            Target target = new Target(Set.of(ApiKeys.FETCH, ApiKeys.SHARE_FETCH), "app-1", 2, null);
             Schedule schedule = new Schedule(Duration.ofSeconds(5), Duration.ofSeconds(30), 10, 3);
 
             assertEquals(
@@ -41,7 +41,7 @@ class WireFaultParserTest {
                 new WireFault("silence", Kind.SILENCE, ALL_REQUESTS, ALWAYS, null, null),
                 WireFaultParser.parse("silence"));
 
-        Target produce = new Target(Set.of(ApiKeys.PRODUCE), null, null);
+        Target produce = new Target(Set.of(ApiKeys.PRODUCE), null, null, null);
         assertEquals(
                 new WireFault("drop produce after it is written", Kind.DROP_AFTER, produce, ALWAYS, null, null),
                 WireFaultParser.parse("drop produce after it is written"));

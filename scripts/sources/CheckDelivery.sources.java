@@ -102,6 +102,7 @@
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java

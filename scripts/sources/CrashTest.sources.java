@@ -351,6 +351,7 @@
 //SOURCES ../lib/experiments/workload/ProgramCommand.java
 //SOURCES ../lib/experiments/workload/ProgramExit.java
 //SOURCES ../lib/experiments/workload/RunningProgram.java
+//SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java

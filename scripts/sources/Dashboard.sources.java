@@ -120,6 +120,7 @@
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/RunLock.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java

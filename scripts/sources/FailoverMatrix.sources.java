@@ -335,6 +335,7 @@
 //SOURCES ../lib/experiments/workload/UserProducer.java
 //SOURCES ../lib/experiments/workload/WitnessedProgram.java
 //SOURCES ../lib/experiments/workload/WitnessedWrites.java
+//SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java

@@ -42,6 +42,7 @@
 //SOURCES ../lib/core/events/EventReader.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/util/Spread.java
+//SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
-import support.FinishedCrashTest;
+import support.CrashTestOutcome;
 import support.Repository;
 import support.TestCluster;
 
@@ -42,17 +42,17 @@ class CrashTestExampleTest {
         TestCluster.down();
     }
 
-    private FinishedCrashTest run(List<String> options, String... arguments) throws Exception {
+    private CrashTestOutcome run(List<String> options, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(options);
         all.addAll(
                 List.of("--input", "orders", "--output", "invoices", "--startup-timeout", "3m", "--", JBANG, EXAMPLE));
         all.addAll(List.of(arguments));
-        return FinishedCrashTest.run(directory.resolve("run"), all);
+        return CrashTestOutcome.run(directory.resolve("run"), all);
     }
 
     @Test
     void findsTheBugAndCountsWhatTheTopicsShow() throws Exception {
-        FinishedCrashTest run = run(List.of("--keep"), "--bug");
+        CrashTestOutcome run = run(List.of("--keep"), "--bug");
         Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)")
                 .matcher(run.text());
         assertTrue(kept.find(), run.text());
@@ -84,7 +84,7 @@ class CrashTestExampleTest {
     @Test
     void passesTheCorrectVersionThroughEveryFault() throws Exception {
         Path junit = directory.resolve("junit.xml");
-        FinishedCrashTest run =
+        CrashTestOutcome run =
                 run(List.of("--instances", "2", "--junit", junit.toString())).exits(Cli.OK);
 
         List<Event> faults = run.verdict().objects("faults");

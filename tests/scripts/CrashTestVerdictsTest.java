@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
-import support.FinishedCrashTest;
+import support.CrashTestOutcome;
 import support.SampleApp;
 import support.TestCluster;
 
@@ -53,8 +53,8 @@ class CrashTestVerdictsTest {
         return all;
     }
 
-    private FinishedCrashTest run(String steps, List<String> options, String traits) throws Exception {
-        return FinishedCrashTest.run(out(), arguments(steps, options, traits));
+    private CrashTestOutcome run(String steps, List<String> options, String traits) throws Exception {
+        return CrashTestOutcome.run(out(), arguments(steps, options, traits));
     }
 
     private static List<String> topicAnd(String options) {
@@ -65,7 +65,7 @@ class CrashTestVerdictsTest {
 
     @Test
     void duplicatesFailOnlyExactlyOnce() throws Exception {
-        FinishedCrashTest run = run("crash app before commit", topicAnd("--guarantee exactly-once"), "new-protocol")
+        CrashTestOutcome run = run("crash app before commit", topicAnd("--guarantee exactly-once"), "new-protocol")
                 .exits(Cli.ANOMALY);
 
         assertEquals(0, run.verdict().whole("lost"));
@@ -89,7 +89,7 @@ class CrashTestVerdictsTest {
     @Test
     void aSinkThatCommitsFirstLosesRecords() throws Exception {
         List<String> options = List.of("--output-command", "cat {state}/rows");
-        FinishedCrashTest run = run(
+        CrashTestOutcome run = run(
                         "crash app with writes held;crash app after commit",
                         options,
                         "sink commits-first announces-start")
@@ -110,7 +110,7 @@ class CrashTestVerdictsTest {
                 IntStream.range(0, 900)
                         .mapToObj(number -> "k" + number % 7 + ":<v" + number)
                         .toList());
-        FinishedCrashTest run = run(
+        CrashTestOutcome run = run(
                         "stop app;crash app with writes held for 1s",
                         topicAnd("--input-file " + file),
                         "filter commits-first")
@@ -125,7 +125,7 @@ class CrashTestVerdictsTest {
 
     @Test
     void aCountThatRepeatsRecordsEndsWithAWrongValue() throws Exception {
-        FinishedCrashTest run = run(
+        CrashTestOutcome run = run(
                         "crash app before commit;drop commit after it is written once",
                         topicAnd("--compare final-values"),
                         "count")
@@ -147,14 +147,14 @@ class CrashTestVerdictsTest {
         drop produce topic other once | --timeout 5s | plain | never fired
         """)
     void missingEvidenceIsIncomplete(String steps, String options, String traits, String reason) throws Exception {
-        FinishedCrashTest run = run(steps, topicAnd(options), traits).exits(Cli.INCOMPLETE);
+        CrashTestOutcome run = run(steps, topicAnd(options), traits).exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().startsWith("INCOMPLETE: ") && run.lastLine().contains(reason), run.text());
     }
 
     @Test
     void aCrashLoopEndsTheRunAndShowsTheEscapedOutput() throws Exception {
-        FinishedCrashTest run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.INCOMPLETE);
+        CrashTestOutcome run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("crash loop"), run.text());
         assertTrue(run.text().contains("poisoned \\u001b[31m<b>"), run.text());
@@ -174,7 +174,7 @@ class CrashTestVerdictsTest {
                 "sh",
                 "-c",
                 "echo elsewhere; sleep 999999981");
-        FinishedCrashTest run = FinishedCrashTest.run(out(), all).exits(Cli.INCOMPLETE);
+        CrashTestOutcome run = CrashTestOutcome.run(out(), all).exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("No client connected") && run.text().contains("  elsewhere"), run.text());
         assertFalse(TestCluster.isRunning("999999981"));
@@ -183,7 +183,7 @@ class CrashTestVerdictsTest {
     @Test
     void ctrlCStopsThePausedApplicationAndTheCluster() throws Exception {
         TestCluster.Child child =
-                FinishedCrashTest.start(out(), arguments("pause app for 10m", TOPIC, "marked-999999982"));
+                CrashTestOutcome.start(out(), arguments("pause app for 10m", TOPIC, "marked-999999982"));
         Path events = out().resolve("events.jsonl");
         TestCluster.await(
                 "the pause",

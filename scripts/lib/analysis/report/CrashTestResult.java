@@ -10,8 +10,6 @@ import scripts.lib.core.events.Event;
 
 /** Reads the verdict event of a crash test, for the terminal and for the HTML report. No text is escaped. */
 public record CrashTestResult(Event event) {
-    public static final String EVENT_TYPE = "crash-test-verdict";
-
     String verdict() {
         return event.text("verdict");
     }

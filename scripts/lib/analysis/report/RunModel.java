@@ -118,7 +118,7 @@ final class RunModel {
             entry("said-verdict", event -> verdicts.add(WORD, event, "said")),
             entry("app-progress", crashTest::onProgress),
             entry("app-instance", crashTest::onInstance),
-            entry(CrashTestResult.EVENT_TYPE, crashTest::onVerdict),
+            entry("crash-test-verdict", crashTest::onVerdict),
             entry("verdict", this::verdict));
 
     /** @param isWhole whether what faults cost is worked out from every event, once the run has ended */

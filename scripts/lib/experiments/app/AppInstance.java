@@ -15,7 +15,7 @@ import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
-import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.AppChange;
 
 /** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
 public final class AppInstance {
@@ -102,7 +102,7 @@ public final class AppInstance {
     }
 
     /** The trigger stays in place until {@link #disarm} or {@link #crash}. */
-    public synchronized CrashTrigger arm(AppFault.Kind kind) {
+    public synchronized CrashTrigger arm(AppChange.Kind kind) {
         Optional.ofNullable(process).ifPresent(ProcessTree::refreshFully);
         CrashTrigger trigger =
                 new CrashTrigger(kind, () -> Optional.ofNullable(process).ifPresent(ProcessTree::killKnown));
@@ -115,9 +115,9 @@ public final class AppInstance {
     }
 
     /** Kills the instance. Its held requests are discarded, and its other requests still reach the brokers. */
-    public synchronized void crash(AppFault.Kind kind) throws InterruptedException {
+    public synchronized void crash(AppChange.Kind kind) throws InterruptedException {
         endProcess("crashed", new EventFields());
-        if (kind == AppFault.Kind.CRASH_AFTER_COMMIT) {
+        if (kind == AppChange.Kind.CRASH_AFTER_COMMIT) {
             proxy.awaitClients(DELIVERY_TIMEOUT);
         }
         disarm();

@@ -31,7 +31,7 @@ public final class AppWaits {
     private static final Duration OFFSET_LOOKUP_TIME = Duration.ofSeconds(1);
     private static final int COMMIT_DELAYS_OF_PATIENCE = 3;
 
-    /** Progress in the other topics alone extends a wait only by this factor, because it may be an endless retry loop. */
+    /** Activity outside the input extends a wait only by this factor, because it may be an endless retry loop. */
     private static final int INTERMEDIATE_PATIENCE_FACTOR = 5;
 
     private final AppSession session;

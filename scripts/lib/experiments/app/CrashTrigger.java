@@ -4,24 +4,24 @@ import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.AppChange;
 
 /** Aims a crash at a request of one instance. The proxy's threads call it, while the scenario awaits the result. */
 public final class CrashTrigger {
-    private final AppFault.Kind kind;
+    private final AppChange.Kind kind;
     private final Runnable kill;
     private final Set<Integer> heldInputs = ConcurrentHashMap.newKeySet();
     private volatile boolean hasFired;
 
     /** @param kill kills the instance without any delay */
-    CrashTrigger(AppFault.Kind kind, Runnable kill) {
+    CrashTrigger(AppChange.Kind kind, Runnable kill) {
         this.kind = kind;
         this.kill = kill;
     }
 
     /** Returns true if the Produce request must be held. */
     boolean onWrite(int[] inputIndexes) {
-        if (kind != AppFault.Kind.CRASH_WITH_WRITES_HELD) {
+        if (kind != AppChange.Kind.CRASH_WITH_WRITES_HELD) {
             return false;
         }
 
@@ -35,13 +35,13 @@ public final class CrashTrigger {
      * while the request is on its way, so that it has no time to finish the work that it has just committed.
      */
     boolean onCommit() {
-        if (kind == AppFault.Kind.CRASH_WITH_WRITES_HELD) {
+        if (kind == AppChange.Kind.CRASH_WITH_WRITES_HELD) {
             return false;
         }
 
         kill.run();
         hasFired = true;
-        return kind == AppFault.Kind.CRASH_BEFORE_COMMIT;
+        return kind == AppChange.Kind.CRASH_BEFORE_COMMIT;
     }
 
     /** Returns true once a write has been held, or a commit has killed the instance. */

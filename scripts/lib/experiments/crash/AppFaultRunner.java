@@ -9,7 +9,7 @@ import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppWaits;
 import scripts.lib.experiments.app.CrashTrigger;
-import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.FaultSite;
 
 /** Injects the faults that affect the application's processes. */
@@ -31,7 +31,7 @@ final class AppFaultRunner {
         this.waits = waits;
     }
 
-    void inject(AppFault.Request request, Period period) throws Exception {
+    void inject(AppChange request, Period period) throws Exception {
         AppInstance instance = select(request);
         FaultSite.Task task = switch (request.kind()) {
             case CRASH -> () -> crashAndRestart(instance, request.kind(), period);
@@ -47,11 +47,11 @@ final class AppFaultRunner {
         task.run();
     }
 
-    private AppInstance select(AppFault.Request request) {
+    private AppInstance select(AppChange request) {
         if (request.instance().isPresent()) {
             return session.instances().get(request.instance().getAsInt() - 1);
         }
-        return request.kind() == AppFault.Kind.REMOVE
+        return request.kind() == AppChange.Kind.REMOVE
                 ? session.instances().stream()
                         .filter(AppInstance::isWanted)
                         .reduce((first, second) -> second)
@@ -59,14 +59,14 @@ final class AppFaultRunner {
                 : session.busiestInstance();
     }
 
-    private void aimCrash(AppInstance instance, AppFault.Request request, Period period) throws Exception {
+    private void aimCrash(AppInstance instance, AppChange request, Period period) throws Exception {
         CrashTrigger trigger = instance.arm(request.kind());
         if (!waits.within(waits.triggerTimeout(), trigger::hasFired)) {
             instance.disarm();
         }
 
         // The trigger may have fired just before it was disarmed.
-        boolean holdsWrites = request.kind() == AppFault.Kind.CRASH_WITH_WRITES_HELD;
+        boolean holdsWrites = request.kind() == AppChange.Kind.CRASH_WITH_WRITES_HELD;
         if (!trigger.hasFired()) {
             period.remark = Optional.of("the application didn't " + (holdsWrites ? "write" : "commit")
                     + " anything for " + waits.triggerTimeout().toSeconds() + " s");
@@ -88,7 +88,7 @@ final class AppFaultRunner {
         return Collections.min(List.of(MAX_HOLD, Collections.max(List.of(MIN_HOLD, oneCommit))));
     }
 
-    private void crashAndRestart(AppInstance instance, AppFault.Kind kind, Period period) throws Exception {
+    private void crashAndRestart(AppInstance instance, AppChange.Kind kind, Period period) throws Exception {
         instance.crash(kind);
         period.fedAtCrash = session.feeder.count();
         instance.shortenTimeouts(true);

@@ -31,7 +31,7 @@ final class CrashReport extends RunReport {
     @Override
     protected void present(RunVerdict.End end, String time) {
         EventFields fields = verdict.fields(end.text());
-        journal.emit(CrashTestResult.EVENT_TYPE, fields.toArray());
+        journal.emit("crash-test-verdict", fields.toArray());
         journal.reserveStdout();
         if (common.json) {
             return;

@@ -18,6 +18,7 @@ import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
 
 /** The faults of a crash test: the default ones, or those in the user's file. */
@@ -103,17 +104,17 @@ final class CrashScenario {
 
     /** Updates the running instances, and returns the problem if the fault is impossible. */
     private static Optional<String> follow(
-            AppFault.Kind kind, OptionalInt instance, SortedSet<Integer> running, AppSetup setup) {
+            AppChange.Kind kind, OptionalInt instance, SortedSet<Integer> running, AppSetup setup) {
         if (instance.isPresent() && !running.contains(instance.getAsInt())) {
             return Optional.of("Instance " + instance.getAsInt()
                     + " isn't running here. Increase --instances, or use 'add app' first.");
         }
-        if (kind == AppFault.Kind.ADD) {
+        if (kind == AppChange.Kind.ADD) {
             running.add(IntStream.iterate(1, running::contains, number -> number + 1)
                             .max()
                             .orElse(0)
                     + 1);
-        } else if (kind == AppFault.Kind.REMOVE) {
+        } else if (kind == AppChange.Kind.REMOVE) {
             running.remove(instance.orElse(running.last()));
         }
 

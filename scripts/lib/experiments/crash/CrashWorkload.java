@@ -19,6 +19,7 @@ import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.wire.WireFault;
@@ -148,14 +149,14 @@ final class CrashWorkload implements Workload {
 
     private Optional<String> whyInapplicable(ScenarioAction action) {
         AppTraffic traffic = session.traffic;
-        AppFault.Kind kind = action.fault().orElseThrow() instanceof AppFault fault ? fault.kind : null;
+        AppChange.Kind kind = action.fault().orElseThrow() instanceof AppFault fault ? fault.kind : null;
         Set<ApiKeys> apis = action.isWireFault()
                 ? WireFaultParser.parse(action.text()).target().apis()
                 : Set.of();
 
-        boolean needsWrites = kind == AppFault.Kind.CRASH_WITH_WRITES_HELD || apis.contains(ApiKeys.PRODUCE);
-        boolean needsCommits = kind == AppFault.Kind.CRASH_BEFORE_COMMIT
-                || kind == AppFault.Kind.CRASH_AFTER_COMMIT
+        boolean needsWrites = kind == AppChange.Kind.CRASH_WITH_WRITES_HELD || apis.contains(ApiKeys.PRODUCE);
+        boolean needsCommits = kind == AppChange.Kind.CRASH_BEFORE_COMMIT
+                || kind == AppChange.Kind.CRASH_AFTER_COMMIT
                 || apis.contains(ApiKeys.OFFSET_COMMIT);
         if (needsWrites && !writesToKafka) {
             return Optional.of("the application doesn't write to Kafka");
@@ -215,7 +216,7 @@ final class CrashWorkload implements Workload {
     }
 
     @Override
-    public void changeApp(AppFault.Request request) throws Exception {
+    public void changeApp(AppChange request) throws Exception {
         appFaults.inject(request, current);
     }
 

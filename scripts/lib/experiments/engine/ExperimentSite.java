@@ -10,7 +10,7 @@ import org.apache.kafka.clients.admin.Admin;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.experiments.workload.BuiltInGroup;
-import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.node.Faults;
@@ -131,7 +131,7 @@ final class ExperimentSite implements FaultSite {
     }
 
     @Override
-    public void changeApp(AppFault.Request request) throws Exception {
+    public void changeApp(AppChange request) throws Exception {
         for (Workload workload : workloads) {
             workload.changeApp(request);
         }

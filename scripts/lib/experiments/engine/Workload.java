@@ -3,7 +3,7 @@ package scripts.lib.experiments.engine;
 import java.util.Optional;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.BuiltInGroup;
-import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.wire.WireFault;
 
@@ -65,7 +65,7 @@ public interface Workload {
         return true;
     }
 
-    default void changeApp(AppFault.Request request) throws Exception {}
+    default void changeApp(AppChange request) throws Exception {}
 
     default void onFault(Injection injection) {}
 

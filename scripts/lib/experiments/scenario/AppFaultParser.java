@@ -3,6 +3,7 @@ package scripts.lib.experiments.scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
 
 /** Parses a fault on the application, such as "crash app 2 with writes held for 10s". */
@@ -14,7 +15,7 @@ final class AppFaultParser {
         if (!target.equals(AppFault.APP)) {
             throw line.error("'" + target + "' isn't a valid target for '" + line.keyword + "'. Use 'app'.");
         }
-        if (line.peek().matches("[1-9]") && !line.keyword.equals(AppFault.Kind.ADD.keyword)) {
+        if (line.peek().matches("[1-9]") && !line.keyword.equals(AppChange.Kind.ADD.keyword)) {
             target += " " + line.take();
         }
 

@@ -1,44 +1,14 @@
 package scripts.lib.faults.model;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import scripts.lib.faults.model.AppChange.Kind;
 
 /** The faults on the application that {@code crash-test} runs. */
 public final class AppFault extends Fault {
     /** The target in a scenario. A number after it selects an instance. */
     public static final String APP = "app";
-
-    /** In a scenario, the keyword and the aim surround the target, as in "crash app before commit". */
-    public enum Kind {
-        CRASH("crash", ""),
-        CRASH_WITH_WRITES_HELD("crash", "with writes held"),
-        CRASH_BEFORE_COMMIT("crash", "before commit"),
-        CRASH_AFTER_COMMIT("crash", "after commit"),
-        STOP("stop", ""),
-        PAUSE("pause", ""),
-        ADD("add", ""),
-        REMOVE("remove", "");
-
-        public final String keyword;
-        public final String aim;
-
-        Kind(String keyword, String aim) {
-            this.keyword = keyword;
-            this.aim = aim;
-        }
-
-        public boolean acceptsDuration() {
-            return this == PAUSE || this == CRASH_WITH_WRITES_HELD;
-        }
-    }
-
-    /**
-     * @param instance empty to let the application's workload choose one
-     * @param duration how long a pause lasts or writes are held; empty to derive it from the application's traffic
-     */
-    public record Request(Kind kind, OptionalInt instance, Optional<Duration> duration) {}
 
     public static final List<AppFault> ALL = List.of(
             new AppFault("crash-app", Kind.CRASH),
@@ -70,7 +40,7 @@ public final class AppFault extends Fault {
 
     @Override
     public Injection inject(FaultSite site, FaultRequest request) throws Exception {
-        site.changeApp(new Request(kind, instanceOf(request.target()), Optional.ofNullable(request.duration())));
+        site.changeApp(new AppChange(kind, instanceOf(request.target()), Optional.ofNullable(request.duration())));
         return Injection.onClient(List.of());
     }
 

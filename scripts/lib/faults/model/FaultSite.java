@@ -76,5 +76,5 @@ public interface FaultSite {
     String changeMember(MemberChange change, String member) throws Exception;
 
     /** Returns once the affected instance has been restarted, resumed, added or removed. */
-    void changeApp(AppFault.Request request) throws Exception;
+    void changeApp(AppChange request) throws Exception;
 }

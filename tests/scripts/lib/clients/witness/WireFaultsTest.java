@@ -136,16 +136,22 @@ class WireFaultsTest {
         ActiveWireFault fault = inject("drop produce topic orders");
 
         try (var client = wire.client("app")) {
-            for (String topic : List.of("other", "orders")) {
-                var request = WireClient.produceRequest(0, new SimpleRecord(new byte[1]));
-                request.topicData().iterator().next().setName(topic);
-                client.sendRequest(PRODUCE, LAST_PRODUCE_VERSION_WITH_NAMES, request);
-            }
+            sendProduce(client, "other");
+            client.sendRequest(HEARTBEAT);
+            assertEquals("2 NONE", client.readHeartbeat());
+            assertEquals(0, fault.hits());
+
+            sendProduce(client, "orders");
             assertNull(client.readHeartbeat());
         }
 
-        assertReceived(PRODUCE, API_VERSIONS);
         assertEquals(1, fault.hits());
+    }
+
+    private static void sendProduce(WireClient client, String topic) throws IOException {
+        var request = WireClient.produceRequest(0, new SimpleRecord(new byte[1]));
+        request.topicData().iterator().next().setName(topic);
+        client.sendRequest(PRODUCE, LAST_PRODUCE_VERSION_WITH_NAMES, request);
     }
 
     @Test

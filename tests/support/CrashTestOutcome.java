@@ -14,7 +14,7 @@ import scripts.CrashTest;
 import scripts.lib.core.events.Event;
 
 /** A run of crash-test in its own process. The text contains both stdout and stderr. */
-public record FinishedCrashTest(Path out, int code, String text) {
+public record CrashTestOutcome(Path out, int code, String text) {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     public static TestCluster.Child start(Path out, List<String> args) throws Exception {
@@ -24,14 +24,14 @@ public record FinishedCrashTest(Path out, int code, String text) {
         return TestCluster.child(environment, CrashTest.class, all.toArray(String[]::new));
     }
 
-    public static FinishedCrashTest run(Path out, List<String> args) throws Exception {
+    public static CrashTestOutcome run(Path out, List<String> args) throws Exception {
         TestCluster.Child child = start(out, args);
         int code = child.awaitExit(PATIENCE);
-        return new FinishedCrashTest(out, code, child.text());
+        return new CrashTestOutcome(out, code, child.text());
     }
 
     /** Also checks the events against their documented schema. */
-    public FinishedCrashTest exits(int expected) throws Exception {
+    public CrashTestOutcome exits(int expected) throws Exception {
         assertEquals(expected, code, text);
         TestCluster.events(Files.readAllLines(out.resolve("events.jsonl")));
         return this;

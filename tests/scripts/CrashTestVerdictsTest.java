@@ -118,7 +118,7 @@ class CrashTestVerdictsTest {
 
         assertEquals("records", run.verdict().text("compare"));
         assertEquals(900, run.verdict().whole("input"));
-        assertTrue(run.fault("Crash with unacknowledged writes").whole("lost") > 0, run.text());
+        assertTrue(run.fault("Crash with unacknowledged writes for 1 s").whole("lost") > 0, run.text());
         assertEquals(0, run.fault("No fault").whole("lost"));
         assertTrue(run.report().contains("&lt;v") && !run.report().contains("<v"));
     }

@@ -116,16 +116,12 @@ public final class AppSession {
         }
     }
 
-    /** Starts the instances and the background threads. No input is fed yet. */
-    public void start() throws IOException, InterruptedException {
-        while (instances.size() < setup.instances()) {
-            createInstance();
-        }
+    /** Starts the first instance and the background threads. No input is fed yet. */
+    void start() throws IOException, InterruptedException {
+        createInstance();
         requireUnusedSink();
 
-        for (AppInstance instance : instances) {
-            instance.start();
-        }
+        instances.get(0).start();
         run(feeder::run, Optional.empty());
         run(this::followProgress, Optional.empty());
         if (!setup.outputTopics().isEmpty()) {

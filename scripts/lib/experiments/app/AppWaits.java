@@ -49,13 +49,25 @@ public final class AppWaits {
         traffic = session.traffic;
     }
 
-    /** Input that is fed earlier would be skipped by a consumer with auto.offset.reset=latest. */
-    public void awaitStartup() throws Exception {
+    /**
+     * Starts the application, and waits until it reads its input. A consumer with auto.offset.reset=latest would skip
+     * earlier records. The first instance starts alone, because its command may have to build the program.
+     */
+    public void startApplication() throws Exception {
+        session.start();
+        awaitStartup(() -> startingInstance().isEmpty());
+        for (int instance = 1; instance < session.setup.instances(); instance++) {
+            session.addInstance();
+        }
+
+        awaitStartup(
+                () -> startingInstance().isEmpty() && traffic.fetchedPartitions.containsAll(feeder.allPartitions()));
+        awaitFirstRebalance();
+    }
+
+    private void awaitStartup(Callable<Boolean> condition) throws Exception {
         Duration timeout = session.setup.startupTimeout();
-        if (within(
-                timeout,
-                () -> startingInstance().isEmpty() && traffic.fetchedPartitions.containsAll(feeder.allPartitions()))) {
-            awaitFirstRebalance();
+        if (within(timeout, condition)) {
             return;
         }
 

@@ -82,7 +82,7 @@ public final class CrashTestOptions {
     Path inputFile;
 
     @Option(names = "--rate", paramLabel = "N", description = "Feed this many records per second (default: 200).")
-    Integer rate;
+    double rate = InputPacing.DEFAULT_RATE;
 
     @HelpLayout.Group("Options for checking the output")
     @Option(
@@ -178,7 +178,7 @@ public final class CrashTestOptions {
         require(
                 instances >= 1 && instances <= AppSession.MAX_INSTANCES,
                 "--instances must be between 1 and " + AppSession.MAX_INSTANCES + ".");
-        require(rate == null || (rate >= 1 && rate <= MAX_RATE), "--rate must be between 1 and " + MAX_RATE + ".");
+        require(rate >= 1 && rate <= MAX_RATE, "--rate must be between 1 and " + MAX_RATE + ".");
         require(!startupTimeout.isZero(), "--startup-timeout must be greater than 0.");
         require(inputValue == null || inputFile == null, "Use either --input-value or --input-file, not both.");
         validateListenPort();

@@ -69,7 +69,7 @@ public final class CrashTestRun extends RecordedRun {
     private AppSetup setup;
     private CrashScenario scenario;
     private Timeouts timeouts;
-    private int rate;
+    private double rate;
     private OutputTally tally;
     private CrashWorkload workload;
     private boolean hasReported;
@@ -106,8 +106,11 @@ public final class CrashTestRun extends RecordedRun {
         timeouts = Objects.requireNonNullElse(
                 options.timeouts,
                 declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
-        rate = Objects.requireNonNullElse(
-                options.rate, declared.get("rate").map(Integer::valueOf).orElse(InputPacing.DEFAULT_RATE));
+        boolean hasOwnRate = common.spec.commandLine().getParseResult().hasMatchedOption("--rate");
+        rate = declared.get("rate")
+                .filter(value -> !hasOwnRate)
+                .map(Double::valueOf)
+                .orElse(options.rate);
         setup = new AppSetup(
                 new AppCommand(options.command),
                 options.input,

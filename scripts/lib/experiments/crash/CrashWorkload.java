@@ -71,8 +71,7 @@ final class CrashWorkload implements Workload {
     /** Starts the application, and runs the period without a fault. */
     @Override
     public void start() throws Exception {
-        session.start();
-        waits.awaitStartup();
+        waits.startApplication();
 
         open("No fault", 0);
         int records = pacing.startBaseline();

@@ -37,12 +37,12 @@ final class InputPacing {
 
     private final InputFeeder feeder;
     private final int limit;
-    private final int rate;
+    private final double rate;
     private int periodsLeft;
     private double throughput;
 
     /** @param faults the number of faults in the scenario */
-    InputPacing(AppSession session, int rate, int faults) {
+    InputPacing(AppSession session, double rate, int faults) {
         feeder = session.feeder;
         limit = session.setup.input().limit();
         this.rate = rate;

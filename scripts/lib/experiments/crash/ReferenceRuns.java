@@ -96,8 +96,7 @@ final class ReferenceRuns {
     private void replay(AppSession session, OutputTally tally, List<Integer> periodEnds) throws Exception {
         AppWaits waits = new AppWaits(session);
         AppDrain drain = new AppDrain(session, waits);
-        session.start();
-        waits.awaitStartup();
+        waits.startApplication();
 
         for (int period = 0; period < periodEnds.size(); period++) {
             session.feeder.replayUpTo(periodEnds.get(period), original.session.feeder);

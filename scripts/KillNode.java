@@ -378,7 +378,7 @@ public class KillNode implements Callable<Integer> {
         ImpactModel after = now.without(nodes);
 
         List<Effect> effects = new ArrayList<>(List.of(quorumEffect(after)));
-        if (links.isEmpty() && after.hasQuorum()) {
+        if (links.isEmpty() && after.hasQuorum() && after.controller() != ImpactModel.ZOOKEEPER) {
             effects.add(new Effect(LINKS_UNKNOWN, false, "links-unknown", List.of()));
         }
 

@@ -49,6 +49,7 @@ class KafkaVersionsTest {
 
             String voters = hasQuorum
                     ? "With this fault, 2 of 3 voters remain, so the quorum holds."
+                            + " The links between the remaining nodes can't be checked."
                     : "The cluster uses ZooKeeper, so it has no KRaft quorum.";
             String victim = "node 2 (kafka02)" + (hasQuorum ? ", the active controller" : "");
             String impact = ask(brokers, KillNode::run, DRY).err();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class AppInstance {
 
     /** Clients that resolve "localhost" would try IPv6 first, and log an error. */
     private String bootstrap() {
-        return "127.0.0.1:" + proxy.port();
+        return InetAddress.getLoopbackAddress().getHostAddress() + ":" + proxy.port();
     }
 
     public synchronized void start() throws IOException {

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.app;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -146,7 +147,10 @@ public final class AppSession {
         InstanceTraffic observer = new InstanceTraffic(number, setup, traffic, wireFaults, offsets);
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
         WitnessProxy proxy = new WitnessProxy(
-                new InetSocketAddress("127.0.0.1", setup.listenPort()), upstream, observer, wireFaults);
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), setup.listenPort()),
+                upstream,
+                observer,
+                wireFaults);
 
         AppInstance instance = new AppInstance(number, context, observer, proxy);
         instances.add(instance);

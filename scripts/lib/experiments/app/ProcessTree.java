@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
@@ -45,7 +46,7 @@ public final class ProcessTree {
     /** Remembers the current descendants. Without /proc, that is the only way to find them once they are orphans. */
     void refresh() {
         members.removeIf(member -> !member.isAlive());
-        for (ProcessHandle member : members) {
+        for (ProcessHandle member : List.copyOf(members)) {
             if (member.parent().filter(members::contains).isEmpty()) {
                 members.addAll(OperatingSystem.descendants(member));
             }

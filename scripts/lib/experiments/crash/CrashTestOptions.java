@@ -1,6 +1,7 @@
 package scripts.lib.experiments.crash;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -155,7 +156,7 @@ public final class CrashTestOptions {
 
     @Option(
             names = "--timeouts",
-            paramLabel = "fast|default",
+            paramLabel = "default|fast",
             description = "With 'fast' (the default), the brokers detect failures sooner, and crash-test ends the group"
                     + " session and the transactions of a dead instance. With 'default', it waits for Kafka's"
                     + " timeouts.")
@@ -230,7 +231,7 @@ public final class CrashTestOptions {
         require(instances == 1, "--listen works only with one instance, because each instance needs its own port.");
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress("127.0.0.1", listenPort));
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort));
         } catch (IOException | IllegalArgumentException e) {
             throw new Cli.Exit(
                     Cli.USAGE,

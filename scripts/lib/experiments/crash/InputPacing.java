@@ -81,7 +81,8 @@ final class InputPacing {
                 Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
 
         // The trickle may borrow from later periods, because a fault can outlast its share.
-        int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - periodsLeft * MIN_RECORDS_PER_PERIOD);
+        int reserved = periodsLeft * MIN_RECORDS_PER_PERIOD;
+        int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - reserved);
         int end = limit == InputRecords.UNLIMITED ? limit : feeder.count() + Math.max(budget, borrowed);
         feeder.setPace(new InputFeeder.Pace(
                 periodRate, feeder.count() + budget, Math.min(periodRate, throughput) * TRICKLE_FRACTION, end));

@@ -46,9 +46,9 @@ public final class ClusterEnd {
     }
 
     /** Makes way for another cluster: ends all nodes at once, and deletes everything if that one's ports are free. */
-    void clear(ClusterShape next) throws Exception {
+    void clear(List<NodeSpec> next) throws Exception {
         endNodes(true);
-        NodePorts.requireFree(next.nodes(), NodePorts.deleteDataAdvice(cluster.dataDir));
+        NodePorts.requireFree(next, NodePorts.deleteDataAdvice(cluster.dataDir));
         cluster.delete();
     }
 

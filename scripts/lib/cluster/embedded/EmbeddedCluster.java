@@ -78,7 +78,7 @@ public final class EmbeddedCluster {
             if (options.fresh) {
                 RunLock.requireNone(cluster.dataDir);
                 fetch();
-                end().clear(asked);
+                end().clear(options.avoidsDefaultPorts ? List.of() : asked.nodes());
             }
             end().clearUnfinished();
             cluster.requireWhole();

@@ -29,6 +29,7 @@ import scripts.lib.experiments.engine.RecordedRun;
 /** Tests an unmodified application that reads a topic. See docs/guides/test-your-application.md. */
 @Command(
         name = "crash-test",
+        customSynopsis = "crash-test --input TOPIC [OPTION...] -- COMMAND...",
         header = {
             "./jbang crash-test --input orders --output invoices -- python3 relay.py",
             "./jbang crash-test --input orders --output-command ./list-ids.sh -- ./sink"

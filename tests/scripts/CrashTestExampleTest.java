@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -67,6 +68,11 @@ class CrashTestExampleTest {
             assertEquals(missing.size(), run.verdict().whole("lost"));
             assertEquals(
                     invoices.size() - Set.copyOf(invoices).size(), run.verdict().whole("duplicated"));
+            assertEquals(
+                    missing,
+                    Files.readAllLines(run.out().resolve("missing.txt")).stream()
+                            .map(line -> line.replaceFirst("\t.*", ""))
+                            .collect(Collectors.toSet()));
             assertTrue(missing.containsAll(run.verdict().list("firstLost")));
         } finally {
             TestCluster.cluster(kept.group(2), "delete").exits(Cli.OK);

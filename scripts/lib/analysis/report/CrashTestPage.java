@@ -53,7 +53,12 @@ final class CrashTestPage {
         if (!result.faults().isEmpty()) {
             main.add(Html.of("h2", "Faults"))
                     .add(table())
-                    .add(Html.of("p", "Recovery is the longest time that an input record had to wait.")
+                    .add(Html.of(
+                                    "p",
+                                    "The guarantee under test is "
+                                            + result.event().text("guarantee")
+                                            + ". Recovery is the longest time that an input record had to wait. In the"
+                                            + " timeline, a dotted line marks each fault.")
                             .with("class", "note"));
         }
 

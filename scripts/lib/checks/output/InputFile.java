@@ -120,7 +120,10 @@ public final class InputFile {
             }
             return new AppRecord(readPart(fields, "key"), readPart(fields, "value"), readHeaders(fields));
         } catch (IOException e) {
-            throw error("The file starts with a JSON object, but this line isn't exactly one valid JSON object.");
+            throw error("The file starts with a JSON object, but this line isn't exactly one valid JSON object."
+                    + (line.contains(TemplateInput.PLACEHOLDER)
+                            ? " In JSON Lines, {id} must be inside a string."
+                            : ""));
         }
     }
 

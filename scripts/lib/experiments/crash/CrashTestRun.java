@@ -13,10 +13,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
+import scripts.lib.checks.output.Differences;
 import scripts.lib.checks.output.FinalValueTally;
 import scripts.lib.checks.output.IdTally;
 import scripts.lib.checks.output.InputRecords;
@@ -37,6 +39,7 @@ import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.AppTraffic;
+import scripts.lib.experiments.app.InputFeeder;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
@@ -53,8 +56,9 @@ import scripts.lib.experiments.scenario.ScenarioSettings;
 public final class CrashTestRun extends RecordedRun {
     private static final String SCENARIO_FILE = "scenario.txt";
     private static final String FAILURE_FILE = "failure.txt";
+    private static final String MISSING_FILE = "missing.txt";
     private static final LabFolder.Contents FILES =
-            new LabFolder.Contents(List.of(SCENARIO_FILE, FAILURE_FILE), List.of());
+            new LabFolder.Contents(List.of(SCENARIO_FILE, FAILURE_FILE, MISSING_FILE), List.of());
 
     /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
     private static final String DEFAULT_PARTITIONS = "4";
@@ -291,14 +295,36 @@ public final class CrashTestRun extends RecordedRun {
                     .filter(cause -> explained.add(cause.replaceAll("offsets? \\d+( to \\d+)?|\\d+", "")))
                     .forEach(cause -> verdict.causes.add(period.title + ": " + cause));
         }
+        saveMissingRecords(failing);
         failing.stream().filter(Period::hasFault).findFirst().ifPresent(this::saveFailure);
     }
 
-    private void saveFailure(Period period) {
+    private void saveMissingRecords(List<Period> failing) {
+        InputFeeder feeder = workload.session.feeder;
+        String lines = failing.stream()
+                .flatMapToInt(period ->
+                        IntStream.of(verdict.differences.orElseThrow().inputs(period.number, Differences.Kind.LOST)))
+                .mapToObj(index -> Cli.printable(setup.input().id(index)) + "\t" + feeder.partition(index) + "\t"
+                        + feeder.offset(index) + "\n")
+                .collect(Collectors.joining());
+        if (!lines.isEmpty()) {
+            tryWrite(MISSING_FILE, lines);
+        }
+    }
+
+    /** The verdict doesn't depend on these files, so a failure causes only a warning. */
+    private boolean tryWrite(String name, String text) {
         try {
-            folder.write(FAILURE_FILE, scenario.repeating(period.line));
+            folder.write(name, text);
+            return true;
         } catch (IOException e) {
-            common.say("%s", Cli.Common.notWritten(folder.file(FAILURE_FILE).toString(), e));
+            common.say("Cannot write %s: %s.", folder.file(name), OwnFiles.reason(e));
+            return false;
+        }
+    }
+
+    private void saveFailure(Period period) {
+        if (!tryWrite(FAILURE_FILE, scenario.repeating(period.line))) {
             return;
         }
 

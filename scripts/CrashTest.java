@@ -63,8 +63,10 @@ public class CrashTest implements Callable<Integer> {
     Cli.Common common = new Cli.Common() {
         @Override
         protected CommandLine commandLine(Object script, PrintWriter stdout, PrintWriter stderr) {
-            // An argument such as @args.txt belongs to the application.
-            return super.commandLine(script, stdout, stderr).setExpandAtFiles(false);
+            // An argument such as @args.txt belongs to the application, and so does everything after its name.
+            return super.commandLine(script, stdout, stderr)
+                    .setExpandAtFiles(false)
+                    .setStopAtPositional(true);
         }
     };
 

@@ -1158,8 +1158,14 @@ public class ResilientProducer implements Callable<Integer> {
             return line.setOut(out)
                     .setErr(err)
                     .setCaseInsensitiveEnumValuesAllowed(true)
-                    .setParameterExceptionHandler((e, a) -> explain(new Exit(USAGE, e.getMessage() + " (see --help)")))
+                    .setParameterExceptionHandler((e, a) -> explain(usageError(e.getMessage())))
                     .setExecutionExceptionHandler((e, cli, parsed) -> explain(e));
+        }
+
+        /** picocli lists an enum constant twice if its Java name differs from the name that users type. */
+        private static Exit usageError(String message) {
+            return new Exit(
+                    USAGE, message.replaceAll("\\b[A-Z_]+, (?=[a-z-]+[,\\]].*insensitive)", "") + " (see --help)");
         }
 
         private int explain(Exception problem) {

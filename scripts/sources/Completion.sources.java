@@ -469,6 +469,7 @@
 //SOURCES ../lib/experiments/crash/AppWireFaults.java
 //SOURCES ../lib/experiments/crash/BaselineCheck.java
 //SOURCES ../lib/experiments/crash/Causes.java
+//SOURCES ../lib/experiments/crash/CrashFindings.java
 //SOURCES ../lib/experiments/crash/CrashReport.java
 //SOURCES ../lib/experiments/crash/CrashScenario.java
 //SOURCES ../lib/experiments/crash/CrashTestOptions.java

@@ -35,8 +35,11 @@ class CrashTestUsageTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         --output out | Specify the application's command
         --output out -- no-such-program | 'no-such-program' wasn't found
+        --output out no-such-program -u | 'no-such-program' wasn't found
         -- sh | Specify where the application writes
         --output in -- sh | appears twice
+        --output a,b -- sh | Repeat the option
+        --output out --guarantee once -- sh | expected one of [at-least-once, exactly-once]
         --output a/b -- sh | isn't a valid topic name
         --output out --instances 0 -- sh | --instances must be between
         --output out --instances 2 --listen 19092 -- sh | only with one instance

@@ -87,6 +87,15 @@ class CrashTestVerdictsTest {
     }
 
     @Test
+    void lateOutputIsNotCalledLostWhenALaterFaultEndsTheRun() throws Exception {
+        String steps = "drop commit after it is written once;crash app";
+        CrashTestOutcome run = run(steps, topicAnd("--timeout 8s"), "delays-output stalls-after-restart")
+                .exits(Cli.INCOMPLETE);
+
+        assertEquals(0, run.verdict().whole("lost"));
+    }
+
+    @Test
     void aSinkThatCommitsFirstLosesRecords() throws Exception {
         List<String> options = List.of("--output-command", "cat {state}/rows");
         CrashTestOutcome run = run(

@@ -15,12 +15,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.output.IdTally;
 import scripts.lib.core.cli.Cli;
 
 /** Decides when the application has caught up with its input, and when its output is complete. */
 public final class AppDrain {
     /** An application may produce output this long after its commit, for example through an outbox table. */
-    public static final Duration MAX_OUTPUT_DELAY = Duration.ofSeconds(6);
+    private static final Duration MAX_OUTPUT_DELAY = Duration.ofSeconds(6);
 
     private static final Duration SINK_INTERVAL = Duration.ofSeconds(1);
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
@@ -66,12 +67,8 @@ public final class AppDrain {
         return IntStream.range(firstIndex, feeder.count()).anyMatch(session.tally::contains);
     }
 
-    /**
-     * Pauses the input, and waits until all of it has been handled and the tally contains its output.
-     *
-     * @param grace how long to wait for records that are committed but missing, in case they are still in a buffer
-     */
-    public void drain(Duration grace) throws Exception {
+    /** Pauses the input, and waits until all of it has been handled and the tally contains its output. */
+    public void drain() throws Exception {
         feeder.pause();
         session.outputTopics.refreshPartitions(session.admin);
         awaitHandled();
@@ -81,7 +78,8 @@ public final class AppDrain {
 
         readOutput();
         if (!isAllInOutput()) {
-            awaitLateOutput(grace);
+            // Only IDs show that something is missing. For other tallies, finish() waits once.
+            awaitLateOutput(session.tally instanceof IdTally ? MAX_OUTPUT_DELAY : QUIET_TIME);
         }
         drainedCount = feeder.count();
     }
@@ -125,7 +123,7 @@ public final class AppDrain {
         long size;
         do {
             size = session.tally.size();
-            waits.within(AppWaits.max(grace, QUIET_TIME), () -> {
+            waits.within(grace, () -> {
                 pollSink();
                 return isAllInOutput();
             });
@@ -140,8 +138,8 @@ public final class AppDrain {
 
     /** Awaits any late output, stops the application, and reads what it has flushed. Call this after a drain. */
     public void finish() throws Exception {
-        drainedCount = 0;
-        if (!isAllInOutput()) {
+        if (!(session.tally instanceof IdTally)) {
+            drainedCount = 0;
             awaitLateOutput(MAX_OUTPUT_DELAY);
         }
 

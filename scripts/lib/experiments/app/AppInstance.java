@@ -187,9 +187,9 @@ public final class AppInstance {
         }
     }
 
-    /** Removes the paused instance from its groups, as the session timeout would. */
-    public void expireSessions() throws InterruptedException {
-        context.shortcut.endSessions(List.copyOf(traffic.members));
+    /** Removes the paused instance from its groups, as the session timeout would. Returns false if that failed. */
+    public boolean expireSessions() throws InterruptedException {
+        return context.shortcut.endSessions(List.copyOf(traffic.members));
     }
 
     public synchronized void resume() throws IOException {

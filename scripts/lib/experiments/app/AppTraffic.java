@@ -37,6 +37,9 @@ public final class AppTraffic {
     /** Maps a transactional ID to the number of the instance that initialized it last. */
     final Map<String, Integer> transactionOwners = new ConcurrentHashMap<>();
 
+    /** True once the session of a dead or paused instance couldn't be ended early. */
+    volatile boolean hasLingeringSession;
+
     volatile long lastWriteAtNanos = System.nanoTime();
     volatile boolean commitsInTransactions;
     volatile Duration transactionTimeout = Duration.ZERO;

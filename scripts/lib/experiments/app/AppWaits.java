@@ -146,8 +146,7 @@ public final class AppWaits {
     /** Returns how long the application may go without progress, including the timeouts that it may be waiting for. */
     Duration patience() {
         Duration patience = reactionTimeout();
-        boolean isShortened = session.setup.shortensTimeouts();
-        if (!isShortened) {
+        if (!session.setup.shortensTimeouts() || traffic.hasLingeringSession) {
             patience = patience.plus(traffic.sessionTimeout);
         }
         if (!traffic.transactionOwners.isEmpty()) {

@@ -5,10 +5,13 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.Errors;
 import scripts.KillNode;
 import scripts.lib.checks.log.NodeConnection;
 
@@ -18,6 +21,9 @@ import scripts.lib.checks.log.NodeConnection;
  */
 final class TimeoutShortcut {
     private static final int TIMEOUT_MS = 10_000;
+    private static final int RETRY_INTERVAL_MS = 250;
+    private static final Set<Errors> SESSION_IS_GONE =
+            Set.of(Errors.NONE, Errors.UNKNOWN_MEMBER_ID, Errors.FENCED_INSTANCE_ID, Errors.GROUP_ID_NOT_FOUND);
 
     private final Admin admin;
     private final Properties clientProperties;
@@ -29,17 +35,33 @@ final class TimeoutShortcut {
         this.traffic = traffic;
     }
 
-    void endSessions(Collection<AppMember> members) throws InterruptedException {
+    /** Returns false if a session may still exist. */
+    boolean endSessions(Collection<AppMember> members) throws InterruptedException {
+        boolean areAllEnded = true;
         for (AppMember member : members) {
-            try {
-                Node coordinator = KillNode.coordinator(admin, member.group());
-                try (NodeConnection connection =
-                        new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
-                    connection.ask(member.leaveRequest());
-                }
-            } catch (ExecutionException | IOException e) {
-                // The session expires by itself.
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+            boolean isEnded = tryEndSession(member);
+            while (!isEnded && System.nanoTime() - deadlineNanos < 0) {
+                Thread.sleep(RETRY_INTERVAL_MS);
+                isEnded = tryEndSession(member);
             }
+            areAllEnded &= isEnded;
+        }
+        traffic.hasLingeringSession |= !areAllEnded;
+        return areAllEnded;
+    }
+
+    /** Returns false while the group's coordinator is down or is being replaced. */
+    private boolean tryEndSession(AppMember member) throws InterruptedException {
+        try {
+            Node coordinator = KillNode.coordinator(admin, member.group());
+            try (NodeConnection connection =
+                    new NodeConnection(coordinator, clientProperties, "crash-test", TIMEOUT_MS)) {
+                return SESSION_IS_GONE.containsAll(
+                        connection.ask(member.leaveRequest()).errorCounts().keySet());
+            }
+        } catch (ExecutionException | IOException e) {
+            return false;
         }
     }
 

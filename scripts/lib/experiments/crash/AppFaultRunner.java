@@ -125,14 +125,8 @@ final class AppFaultRunner {
     /** The paused instance should wake up after another one has processed its records. */
     private void outlastSession(AppInstance paused) throws Exception {
         int fedBefore = session.feeder.count();
-        Duration pause = MIN_PAUSE;
-        if (session.setup.shortensTimeouts()) {
-            paused.expireSessions();
-        } else {
-            pause = pause.plus(session.traffic.sessionTimeout());
-        }
-
-        waits.watchFor(pause);
+        boolean isExpired = session.setup.shortensTimeouts() && paused.expireSessions();
+        waits.watchFor(isExpired ? MIN_PAUSE : MIN_PAUSE.plus(session.traffic.sessionTimeout()));
         if (session.instances().stream().anyMatch(other -> other != paused && other.isWanted())) {
             waits.within(TAKEOVER_TIMEOUT, () -> session.progress.committedPrefix() > fedBefore);
         }

@@ -2,14 +2,12 @@ package scripts.lib.experiments.crash;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
@@ -25,8 +23,8 @@ import scripts.lib.faults.model.AppFault;
 final class CrashScenario {
     static final String DEFAULT_NAME = "default";
 
-    /** A restarted node must not be back before the controller has fenced it, or no leader would change. */
-    private static final Map<Timeouts, String> NODE_DOWNTIME = Map.of(Timeouts.FAST, "4s", Timeouts.DEFAULT, "12s");
+    /** A killed node stays down until the controller has fenced it, which moves its leaders and coordinators. */
+    private static final String FAIL_OVER = "\nawait out-of-isr\nstart all\nawait caught-up\nawait in-sync";
 
     private static final List<String> LAB_KEYWORDS = List.of("probe", "transaction");
 
@@ -58,12 +56,11 @@ final class CrashScenario {
     }
 
     /** @param traffic determines the topic and the kind of commit that the faults are aimed at */
-    static CrashScenario standard(AppSetup setup, Timeouts timeouts, AppTraffic traffic, Messages words) {
+    static CrashScenario standard(AppSetup setup, AppTraffic traffic, Messages words) {
         // A dead-letter topic gets no writes without a fault.
         Optional<String> output = setup.outputTopics().stream()
                 .filter(traffic.writtenTopics()::contains)
                 .findFirst();
-        String downtime = " for " + NODE_DOWNTIME.get(timeouts) + "\nawait caught-up\nawait in-sync";
         List<String> steps = new ArrayList<>(List.of(
                 "crash app with writes held",
                 "crash app before commit",
@@ -78,8 +75,8 @@ final class CrashScenario {
                         + " after it is written once",
                 "step Rejected write\nrefuse produce"
                         + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",
-                "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + downtime,
-                "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + downtime));
+                "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + FAIL_OVER,
+                "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + FAIL_OVER));
         return new CrashScenario(
                 DEFAULT_NAME, String.join("\n\n", steps).lines().toList(), words, ClusterRoles.CLASSIC);
     }

@@ -207,6 +207,9 @@ public final class CrashTestOptions {
                 "--output-command is empty. Specify a command that prints the stored IDs.");
 
         Set<String> seen = new HashSet<>();
+        require(
+                outputs.stream().noneMatch(topic -> topic.contains(",")),
+                "--output takes one topic. Repeat the option for each further topic.");
         for (String topic : Stream.concat(Stream.of(input), outputs.stream()).toList()) {
             try {
                 Topic.validate(topic);

@@ -5,20 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
-import scripts.lib.checks.output.Differences;
 import scripts.lib.checks.output.FinalValueTally;
 import scripts.lib.checks.output.IdTally;
 import scripts.lib.checks.output.InputRecords;
@@ -32,14 +22,12 @@ import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
-import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.AppTraffic;
-import scripts.lib.experiments.app.InputFeeder;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
@@ -55,10 +43,8 @@ import scripts.lib.experiments.scenario.ScenarioSettings;
 /** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
 public final class CrashTestRun extends RecordedRun {
     private static final String SCENARIO_FILE = "scenario.txt";
-    private static final String FAILURE_FILE = "failure.txt";
-    private static final String MISSING_FILE = "missing.txt";
-    private static final LabFolder.Contents FILES =
-            new LabFolder.Contents(List.of(SCENARIO_FILE, FAILURE_FILE, MISSING_FILE), List.of());
+    private static final LabFolder.Contents FILES = new LabFolder.Contents(
+            List.of(SCENARIO_FILE, CrashFindings.FAILURE_FILE, CrashFindings.MISSING_FILE), List.of());
 
     /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
     private static final String DEFAULT_PARTITIONS = "4";
@@ -127,7 +113,7 @@ public final class CrashTestRun extends RecordedRun {
                 options.startupTimeout,
                 timeouts == Timeouts.FAST);
 
-        scenario = own.orElseGet(() -> CrashScenario.standard(setup, timeouts, new AppTraffic(), words));
+        scenario = own.orElseGet(() -> CrashScenario.standard(setup, new AppTraffic(), words));
         scenario.requireInstances(setup);
         requireEnoughInput();
         ClusterRequest request = declared.clusterRequest(options.kafka);
@@ -206,7 +192,7 @@ public final class CrashTestRun extends RecordedRun {
     @Override
     public LabScenario scenario() throws IOException {
         if (options.scenario == null) {
-            scenario = CrashScenario.standard(setup, timeouts, workload.session.traffic, words);
+            scenario = CrashScenario.standard(setup, workload.session.traffic, words);
         }
         folder.write(SCENARIO_FILE, scenario.text());
         return scenario.parsed;
@@ -278,99 +264,7 @@ public final class CrashTestRun extends RecordedRun {
         if (verdict.hasBrokenOff || verdict.scenarioFailure.isPresent()) {
             verdict.log = session.describeLog();
         }
-        verdict.differences.ifPresent(differences -> explain(new Causes(session, differences)));
-        addNotes(session);
-    }
-
-    private void explain(Causes causes) {
-        List<Period> failing =
-                verdict.periods.stream().filter(verdict::isFailing).toList();
-        Set<String> explained = new HashSet<>();
-        for (Period period : failing) {
-            Optional<String> duplicates =
-                    options.guarantee.forbidsDuplicates() ? causes.explainDuplicates(period) : Optional.empty();
-
-            // Several faults often reveal the same bug, whose explanations differ only in their numbers.
-            Stream.concat(causes.explainLoss(period).stream(), duplicates.stream())
-                    .filter(cause -> explained.add(cause.replaceAll("offsets? \\d+( to \\d+)?|\\d+", "")))
-                    .forEach(cause -> verdict.causes.add(period.title + ": " + cause));
-        }
-        saveMissingRecords(failing);
-        failing.stream().filter(Period::hasFault).findFirst().ifPresent(this::saveFailure);
-    }
-
-    private void saveMissingRecords(List<Period> failing) {
-        InputFeeder feeder = workload.session.feeder;
-        String lines = failing.stream()
-                .flatMapToInt(period ->
-                        IntStream.of(verdict.differences.orElseThrow().inputs(period.number, Differences.Kind.LOST)))
-                .mapToObj(index -> Cli.printable(setup.input().id(index)) + "\t" + feeder.partition(index) + "\t"
-                        + feeder.offset(index) + "\n")
-                .collect(Collectors.joining());
-        if (!lines.isEmpty()) {
-            tryWrite(MISSING_FILE, lines);
-        }
-    }
-
-    /** The verdict doesn't depend on these files, so a failure causes only a warning. */
-    private boolean tryWrite(String name, String text) {
-        try {
-            folder.write(name, text);
-            return true;
-        } catch (IOException e) {
-            common.say("Cannot write %s: %s.", folder.file(name), OwnFiles.reason(e));
-            return false;
-        }
-    }
-
-    private void saveFailure(Period period) {
-        if (!tryWrite(FAILURE_FILE, scenario.repeating(period.line))) {
-            return;
-        }
-
-        List<String> arguments =
-                new ArrayList<>(List.of("--scenario", folder.file(FAILURE_FILE).toString()));
-        ParseResult typed = common.spec.commandLine().getParseResult();
-        typed.matchedOptions().stream()
-                .distinct()
-                .filter(option -> !List.of("--scenario", "--out", "--events", "--junit", "--json")
-                        .contains(option.longestName()))
-                .forEach(option -> arguments.addAll(argumentsOf(option)));
-        arguments.add("--");
-        arguments.addAll(options.command);
-        verdict.repeatCommand = Optional.of(Invocation.command("crash-test", arguments));
-    }
-
-    private static List<String> argumentsOf(OptionSpec option) {
-        return option.arity().max() == 0
-                ? List.of(option.longestName())
-                : option.originalStringValues().stream()
-                        .flatMap(value -> Stream.of(option.longestName(), value))
-                        .toList();
-    }
-
-    private void addNotes(AppSession session) {
-        verdict.periods.stream()
-                .filter(Period::isSkipped)
-                .collect(Collectors.groupingBy(
-                        period -> period.remark.orElseThrow(), LinkedHashMap::new, Collectors.counting()))
-                .forEach((reason, count) -> verdict.notes.add(
-                        (count == 1 ? "One fault was" : count + " faults were") + " skipped, because " + reason + "."));
-        new LinkedHashMap<>(session.notes)
-                .forEach((note, count) ->
-                        verdict.notes.add(count == 1 ? note : note + " This happened " + count + " times."));
-        if (verdict.hasFailed()) {
-            verdict.doubt().ifPresent(verdict.notes::add);
-        }
-        if (options.compare == CrashTestOptions.Compare.RECORDS
-                && setup.input().repeatedId().isPresent()) {
-            verdict.notes.add("The input's keys repeat, so whole records were compared with a run without faults.");
-        }
-        if (setup.shortensTimeouts() && verdict.periods.stream().anyMatch(period -> period.affectsApp)) {
-            verdict.notes.add(
-                    "crash-test ended the sessions and transactions of dead or paused instances early, so recovery"
-                            + " takes longer in production. Use --timeouts default to wait for Kafka's timeouts.");
-        }
+        new CrashFindings(options, common, folder, session, verdict).record(scenario);
         if (keepsCluster) {
             verdict.notes.add("The cluster is still running at " + common.bootstrapServer + ". To delete it, run "
                     + cluster.endCommand());

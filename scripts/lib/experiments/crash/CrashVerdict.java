@@ -142,9 +142,7 @@ final class CrashVerdict extends RunVerdict {
         if (total(LOST) > 0) {
             return options.compare == CrashTestOptions.Compare.IDS
                     ? format("%,d of %,d input records never reached %s.", total(LOST), expected, destination)
-                    : format(
-                            "%,d of the %,d output records of a run without faults are missing.",
-                            total(LOST), expected);
+                    : format("The output lacks %,d of the %,d records of a run without faults.", total(LOST), expected);
         }
         return total(WRONG) > 0
                 ? format(

@@ -33,9 +33,6 @@ final class CrashWorkload implements Workload {
     /** The input runs for this long before a fault, so that the application is busy. */
     private static final Duration LEAD_TIME = Duration.ofMillis(500);
 
-    /** A faulty application commits first, so its output may arrive after the input has drained. */
-    private static final Duration GRACE = Duration.ofSeconds(1);
-
     final AppSession session;
     final List<Period> periods = new ArrayList<>();
 
@@ -80,7 +77,7 @@ final class CrashWorkload implements Workload {
         waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= records);
         Duration feeding = Duration.between(current.start, Instant.now());
 
-        drain.drain(tally instanceof IdTally ? AppDrain.MAX_OUTPUT_DELAY : Duration.ZERO);
+        drain.drain();
         pacing.onBaselineDrained(
                 feeding,
                 Duration.between(current.start, session.progress.lastOutputAt().orElseGet(Instant::now)));
@@ -173,7 +170,7 @@ final class CrashWorkload implements Workload {
 
     private void finishPeriod() throws Exception {
         awaitCaughtUp(null);
-        drain.drain(tally instanceof IdTally ? GRACE : Duration.ZERO);
+        drain.drain();
         close();
     }
 
@@ -188,7 +185,7 @@ final class CrashWorkload implements Workload {
         if (pacing.hasUnfedFile()) {
             open("No fault (rest of the file)", 0);
             session.feeder.feedUpTo(session.setup.input().limit());
-            drain.drain(Duration.ZERO);
+            drain.drain();
             close();
         }
     }

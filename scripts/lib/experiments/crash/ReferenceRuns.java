@@ -2,7 +2,6 @@ package scripts.lib.experiments.crash;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import scripts.lib.checks.output.Differences;
 import scripts.lib.checks.output.OutputTally;
@@ -100,7 +99,7 @@ final class ReferenceRuns {
 
         for (int period = 0; period < periodEnds.size(); period++) {
             session.feeder.replayUpTo(periodEnds.get(period), original.session.feeder);
-            drain.drain(Duration.ZERO);
+            drain.drain();
             tally.endPeriod(period);
         }
 

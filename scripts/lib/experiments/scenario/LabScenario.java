@@ -8,9 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.*;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
@@ -172,9 +170,8 @@ public final class LabScenario {
                         .replaceAll(m -> Matcher.quoteReplacement(words.text(m.group(1))));
                 return parse(nameOrFile, text.lines().toList(), words, roles);
             }
-            String text = TextFile.requireUtf8(nameOrFile, read(Path.of(nameOrFile)));
-            return parse(nameOrFile, text.lines().toList(), words, roles);
-        } catch (NoSuchFileException | InvalidPathException e) {
+            return parse(nameOrFile, readFile(nameOrFile), words, roles);
+        } catch (NoSuchFileException e) {
             String builtIn = String.join(", ", BUILT_IN);
             throw new Cli.Exit(
                     2,
@@ -187,19 +184,21 @@ public final class LabScenario {
 
     /** Reads a scenario file without parsing it. Throws {@link Cli.Exit} if it is unreadable. */
     public static List<String> readLines(String file) {
-        try (InputStream in = TextFile.open(new File(file))) {
-            return TextFile.requireUtf8(file, new String(in.readAllBytes(), StandardCharsets.UTF_8))
-                    .lines()
-                    .toList();
+        try {
+            return readFile(file);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot read the scenario " + file + ": " + TextFile.describeError(e) + ".");
         }
     }
 
-    private static String read(Path file) throws IOException {
-        if (!Files.exists(file)) throw new NoSuchFileException(file.toString());
-        try (InputStream in = TextFile.open(file.toFile())) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    private static List<String> readFile(String file) throws IOException {
+        if (!new File(file).exists()) {
+            throw new NoSuchFileException(file, null, "No such file or directory");
+        }
+        try (InputStream in = TextFile.open(new File(file))) {
+            return TextFile.requireUtf8(file, new String(in.readAllBytes(), StandardCharsets.UTF_8))
+                    .lines()
+                    .toList();
         }
     }
 

@@ -13,18 +13,24 @@ package scripts;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.checks.verdict.JUnitReport;
+import scripts.lib.cluster.embedded.NodesFolder;
+import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.experiments.crash.CrashTestOptions;
 import scripts.lib.experiments.crash.CrashTestRun;
+import scripts.lib.experiments.crash.CrashTrials;
 import scripts.lib.experiments.engine.RecordedRun;
+import scripts.lib.experiments.explore.Exploration;
+import scripts.lib.experiments.explore.ExploreOptions;
 
 /** Tests an unmodified application that reads a topic. See docs/guides/test-your-application.md. */
 @Command(
@@ -44,6 +50,16 @@ import scripts.lib.experiments.engine.RecordedRun;
 public class CrashTest implements Callable<Integer> {
     @Mixin
     CrashTestOptions options = new CrashTestOptions();
+
+    @Mixin
+    ExploreOptions explore = new ExploreOptions();
+
+    @HelpLayout.Group("Random fault schedules")
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "The seed that selects the schedules for --explore (default: a random seed).")
+    Long seed;
 
     @HelpLayout.Group("Cluster options")
     @Option(names = "--keep", description = "Leave the cluster running, so that you can inspect the topics.")
@@ -88,7 +104,25 @@ public class CrashTest implements Callable<Integer> {
             }
         }
 
+        explore.validate(common.spec.commandLine().getParseResult(), "--seed");
         junit.requireUsable();
-        return new CrashTestRun(new RecordedRun.Options(common, junit, keep, true), options, out).runToVerdict();
+        if (explore.isRequested()) {
+            var setup =
+                    new Exploration.Setup(explore, Optional.ofNullable(seed), out, NodesFolder.defaultDataDir(), "en");
+            return new Exploration(setup, junit, new CrashTrials(CrashTest::runTrial, common, options)).run();
+        }
+        return runOnce(Optional.empty());
+    }
+
+    private int runOnce(Optional<Path> runningCluster) throws Exception {
+        var runOptions = new RecordedRun.Options(common, junit, keep, runningCluster.isEmpty());
+        return new CrashTestRun(runOptions, options, out, runningCluster).runToVerdict();
+    }
+
+    /** Runs one schedule of an exploration. */
+    private static int runTrial(List<String> args, Path clusterDirectory) throws Exception {
+        CrashTest trial = new CrashTest();
+        trial.common.configure(trial, ExperimentCluster.quiet(), event -> {}, args);
+        return trial.runOnce(Optional.of(clusterDirectory));
     }
 }

@@ -32,6 +32,7 @@ import scripts.lib.core.cli.StatusArea;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
+import scripts.lib.experiments.explore.LabTrials;
 import scripts.lib.experiments.lab.LabOptions;
 import scripts.lib.experiments.lab.LabRun;
 
@@ -59,6 +60,13 @@ public class Lab implements Callable<Integer> {
 
     @Mixin
     ExploreOptions explore = new ExploreOptions();
+
+    @HelpLayout.Group("Random fault schedules")
+    @Option(
+            names = "--unsafe",
+            description = "Also explore schedules that Kafka doesn't promise to survive, such as a kill combined with a"
+                    + " power cut.")
+    boolean includesUnsafe;
 
     @HelpLayout.Group("Output options")
     @Option(
@@ -112,12 +120,12 @@ public class Lab implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        explore.validate(common.spec.commandLine().getParseResult());
+        explore.validate(common.spec.commandLine().getParseResult(), "--unsafe");
         choice.validate(common.spec.commandLine().getParseResult());
         junit.requireUsable();
         if (explore.isRequested()) {
-            Exploration.Setup setup = new Exploration.Setup(explore, choice, out, home.dataDir, lang);
-            return new Exploration(setup, common, junit, Lab::runTrial).run();
+            Exploration.Setup setup = new Exploration.Setup(explore, choice.mystery.seed(), out, home.dataDir, lang);
+            return new Exploration(setup, junit, new LabTrials(Lab::runTrial, common, choice, includesUnsafe)).run();
         }
 
         return newRun(true).run();
@@ -130,9 +138,10 @@ public class Lab implements Callable<Integer> {
     }
 
     /** Runs one schedule of an exploration. */
-    private static int runTrial(List<String> args) throws Exception {
+    private static int runTrial(List<String> args, Path clusterDirectory) throws Exception {
         Lab trial = new Lab();
         trial.common.configure(trial, ExperimentCluster.quiet(), event -> {}, args);
+        trial.home.dataDir = clusterDirectory;
         trial.choice.validate(trial.common.spec.commandLine().getParseResult());
         return trial.newRun(false).run();
     }

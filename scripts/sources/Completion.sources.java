@@ -474,6 +474,7 @@
 //SOURCES ../lib/experiments/crash/CrashScenario.java
 //SOURCES ../lib/experiments/crash/CrashTestOptions.java
 //SOURCES ../lib/experiments/crash/CrashTestRun.java
+//SOURCES ../lib/experiments/crash/CrashTrials.java
 //SOURCES ../lib/experiments/crash/CrashVerdict.java
 //SOURCES ../lib/experiments/crash/CrashWorkload.java
 //SOURCES ../lib/experiments/crash/InputPacing.java
@@ -510,6 +511,7 @@
 //SOURCES ../lib/experiments/explore/ExploreOptions.java
 //SOURCES ../lib/experiments/explore/ExploreReport.java
 //SOURCES ../lib/experiments/explore/FaultKind.java
+//SOURCES ../lib/experiments/explore/LabTrials.java
 //SOURCES ../lib/experiments/explore/Schedule.java
 //SOURCES ../lib/experiments/explore/ScheduleGenerator.java
 //SOURCES ../lib/experiments/explore/Shrinker.java
@@ -586,6 +588,7 @@
 //SOURCES ../lib/experiments/scenario/ScenarioLine.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
+//SOURCES ../lib/experiments/scenario/TypedOptions.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java

@@ -308,6 +308,7 @@
 //SOURCES ../lib/experiments/crash/CrashScenario.java
 //SOURCES ../lib/experiments/crash/CrashTestOptions.java
 //SOURCES ../lib/experiments/crash/CrashTestRun.java
+//SOURCES ../lib/experiments/crash/CrashTrials.java
 //SOURCES ../lib/experiments/crash/CrashVerdict.java
 //SOURCES ../lib/experiments/crash/CrashWorkload.java
 //SOURCES ../lib/experiments/crash/InputPacing.java
@@ -338,6 +339,16 @@
 //SOURCES ../lib/experiments/engine/Slowdowns.java
 //SOURCES ../lib/experiments/engine/StepCount.java
 //SOURCES ../lib/experiments/engine/Workload.java
+//SOURCES ../lib/experiments/explore/Exploration.java
+//SOURCES ../lib/experiments/explore/ExploreCluster.java
+//SOURCES ../lib/experiments/explore/ExploreOptions.java
+//SOURCES ../lib/experiments/explore/ExploreReport.java
+//SOURCES ../lib/experiments/explore/FaultKind.java
+//SOURCES ../lib/experiments/explore/Schedule.java
+//SOURCES ../lib/experiments/explore/ScheduleGenerator.java
+//SOURCES ../lib/experiments/explore/Shrinker.java
+//SOURCES ../lib/experiments/explore/TrialResult.java
+//SOURCES ../lib/experiments/explore/Trials.java
 //SOURCES ../lib/experiments/scenario/AppFaultParser.java
 //SOURCES ../lib/experiments/scenario/Condition.java
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
@@ -347,6 +358,7 @@
 //SOURCES ../lib/experiments/scenario/ScenarioLine.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
+//SOURCES ../lib/experiments/scenario/TypedOptions.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/ConsumingGroup.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java
@@ -399,6 +411,8 @@
 //FILES engine-messages_ru.properties=../lib/experiments/engine/engine-messages_ru.properties
 //FILES experiment-messages.properties=../lib/cluster/runtime/experiment-messages.properties
 //FILES experiment-messages_ru.properties=../lib/cluster/runtime/experiment-messages_ru.properties
+//FILES explore-messages.properties=../lib/experiments/explore/explore-messages.properties
+//FILES explore-messages_ru.properties=../lib/experiments/explore/explore-messages_ru.properties
 //FILES fault-messages.properties=../lib/faults/model/fault-messages.properties
 //FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties

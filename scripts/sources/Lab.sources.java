@@ -388,6 +388,7 @@
 //SOURCES ../lib/experiments/explore/ExploreOptions.java
 //SOURCES ../lib/experiments/explore/ExploreReport.java
 //SOURCES ../lib/experiments/explore/FaultKind.java
+//SOURCES ../lib/experiments/explore/LabTrials.java
 //SOURCES ../lib/experiments/explore/Schedule.java
 //SOURCES ../lib/experiments/explore/ScheduleGenerator.java
 //SOURCES ../lib/experiments/explore/Shrinker.java
@@ -431,6 +432,7 @@
 //SOURCES ../lib/experiments/scenario/ScenarioLine.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
+//SOURCES ../lib/experiments/scenario/TypedOptions.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java

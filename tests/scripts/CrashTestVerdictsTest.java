@@ -75,7 +75,8 @@ class CrashTestVerdictsTest {
 
     @Test
     void aTransactionalApplicationPassesExactlyOnce() throws Exception {
-        String steps = "crash app with writes held for 1s;crash app before commit;crash app after commit;pause app";
+        String steps = "crash app with writes held for 1s;crash app before commit;crash app after commit;pause app;"
+                + "drop commit after it is written once";
 
         run(steps, topicAnd("--guarantee exactly-once"), "transactional").exits(Cli.OK);
     }

@@ -6,7 +6,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppWaits;
 import scripts.lib.faults.wire.ActiveWireFault;
@@ -27,9 +29,23 @@ final class AppWireFaults {
     }
 
     void inject(WireFault fault) {
-        ActiveWireFault active = session.wireFaults.inject(fault);
+        ActiveWireFault active = session.wireFaults.inject(aimAtActualCommit(fault));
         all.add(active);
         pending.add(active);
+    }
+
+    /** An application that commits its offsets in transactions sends no OffsetCommit requests. */
+    private WireFault aimAtActualCommit(WireFault fault) {
+        WireFault.Target target = fault.target();
+        boolean isOnAnyCommit = target.apis().equals(Set.of(ApiKeys.OFFSET_COMMIT)) && target.topic() == null;
+        if (!isOnAnyCommit || !session.traffic.commitsInTransactions()) {
+            return fault;
+        }
+
+        // The group coordinator's errors, such as REBALANCE_IN_PROGRESS, make no sense in an EndTxn response.
+        ApiKeys api = fault.kind() == WireFault.Kind.REFUSE ? ApiKeys.TXN_OFFSET_COMMIT : ApiKeys.END_TXN;
+        var actual = new WireFault.Target(Set.of(api), target.clientId(), target.nodeId(), null);
+        return new WireFault(fault.text(), fault.kind(), actual, fault.schedule(), fault.delay(), fault.error());
     }
 
     /** Returns true while a fault with a "for" clause lasts. */

@@ -1,7 +1,6 @@
 package scripts.lib.experiments.crash;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,8 +9,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParseResult;
 import scripts.lib.checks.output.Differences;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
@@ -76,29 +73,10 @@ record CrashFindings(
     }
 
     private void saveFailure(String steps) {
-        if (!tryWrite(FAILURE_FILE, steps)) {
-            return;
+        if (tryWrite(FAILURE_FILE, steps)) {
+            List<String> arguments = options.argumentsWith(folder.file(FAILURE_FILE), common);
+            verdict.repeatCommand = Optional.of(Invocation.command("crash-test", arguments));
         }
-
-        List<String> arguments =
-                new ArrayList<>(List.of("--scenario", folder.file(FAILURE_FILE).toString()));
-        ParseResult typed = common.spec.commandLine().getParseResult();
-        typed.matchedOptions().stream()
-                .distinct()
-                .filter(option -> !List.of("--scenario", "--out", "--events", "--junit", "--json")
-                        .contains(option.longestName()))
-                .forEach(option -> arguments.addAll(argumentsOf(option)));
-        arguments.add("--");
-        arguments.addAll(options.command);
-        verdict.repeatCommand = Optional.of(Invocation.command("crash-test", arguments));
-    }
-
-    private static List<String> argumentsOf(OptionSpec option) {
-        return option.arity().max() == 0
-                ? List.of(option.longestName())
-                : option.originalStringValues().stream()
-                        .flatMap(value -> Stream.of(option.longestName(), value))
-                        .toList();
     }
 
     private void addNotes() {

@@ -55,7 +55,7 @@ final class CrashScenario {
         return scenario;
     }
 
-    /** @param traffic determines the topic and the kind of commit that the faults are aimed at */
+    /** @param traffic determines the topic that the faults are aimed at */
     static CrashScenario standard(AppSetup setup, AppTraffic traffic, Messages words) {
         // A dead-letter topic gets no writes without a fault.
         Optional<String> output = setup.outputTopics().stream()
@@ -71,8 +71,7 @@ final class CrashScenario {
             steps.addAll(List.of("add app", "remove app"));
         }
         steps.addAll(List.of(
-                "step Lost commit response\ndrop " + (traffic.commitsInTransactions() ? "EndTxn" : "commit")
-                        + " after it is written once",
+                "step Lost commit response\ndrop commit after it is written once",
                 "step Rejected write\nrefuse produce"
                         + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",
                 "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + FAIL_OVER,

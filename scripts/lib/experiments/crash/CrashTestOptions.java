@@ -33,10 +33,18 @@ import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.scenario.TypedOptions;
 
 /** The options of crash-test that describe the application, its records and the experiment. */
 public final class CrashTestOptions {
     private static final int MAX_RATE = 100_000;
+
+    /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
+    private static final String DEFAULT_PARTITIONS = "4";
+
+    /** These options select the faults or the result files of one particular run. */
+    private static final Set<String> NOT_REPEATED =
+            Set.of("--scenario", "--explore", "--schedules", "--seed", "--out", "--events", "--junit", "--json");
 
     enum Compare {
         IDS,
@@ -192,6 +200,19 @@ public final class CrashTestOptions {
                 : InputFile.read(inputFile, location);
         chooseComparison(records);
         return records;
+    }
+
+    BrokerProperties effectiveBrokerProperties() {
+        BrokerProperties effective = new BrokerProperties();
+        effective.values.put("num.partitions", DEFAULT_PARTITIONS);
+        effective.values.putAll(brokerProperties.values);
+        return effective;
+    }
+
+    /** Returns the arguments that test the same application with another scenario. */
+    List<String> argumentsWith(Path scenarioFile, Cli.Common common) {
+        List<String> typed = TypedOptions.withScenario(scenarioFile, common, name -> !NOT_REPEATED.contains(name));
+        return Stream.of(typed, List.of("--"), command).flatMap(List::stream).toList();
     }
 
     RecordId idLocation() {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import scripts.KillNode;
 import scripts.lib.checks.output.FinalValueTally;
 import scripts.lib.checks.output.IdTally;
@@ -46,11 +47,9 @@ public final class CrashTestRun extends RecordedRun {
     private static final LabFolder.Contents FILES = new LabFolder.Contents(
             List.of(SCENARIO_FILE, CrashFindings.FAILURE_FILE, CrashFindings.MISSING_FILE), List.of());
 
-    /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
-    private static final String DEFAULT_PARTITIONS = "4";
-
     private final CrashTestOptions options;
     private final Path out;
+    private final Optional<Path> runningCluster;
     private final Path clustersDirectory;
     private final boolean keepsCluster;
     private final CrashVerdict verdict;
@@ -64,11 +63,17 @@ public final class CrashTestRun extends RecordedRun {
     private CrashWorkload workload;
     private boolean hasReported;
 
-    /** @param out null for a new directory under runs/ */
-    public CrashTestRun(Options runOptions, CrashTestOptions options, Path out) {
+    /**
+     * Describes a run, but starts nothing yet.
+     *
+     * @param out null for a new directory under runs/
+     * @param runningCluster the directory of an empty cluster to use instead of a new one
+     */
+    public CrashTestRun(Options runOptions, CrashTestOptions options, Path out, Optional<Path> runningCluster) {
         super(runOptions);
         this.options = options;
         this.out = out;
+        this.runningCluster = runningCluster;
         keepsCluster = runOptions.keepsCluster();
         clustersDirectory = NodesFolder.defaultDataDir().resolveSibling("crash-test");
         verdict = new CrashVerdict(options);
@@ -146,11 +151,18 @@ public final class CrashTestRun extends RecordedRun {
         return new LabFolder(out, FILES);
     }
 
-    private PrivateCluster newCluster(ClusterRequest request) throws Exception {
-        PrivateCluster planned = PrivateCluster.in(clustersDirectory, timeouts, folder.absolute(), common, words);
+    private ProcessCluster joinCluster(Path dataDir) {
+        var settings = new ExperimentCluster.Settings(
+                KillNode.RuntimeKind.EMBEDDED, Optional.of(timeouts), dataDir, null, null, folder.absolute());
+        return new ProcessCluster(settings, Set.copyOf(setup.topics()), common, words);
+    }
+
+    private ProcessCluster newCluster(ClusterRequest request) throws Exception {
+        ProcessCluster planned = runningCluster.isPresent()
+                ? joinCluster(runningCluster.get())
+                : PrivateCluster.in(clustersDirectory, timeouts, folder.absolute(), common, words);
         planned.require(request);
-        planned.brokerProperties.values.put("num.partitions", DEFAULT_PARTITIONS);
-        planned.brokerProperties.values.putAll(options.brokerProperties.values);
+        planned.brokerProperties = options.effectiveBrokerProperties();
         if (scenario.parsed.needsLinks(KillNode.RuntimeKind.EMBEDDED)) {
             planned.needLinks();
         }
@@ -249,7 +261,7 @@ public final class CrashTestRun extends RecordedRun {
                 silent,
                 words);
         reference.require(scenario.parsed.settings.clusterRequest(options.kafka));
-        reference.brokerProperties = ((ProcessCluster) cluster).brokerProperties;
+        reference.brokerProperties = options.effectiveBrokerProperties();
         return reference;
     }
 

@@ -9,12 +9,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import scripts.KillNode;
 import scripts.lib.checks.verdict.JUnitReport;
-import scripts.lib.cluster.embedded.ClusterOptions;
-import scripts.lib.cluster.embedded.Timeouts;
-import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Invocation;
@@ -22,8 +21,6 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.engine.LabFolder;
-import scripts.lib.experiments.lab.LabOptions;
-import scripts.lib.experiments.workload.RunningProgram;
 
 /** Runs random schedules until one fails or the time is up. It then shrinks, saves and replays the failing schedule. */
 public final class Exploration {
@@ -31,19 +28,16 @@ public final class Exploration {
     private static final int REPLAYS = 3;
     private static final int RANDOM_SEED_BOUND = 10_000;
 
-    /** Kafka's default timeouts are about three times as long as the fast ones. */
-    private static final int DEFAULT_TIMEOUTS_SCALE = 3;
-
     /** Each inconclusive run keeps its files. So many of them point to a problem that further runs won't solve. */
     private static final int MAX_INCOMPLETE_SCHEDULES = 3;
 
     /**
-     * The lab's options and output settings.
+     * The command's options and output settings.
      *
      * @param out the directory for the results, or null for a new one below runs/
      * @param dataDir the directory of the user's cluster; the exploration uses a directory next to it
      */
-    public record Setup(ExploreOptions explore, LabOptions lab, Path out, Path dataDir, String language) {}
+    public record Setup(ExploreOptions explore, Optional<Long> seed, Path out, Path dataDir, String language) {}
 
     private final Setup setup;
     private final Cli.Common common;
@@ -56,34 +50,23 @@ public final class Exploration {
     private final ExploreReport report;
     private Path directory;
 
-    /** The thread's interrupt flag isn't enough, because a run of the lab may clear it. */
+    /** The thread's interrupt flag isn't enough, because a run may clear it. */
     private volatile boolean isStopRequested;
 
-    public Exploration(Setup setup, Cli.Common common, JUnitReport junit, Trials.LabRunner lab) {
+    public Exploration(Setup setup, JUnitReport junit, Trials trials) {
         this.setup = setup;
-        this.common = common;
+        this.trials = trials;
+        common = trials.common;
         messages = Messages.of(setup.language, MESSAGES);
-        seed = setup.lab
-                .mystery
-                .seed()
-                .orElseGet(() -> ThreadLocalRandom.current().nextLong(1, RANDOM_SEED_BOUND));
+        seed = setup.seed.orElseGet(() -> ThreadLocalRandom.current().nextLong(1, RANDOM_SEED_BOUND));
         home = setup.dataDir.toAbsolutePath().normalize().resolveSibling("explore");
 
-        ClusterOptions options = new ClusterRequest(null, null, null, setup.lab.settings.kafka).toOptions();
-        options.timeouts = Objects.requireNonNullElse(setup.lab.timeouts, Timeouts.FAST);
-        int timeScale = options.timeouts == Timeouts.FAST ? 1 : DEFAULT_TIMEOUTS_SCALE;
-
-        generator = new ScheduleGenerator(seed, setup.explore.includesUnsafe, timeScale);
-        cluster = new ExploreCluster(home.resolve("cluster"), options);
-        trials = new Trials(lab, cluster, options.timeouts, common);
-        report = new ExploreReport(common, messages, junit, seed, setup.lab.settings.kafka);
+        generator = trials.newGenerator(seed);
+        cluster = new ExploreCluster(home.resolve("cluster"), trials.cluster);
+        report = new ExploreReport(common, messages, trials.texts, junit, seed, trials.cluster.kafka);
     }
 
     public int run() throws Exception {
-        // These calls reject a misspelled program before the cluster starts.
-        setup.lab.userProducer();
-        setup.lab.userGroup();
-
         OwnFiles.makeFolders(home);
         OwnFiles.requireAlone(home);
         common.patience = KillNode.undoPatience(common.timeout);
@@ -107,7 +90,7 @@ public final class Exploration {
     private int exploreAndReport() throws Exception {
         try {
             try {
-                report.print(setup.explore.includesUnsafe ? "explore.unsafe" : "explore.safe", seed);
+                report.print(trials.texts.opening(), seed);
                 search();
             } finally {
                 // The interrupt flag would abort the cleanup.
@@ -150,12 +133,14 @@ public final class Exploration {
         if (schedule.faults().size() > 1) {
             report.print("explore.shrinking");
         }
-        Schedule smallest = Shrinker.shrink(schedule, result, this::runCandidate, this::save);
+        Predicate<TrialResult> isSameFailure = other -> trials.isSameFailure(result, other);
+        Schedule smallest = Shrinker.shrink(schedule, isSameFailure, this::runCandidate, this::save);
 
         report.print("explore.replaying");
         cluster.delete();
         for (int replay = 0; replay < REPLAYS; replay++) {
-            report.addReplay(runAndDiscard(smallest));
+            TrialResult replayed = runAndDiscard(smallest);
+            report.addReplay(replayed, isSameFailure.test(replayed));
         }
     }
 
@@ -183,9 +168,12 @@ public final class Exploration {
             cluster.start();
         }
 
-        TrialResult result = trials.run(schedule, runDirectory);
+        cluster.electPreferredLeaders();
+        TrialResult result = trials.run(schedule, runDirectory, cluster.dataDir());
         if (!result.hasRecovered()) {
             cluster.delete();
+        } else if (trials.needsEmptyCluster()) {
+            cluster.clear();
         }
         return result;
     }
@@ -193,7 +181,7 @@ public final class Exploration {
     private void save(Schedule schedule) {
         Path file = directory.resolve("failure.txt");
         try {
-            OwnFiles.replace(file, String.join("\n", trials.scenario(schedule)) + "\n");
+            OwnFiles.replace(file, trials.scenario(schedule));
         } catch (IOException e) {
             throw new Cli.Exit(Cli.FAILED, "Cannot write " + file + ": " + OwnFiles.reason(e) + ".");
         }
@@ -207,7 +195,7 @@ public final class Exploration {
 
     /** Runs after a second Ctrl-C, just before the JVM halts. */
     private void abandon() {
-        RunningProgram.killAll();
+        trials.killPrograms();
         say(
                 "explore.abandoned",
                 Invocation.command(

@@ -4,10 +4,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.common.ElectionType;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.cluster.embedded.EmbeddedCluster;
-import scripts.lib.cluster.embedded.NodePorts;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
@@ -29,6 +29,7 @@ final class ExploreCluster {
         connection = Connection.of("cluster", ExperimentCluster.quiet(), event -> {});
         options.fresh = true;
         options.links = true;
+        options.avoidsDefaultPorts = true;
     }
 
     Path dataDir() {
@@ -43,20 +44,39 @@ final class ExploreCluster {
     void start() throws Exception {
         delete();
 
-        options.portBase = NodePorts.findFreeBase();
+        // The previous start has stored its choice of ports here.
+        options.portBase = null;
         cluster = new EmbeddedCluster(dataDir, options, connection);
         cluster.up();
     }
 
     /** Earlier schedules have moved the leaders, so a fault could otherwise hit a node that leads no partition. */
     void electPreferredLeaders() throws InterruptedException {
-        Cli.Common client = Connection.of("lab", ExperimentCluster.quiet(), event -> {});
-        client.connectTo(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
-        try (Admin admin = client.admin()) {
+        try (Admin admin = newAdmin()) {
             admin.electLeaders(ElectionType.PREFERRED, null).partitions().get();
         } catch (ExecutionException e) {
             // The schedule is valid with any placement of the leaders.
         }
+    }
+
+    /** Deletes all topics and groups. If that fails, it deletes the cluster instead. */
+    void clear() throws Exception {
+        try (Admin admin = newAdmin()) {
+            admin.deleteConsumerGroups(admin.listGroups().all().get().stream()
+                            .map(GroupListing::groupId)
+                            .toList())
+                    .all()
+                    .get();
+            admin.deleteTopics(admin.listTopics().names().get()).all().get();
+        } catch (ExecutionException e) {
+            delete();
+        }
+    }
+
+    private Admin newAdmin() {
+        Cli.Common client = Connection.of("lab", ExperimentCluster.quiet(), event -> {});
+        client.connectTo(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
+        return client.admin();
     }
 
     void delete() throws Exception {

@@ -7,17 +7,10 @@ import picocli.CommandLine.ParseResult;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 
-/** The options of {@code lab --explore}. */
+/** The options of a search with random schedules. */
 public final class ExploreOptions {
     private static final List<String> CONFLICTING_OPTIONS = List.of(
-            "--scenario",
-            "--mystery",
-            "--dashboard",
-            "--keep",
-            "--runtime",
-            "--wait-duration",
-            "--batch-replication",
-            "--broker-property");
+            "--scenario", "--mystery", "--dashboard", "--keep", "--runtime", "--wait-duration", "--batch-replication");
 
     @HelpLayout.Group("Random fault schedules")
     @Option(
@@ -25,27 +18,24 @@ public final class ExploreOptions {
             paramLabel = "DURATION",
             description =
                     "Run random schedules of overlapping faults for this long, and check the records after each one."
-                            + " The lab shrinks the first schedule that fails, and saves it as a scenario file.")
+                            + " The first schedule that fails is shrunk, and saved as a scenario file.")
     Duration duration;
 
     @Option(names = "--schedules", paramLabel = "N", description = "Stop exploring after this many schedules.")
     Integer maxSchedules;
 
-    @Option(
-            names = "--unsafe",
-            description = "Also explore schedules that Kafka doesn't promise to survive, such as a kill combined with a"
-                    + " power cut.")
-    boolean includesUnsafe;
-
     public boolean isRequested() {
         return duration != null;
     }
 
-    public void validate(ParseResult commandLine) {
+    /** @param ownOption a further option of the command that needs --explore */
+    public void validate(ParseResult commandLine, String ownOption) {
         if (!isRequested()) {
-            require(
-                    maxSchedules == null && !includesUnsafe,
-                    "--schedules and --unsafe apply only to random schedules. Add --explore.");
+            for (String option : List.of("--schedules", ownOption)) {
+                require(
+                        !commandLine.hasMatchedOption(option),
+                        option + " applies only to random schedules. Add --explore.");
+            }
             return;
         }
 

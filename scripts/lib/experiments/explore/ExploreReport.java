@@ -23,6 +23,7 @@ final class ExploreReport {
 
     private final Cli.Common common;
     private final Messages messages;
+    private final Trials.Texts texts;
     private final JUnitReport junit;
     private final long seed;
     private final String kafkaVersion;
@@ -42,9 +43,16 @@ final class ExploreReport {
     private int reproduced;
 
     /** @param kafkaVersion the value of --kafka, or null */
-    ExploreReport(Cli.Common common, Messages messages, JUnitReport junit, long seed, String kafkaVersion) {
+    ExploreReport(
+            Cli.Common common,
+            Messages messages,
+            Trials.Texts texts,
+            JUnitReport junit,
+            long seed,
+            String kafkaVersion) {
         this.common = common;
         this.messages = messages;
+        this.texts = texts;
         this.junit = junit;
         this.seed = seed;
         this.kafkaVersion = kafkaVersion;
@@ -107,15 +115,15 @@ final class ExploreReport {
         replayCommand = command;
     }
 
-    void addReplay(TrialResult result) {
+    void addReplay(TrialResult result, boolean isSameFailure) {
         replays++;
-        reproduced += result.reproduces(failure.result) ? 1 : 0;
+        reproduced += isSameFailure ? 1 : 0;
         print("explore.replay", replays, describe(result));
     }
 
     private String describe(TrialResult result) {
         return messages.text(
-                "explore.result",
+                texts.result(),
                 result.verdict().toUpperCase(Locale.ROOT),
                 result.acknowledged(),
                 result.lost(),
@@ -134,7 +142,7 @@ final class ExploreReport {
         if (failure != null) {
             printFailure();
         } else if (verdict.equals("pass")) {
-            print("explore.pass");
+            print(texts.pass());
         } else if (incomplete > 0) {
             print("explore.incomplete", incomplete, directory);
         } else {
@@ -161,7 +169,7 @@ final class ExploreReport {
         } else {
             junit.addResult(completion, null);
         }
-        junit.write("lab");
+        junit.write(common.spec.name());
 
         if (isInterrupted) {
             return Cli.INTERRUPTED;
@@ -184,7 +192,7 @@ final class ExploreReport {
     }
 
     private void printCoverage() {
-        print("explore.summary", schedules(), elapsed().toSeconds(), passed, failure == null ? 0 : 1, incomplete);
+        print(texts.summary(), schedules(), elapsed().toSeconds(), passed, failure == null ? 0 : 1, incomplete);
         if (!faultCounts.isEmpty()) {
             String faults = faultCounts.entrySet().stream()
                     .map(count -> count.getKey() + " (" + count.getValue() + ")")

@@ -1,12 +1,20 @@
 package scripts.lib.experiments.explore;
 
 import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import scripts.lib.faults.model.AppChange.Kind;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.PowerFault;
 import scripts.lib.faults.model.ProcessFault;
+import scripts.lib.faults.model.RequestFault;
 
-/** The faults that a random schedule can contain. In a target, 1 is the affected node and 2 is its peer. */
+/**
+ * The faults that a random schedule can contain. In a target, 1 is the affected node, 2 is its peer, and 3 is
+ * the duration in milliseconds.
+ */
 enum FaultKind {
     KILL(ProcessFault.KILL, "%1$s", 3),
     STOP(ProcessFault.STOP, "%1$s", 1),
@@ -16,7 +24,22 @@ enum FaultKind {
     ISOLATE(NetworkFault.CUT, "%1$s from others", 4),
     CUT_LINK(NetworkFault.CUT, "%1$s-%2$s", 1),
     CUT_ONE_WAY(NetworkFault.CUT, "%1$s->%2$s", 1),
-    SLOW_LINK(NetworkFault.SLOW_LINK, "%1$s-%2$s", 1);
+    SLOW_LINK(NetworkFault.SLOW_LINK, "%1$s-%2$s", 1),
+    CRASH_APP(AppFault.of(Kind.CRASH), "app", 3),
+    CRASH_WITH_WRITES_HELD(AppFault.of(Kind.CRASH_WITH_WRITES_HELD), "app with writes held", 6),
+    CRASH_BEFORE_COMMIT(AppFault.of(Kind.CRASH_BEFORE_COMMIT), "app before commit", 5),
+    CRASH_AFTER_COMMIT(AppFault.of(Kind.CRASH_AFTER_COMMIT), "app after commit", 5),
+    STOP_APP(AppFault.of(Kind.STOP), "app", 3),
+    PAUSE_APP(AppFault.of(Kind.PAUSE), "app", 4),
+    ADD_APP(AppFault.of(Kind.ADD), "app", 6),
+    REJECT_WRITE(RequestFault.REFUSE, "produce with INVALID_RECORD once", 4),
+    BLOCK_WRITES(RequestFault.REFUSE, "produce with NOT_ENOUGH_REPLICAS for %3$dms", 3),
+    LOSE_WRITE_RESPONSE(RequestFault.DROP, "produce after it is written once", 3),
+    LOSE_COMMIT_RESPONSE(RequestFault.DROP, "commit after it is written once", 3),
+    SLOW_COMMITS(RequestFault.DELAY, "commit by 500ms for %3$dms", 3);
+
+    static final Set<FaultKind> ON_WRITES =
+            Set.of(CRASH_WITH_WRITES_HELD, REJECT_WRITE, BLOCK_WRITES, LOSE_WRITE_RESPONSE);
 
     final Fault fault;
 
@@ -31,13 +54,21 @@ enum FaultKind {
         this.weight = weight;
     }
 
-    String injectLine(String node, String peer) {
+    String injectLine(String node, String peer, int durationMs) {
         String delay = fault.target == Fault.Target.LINKS_WITH_DELAY ? " by 200ms" : "";
-        return fault.keyword() + " " + String.format(Locale.ROOT, target, node, peer) + delay;
+        return fault.keyword() + " " + String.format(Locale.ROOT, target, node, peer, durationMs) + delay;
     }
 
-    String revertLine(String node, String peer) {
-        return (affectsLinks() ? "heal " : "start ") + String.format(Locale.ROOT, target, node, peer);
+    /** Returns nothing if the fault ends by itself. */
+    Optional<String> revertLine(String node, String peer) {
+        if (affectsCluster()) {
+            return Optional.of((affectsLinks() ? "heal " : "start ") + String.format(Locale.ROOT, target, node, peer));
+        }
+        return this == ADD_APP ? Optional.of(AppFault.of(Kind.REMOVE).keyword() + " " + target) : Optional.empty();
+    }
+
+    boolean affectsCluster() {
+        return fault.effect != Fault.Effect.CLIENT;
     }
 
     boolean affectsLinks() {

@@ -6,10 +6,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault.Effect;
 
 /** A set of faults with their start and end times. The faults may overlap. */
-record Schedule(List<Fault> faults) {
+public record Schedule(List<Fault> faults) {
     /** The first name refers to the active controller, so a replay doesn't depend on which node won the election. */
     static final List<String> NODES = List.of("x", "y", "z");
 
@@ -17,8 +18,23 @@ record Schedule(List<Fault> faults) {
     record Fault(FaultKind kind, String node, String peer, int startMs, int endMs) {
         /** Reverting one of two conflicting faults would revert the other one too. */
         boolean conflictsWith(Fault other) {
+            if (!kind.affectsCluster() || !other.kind.affectsCluster()) {
+                return kind == other.kind || isStalledBy(other) || other.isStalledBy(this);
+            }
             return kind.affectsLinks() == other.kind.affectsLinks()
                     && !Collections.disjoint(targets(), other.targets());
+        }
+
+        /**
+         * A fault on the application waits for its requests, and delays the end of any other fault meanwhile. If a node
+         * is unreachable but keeps its connections open, those requests may never come.
+         */
+        private boolean isStalledBy(Fault other) {
+            Effect effect = other.kind.fault.effect;
+            boolean overlaps = startMs <= other.endMs && other.startMs <= endMs;
+            return kind.fault instanceof AppFault
+                    && overlaps
+                    && (effect == Effect.UNRESPONSIVE || effect == Effect.PARTITION);
         }
 
         /** Returns the affected node, or the affected links as pairs of nodes. */
@@ -42,9 +58,13 @@ record Schedule(List<Fault> faults) {
     boolean isSafe() {
         boolean allCanOverlap = faults.stream().allMatch(fault -> fault.kind.fault.isSurvivableWithOtherFaults());
         long disruptiveFaults = faults.stream()
-                .filter(fault -> fault.kind.fault.effect != Effect.SLOWDOWN)
+                .filter(fault -> fault.kind.affectsCluster() && fault.kind.fault.effect != Effect.SLOWDOWN)
                 .count();
         return allCanOverlap || disruptiveFaults == 1;
+    }
+
+    long clusterFaults() {
+        return faults.stream().filter(fault -> fault.kind.affectsCluster()).count();
     }
 
     Schedule without(Fault fault) {
@@ -60,14 +80,13 @@ record Schedule(List<Fault> faults) {
     List<String> toScenario() {
         List<Step> steps = new ArrayList<>();
         for (Fault fault : faults) {
-            steps.add(new Step(fault.startMs, fault.kind.injectLine(fault.node, fault.peer)));
-            steps.add(new Step(fault.endMs, fault.kind.revertLine(fault.node, fault.peer)));
+            steps.add(new Step(
+                    fault.startMs, fault.kind.injectLine(fault.node, fault.peer, fault.endMs - fault.startMs)));
+            fault.kind.revertLine(fault.node, fault.peer).ifPresent(line -> steps.add(new Step(fault.endMs, line)));
         }
         steps.sort(Comparator.comparingInt(Step::atMs));
 
         List<String> lines = new ArrayList<>();
-        NODES.forEach(node -> lines.add("name " + (lines.isEmpty() ? "controller" : "another") + " as " + node));
-
         int nowMs = steps.get(0).atMs;
         for (Step step : steps) {
             if (step.atMs > nowMs) {
@@ -77,7 +96,10 @@ record Schedule(List<Fault> faults) {
             nowMs = step.atMs;
         }
 
-        lines.addAll(List.of("await writes", "await in-sync"));
+        if (clusterFaults() > 0) {
+            lines.addAll(0, List.of("name controller as x", "name another as y", "name another as z"));
+            lines.addAll(List.of("await writes", "await in-sync"));
+        }
         return lines;
     }
 }

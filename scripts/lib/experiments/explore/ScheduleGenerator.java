@@ -5,14 +5,19 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.faults.model.Fault;
 
 /** Generates random schedules. The same seed and settings always give the same sequence. */
-final class ScheduleGenerator {
+public final class ScheduleGenerator {
     private static final int MAX_FAULTS = 3;
     private static final int TICK_MS = 100;
     private static final int MAX_START_TICKS = 30;
+
+    /** Kafka's default timeouts are about three times as long as the fast ones. */
+    private static final int DEFAULT_TIMEOUTS_SCALE = 3;
 
     /** With the fast timeouts, a broker is fenced after 30 ticks. Most faults last longer than that, but not all. */
     private static final int MIN_DURATION_TICKS = 20;
@@ -20,27 +25,46 @@ final class ScheduleGenerator {
     private static final int MAX_DURATION_TICKS = 70;
 
     private final SplittableRandom random;
-    private final boolean includesUnsafe;
+    private final Predicate<Schedule> isAllowed;
     private final int tickMs;
     private final List<FaultKind> weightedKinds = new ArrayList<>();
 
-    /** @param timeScale multiplies all times, for a cluster with longer timeouts */
-    ScheduleGenerator(long seed, boolean includesUnsafe, int timeScale) {
+    private ScheduleGenerator(
+            long seed, Timeouts timeouts, Predicate<FaultKind> isUsed, Predicate<Schedule> isAllowed) {
         random = new SplittableRandom(seed);
-        this.includesUnsafe = includesUnsafe;
-        tickMs = TICK_MS * timeScale;
+        this.isAllowed = isAllowed;
+        tickMs = timeouts == Timeouts.FAST ? TICK_MS : TICK_MS * DEFAULT_TIMEOUTS_SCALE;
 
         for (FaultKind kind : FaultKind.values()) {
-            if (OperatingSystem.hasSignals() || !kind.fault.needs(Fault.Need.NODE_SIGNALS)) {
+            boolean needsSignals =
+                    kind.fault.needs(Fault.Need.NODE_SIGNALS) || kind.fault.needs(Fault.Need.CLIENT_SIGNALS);
+            if (isUsed.test(kind) && (OperatingSystem.hasSignals() || !needsSignals)) {
                 weightedKinds.addAll(Collections.nCopies(kind.weight, kind));
             }
         }
     }
 
+    static ScheduleGenerator forCluster(long seed, Timeouts timeouts, boolean includesUnsafe) {
+        return new ScheduleGenerator(
+                seed, timeouts, FaultKind::affectsCluster, schedule -> includesUnsafe || schedule.isSafe());
+    }
+
+    /**
+     * The schedules affect at most one node or link, so that Kafka stays available to the application.
+     *
+     * @param canScale false if the application may not support a second instance
+     */
+    public static ScheduleGenerator forApplication(
+            long seed, Timeouts timeouts, boolean writesToKafka, boolean canScale) {
+        Predicate<FaultKind> applies = kind ->
+                (writesToKafka || !FaultKind.ON_WRITES.contains(kind)) && (canScale || kind != FaultKind.ADD_APP);
+        return new ScheduleGenerator(seed, timeouts, applies, schedule -> schedule.clusterFaults() <= 1);
+    }
+
     Schedule next() {
         while (true) {
             Schedule schedule = randomSchedule();
-            if (includesUnsafe || schedule.isSafe()) {
+            if (isAllowed.test(schedule)) {
                 return schedule;
             }
         }

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.explore;
 
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Removes faults from a failing schedule for as long as the failure stays the same. */
 final class Shrinker {
@@ -14,16 +15,18 @@ final class Shrinker {
     private Shrinker() {}
 
     /**
-     * Every candidate is compared with the original result, so the failure can't drift in small steps.
+     * Returns the smallest schedule that still fails.
      *
+     * @param isSameFailure compares a result with the original one, so that the failure can't drift in small steps
      * @param onSmaller receives each accepted schedule, so that an interrupt doesn't lose the progress
      */
-    static Schedule shrink(Schedule schedule, TrialResult original, Trial trial, Consumer<Schedule> onSmaller)
+    static Schedule shrink(
+            Schedule schedule, Predicate<TrialResult> isSameFailure, Trial trial, Consumer<Schedule> onSmaller)
             throws Exception {
         Schedule smallest = schedule;
         for (Schedule.Fault fault : schedule.faults()) {
             Schedule candidate = smallest.without(fault);
-            if (!candidate.faults().isEmpty() && reproduces(candidate, original, trial)) {
+            if (!candidate.faults().isEmpty() && reproduces(candidate, isSameFailure, trial)) {
                 smallest = candidate;
                 onSmaller.accept(smallest);
             }
@@ -31,9 +34,10 @@ final class Shrinker {
         return smallest;
     }
 
-    private static boolean reproduces(Schedule candidate, TrialResult original, Trial trial) throws Exception {
+    private static boolean reproduces(Schedule candidate, Predicate<TrialResult> isSameFailure, Trial trial)
+            throws Exception {
         for (int attempt = 0; attempt < ATTEMPTS_PER_CANDIDATE; attempt++) {
-            if (trial.run(candidate).reproduces(original)) {
+            if (isSameFailure.test(trial.run(candidate))) {
                 return true;
             }
         }

@@ -1,8 +1,5 @@
 package scripts.lib.experiments.explore;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -12,14 +9,15 @@ import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 
 /**
- * The result of running the lab with one schedule.
+ * The result of one run with one schedule.
  *
  * @param verdict "pass", "fail" or "incomplete"
- * @param text the lab's last line
+ * @param text the run's last line
+ * @param acknowledged the number of records that had to survive
  * @param reasons the checks that failed and the causes of the lost records, as verdict.json names them
  * @param hasRecovered true if the cluster is known to be healthy again
  */
-record TrialResult(
+public record TrialResult(
         String verdict,
         int exitCode,
         String text,
@@ -31,8 +29,7 @@ record TrialResult(
     /** A smaller schedule may lose this many times fewer or more records, and still count as the same failure. */
     private static final int MAX_LOSS_RATIO = 4;
 
-    static TrialResult read(Path verdictFile, int exitCode, Duration took) throws IOException {
-        Event json = new Event(JSON.std.mapFrom(verdictFile.toFile()));
+    static TrialResult ofLab(Event json, int exitCode, Duration took) {
         Stream<String> failedChecks =
                 json.fields().keySet().stream().filter(field -> hasFailedCheck(json.value(field)));
         Stream<String> causes = Stream.concat(json.objects("topics").stream(), json.object("load").stream())
@@ -60,7 +57,7 @@ record TrialResult(
         return value instanceof Map<?, ?> check && "fail".equals(check.get("verdict"));
     }
 
-    boolean hasFailed() {
+    public boolean hasFailed() {
         return verdict.equals("fail");
     }
 

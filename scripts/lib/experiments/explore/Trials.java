@@ -1,108 +1,104 @@
 package scripts.lib.experiments.explore;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import picocli.CommandLine.Model.OptionSpec;
-import scripts.lib.cluster.embedded.Timeouts;
-import scripts.lib.cluster.runtime.ExperimentCluster;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
+import scripts.lib.core.events.Event;
 
-/** Runs the lab with one schedule at a time, on the exploration's cluster. */
-public final class Trials {
-    /** The exploration passes these options on to every run, and shows them in the command that replays a failure. */
-    private static final Set<String> FORWARDED_OPTIONS = Set.of(
-            "--producer-command",
-            "--consumer-command",
-            "--stored",
-            "--id-in-value",
-            "--id-in-header",
-            "--processed",
-            "--processed-group",
-            "--guarantee",
-            "--acks",
-            "--flush",
-            "--kafka",
-            "--rate",
-            "--records",
-            "--lang",
-            "--student");
-
-    /** The rate is higher than the lab's default, so that a short fault still affects many records. */
-    private static final List<String> SCENARIO_SETTINGS = List.of("set records 1000", "set rate 100");
-
-    /** Runs the lab in this JVM without any output, and returns its exit code. */
-    public interface LabRunner {
-        int run(List<String> args) throws Exception;
+/** Runs a command with one schedule at a time. The subclasses adapt an exploration to lab and to crash-test. */
+public abstract class Trials {
+    /** Runs the command in this JVM without any output, and returns its exit code. */
+    public interface Runner {
+        int run(List<String> args, Path clusterDirectory) throws Exception;
     }
 
-    private final LabRunner lab;
-    private final ExploreCluster cluster;
-    private final Timeouts timeouts;
-    private final Cli.Common common;
-    private final List<String> forwardedArgs = new ArrayList<>();
+    /** The keys of the messages that depend on the command. */
+    public record Texts(String opening, String result, String summary, String pass) {}
 
-    Trials(LabRunner lab, ExploreCluster cluster, Timeouts timeouts, Cli.Common common) {
-        this.lab = lab;
-        this.cluster = cluster;
-        this.timeouts = timeouts;
+    protected final Cli.Common common;
+    protected final ClusterOptions cluster;
+
+    final Texts texts;
+
+    private final Runner runner;
+
+    protected Trials(Runner runner, Cli.Common common, ClusterOptions cluster, Texts texts) {
+        this.runner = runner;
         this.common = common;
-
-        for (OptionSpec option : common.spec.commandLine().getParseResult().matchedOptionsSet()) {
-            if (FORWARDED_OPTIONS.contains(option.longestName())) {
-                forwardedArgs.add(option.longestName());
-                if (option.arity().max() > 0) {
-                    forwardedArgs.addAll(option.originalStringValues());
-                }
-            }
-        }
+        this.cluster = cluster;
+        this.texts = texts;
     }
 
-    /** Returns the command that runs a saved schedule with the same clients and settings. */
-    String replayCommand(Path scenarioFile) {
-        List<String> args = new ArrayList<>(List.of("--scenario", scenarioFile.toString()));
-        args.addAll(forwardedArgs);
-        return Invocation.command("lab", args);
+    protected abstract ScheduleGenerator newGenerator(long seed);
+
+    /** Returns the arguments that run a scenario file with the user's programs and settings. */
+    protected abstract List<String> arguments(Path scenarioFile);
+
+    protected abstract TrialResult read(Event verdict, int exitCode, Duration took);
+
+    protected abstract boolean isSameFailure(TrialResult original, TrialResult other);
+
+    /** Returns true if every run uses the same topics and groups, and needs them to be empty. */
+    protected abstract boolean needsEmptyCluster();
+
+    /** Kills the user's programs at once, because a second Ctrl-C is ending the JVM. */
+    protected abstract void killPrograms();
+
+    /** Returns the "set" lines of every scenario. */
+    protected List<String> settings() {
+        return List.of("set timeouts " + cluster.timeouts);
     }
 
-    List<String> scenario(Schedule schedule) {
-        List<String> lines = new ArrayList<>(List.of("set timeouts " + timeouts));
-        lines.addAll(SCENARIO_SETTINGS);
-        lines.addAll(schedule.toScenario());
-        return lines;
+    final String replayCommand(Path scenarioFile) {
+        return Invocation.command(common.spec.name(), arguments(scenarioFile));
+    }
+
+    final String scenario(Schedule schedule) {
+        return Stream.concat(settings().stream(), schedule.toScenario().stream())
+                .collect(Collectors.joining("\n", "", "\n"));
     }
 
     /** Runs a schedule, and leaves the run's files in a new directory. Throws InterruptedException after Ctrl-C. */
-    TrialResult run(Schedule schedule, Path directory) throws Exception {
+    final TrialResult run(Schedule schedule, Path directory, Path clusterDirectory) throws Exception {
         long startNanos = System.nanoTime();
-        cluster.electPreferredLeaders();
-
-        Path scenarioFile = Files.write(Files.createDirectories(directory).resolve("scenario.txt"), scenario(schedule));
-        List<String> args = new ArrayList<>(forwardedArgs);
-        args.addAll(ExperimentCluster.options(
-                "--scenario", scenarioFile, "--out", directory, "--data-dir", cluster.dataDir()));
+        Path scenarioFile = Files.writeString(directory.resolveSibling("schedule.txt"), scenario(schedule));
+        List<String> args = new ArrayList<>(List.of("--out", directory.toString()));
+        args.addAll(arguments(scenarioFile));
 
         Path verdictFile = directory.resolve("verdict.json");
-        int exitCode = runLab(args, verdictFile);
-        if (exitCode == Cli.INTERRUPTED) {
-            throw new InterruptedException();
-        }
-        return TrialResult.read(verdictFile, exitCode, Duration.ofNanos(System.nanoTime() - startNanos));
-    }
-
-    /** A run that fails with an exception still has a verdict, unless it couldn't even begin. */
-    private int runLab(List<String> args, Path verdictFile) throws Exception {
+        int exitCode;
         try {
-            return lab.run(args);
+            exitCode = runner.run(args, clusterDirectory);
         } catch (Exception e) {
+            // A run that fails with an exception still has a verdict, unless it couldn't even begin.
             if (!Files.exists(verdictFile)) {
                 throw e;
             }
-            return common.exit(e).code;
+            exitCode = common.exit(e).code;
+        } finally {
+            keepScenario(scenarioFile, directory);
         }
+
+        if (exitCode == Cli.INTERRUPTED) {
+            throw new InterruptedException();
+        }
+        Event verdict = new Event(JSON.std.mapFrom(verdictFile.toFile()));
+        return read(verdict, exitCode, Duration.ofNanos(System.nanoTime() - startNanos));
+    }
+
+    /** The file moves into the run's directory only afterwards, because crash-test needs an empty directory. */
+    private static void keepScenario(Path file, Path directory) throws IOException {
+        Files.move(
+                file, Files.createDirectories(directory).resolve("scenario.txt"), StandardCopyOption.REPLACE_EXISTING);
     }
 }

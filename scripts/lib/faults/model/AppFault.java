@@ -27,6 +27,10 @@ public final class AppFault extends Fault {
         this.kind = kind;
     }
 
+    public static AppFault of(Kind kind) {
+        return ALL.stream().filter(fault -> fault.kind == kind).findFirst().orElseThrow();
+    }
+
     /** Returns the instance in a target such as "app 2". */
     public static OptionalInt instanceOf(String target) {
         String number = target.substring(APP.length()).strip();

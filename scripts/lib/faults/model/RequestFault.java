@@ -9,11 +9,19 @@ public final class RequestFault extends Fault {
     static final List<Fault> ALL =
             WireFaultParser.keywords().stream().<Fault>map(RequestFault::new).toList();
 
-    public static final Fault DROP =
-            ALL.stream().filter(fault -> fault.name.equals("drop")).findFirst().orElseThrow();
+    public static final Fault DROP = named("drop");
+    public static final Fault DELAY = named("delay");
+    public static final Fault REFUSE = named("refuse");
 
     private RequestFault(String keyword) {
         super(keyword, Target.REQUESTS, Effect.CLIENT);
+    }
+
+    private static Fault named(String keyword) {
+        return ALL.stream()
+                .filter(fault -> fault.name.equals(keyword))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Override

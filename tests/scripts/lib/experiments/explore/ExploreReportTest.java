@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.cluster.embedded.BrokerJars;
+import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
@@ -31,10 +32,13 @@ class ExploreReportTest {
         StringWriter out = new StringWriter();
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
         common.out = new PrintWriter(out, true);
-        var report = new ExploreReport(common, Messages.of("en", "explore-messages"), new JUnitReport(), 1, version);
+        var texts = new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass");
+        var report =
+                new ExploreReport(common, Messages.of("en", "explore-messages"), texts, new JUnitReport(), 1, version);
         var failure = new TrialResult("fail", Cli.ANOMALY, "FAIL: x", 10, 1, Set.of(failedCheck), true, Duration.ZERO);
 
-        report.addSchedule(new ScheduleGenerator(1, false, 1).next(), failure, Path.of("run"), Duration.ZERO);
+        report.addSchedule(
+                ScheduleGenerator.forCluster(1, Timeouts.FAST, false).next(), failure, Path.of("run"), Duration.ZERO);
         report.finish(Path.of("run"), false);
 
         assertEquals(namesVersion, out.toString().contains("has known bugs"), out.toString());

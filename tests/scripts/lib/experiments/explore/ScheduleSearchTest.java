@@ -1,6 +1,7 @@
 package scripts.lib.experiments.explore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
@@ -26,9 +28,10 @@ class ScheduleSearchTest {
     private static final Schedule.Fault ISOLATION = new Schedule.Fault(FaultKind.ISOLATE, "y", "z", 0, 5000);
     private static final Schedule.Fault KILL = new Schedule.Fault(FaultKind.KILL, "x", "y", 1000, 3000);
     private static final Schedule.Fault PAUSE = new Schedule.Fault(FaultKind.PAUSE, "z", "x", 2000, 6000);
+    private static final Predicate<TrialResult> LIKE_ORIGINAL = result -> result.reproduces(loss(49, "leader-alone"));
 
     private static List<Schedule> generate(long seed, boolean includesUnsafe) {
-        return Stream.generate(new ScheduleGenerator(seed, includesUnsafe, 1)::next)
+        return Stream.generate(ScheduleGenerator.forCluster(seed, Timeouts.FAST, includesUnsafe)::next)
                 .limit(SCHEDULES)
                 .toList();
     }
@@ -65,7 +68,10 @@ class ScheduleSearchTest {
                 .flatMap(schedule -> schedule.kinds().stream())
                 .collect(Collectors.toSet());
 
-        assertEquals(FaultKind.values().length, kinds.size(), kinds.toString());
+        assertEquals(
+                Stream.of(FaultKind.values()).filter(FaultKind::affectsCluster).count(),
+                kinds.size(),
+                kinds.toString());
     }
 
     @Test
@@ -84,6 +90,46 @@ class ScheduleSearchTest {
     }
 
     @Test
+    void aSeedKeepsItsSchedulesFromReleaseToRelease() {
+        assertEquals(List.of("isolate"), generate(15, false).get(0).kinds());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 21", "true, false, 20", "false, false, 16"})
+    void schedulesForAnApplicationAreValidAndUseOnlyTheFaultsThatApply(
+            boolean writes, boolean canScale, int expectedKinds) {
+        Messages english = LabRun.messages("en");
+        List<Schedule> schedules = Stream.generate(
+                        ScheduleGenerator.forApplication(1, Timeouts.FAST, writes, canScale)::next)
+                .limit(SCHEDULES)
+                .toList();
+        for (Schedule schedule : schedules) {
+            List<ScenarioAction> faults =
+                    LabScenario.parse("f", schedule.toScenario(), english, ClusterRoles.CLASSIC).actions.stream()
+                            .filter(action -> action.fault().isPresent())
+                            .toList();
+
+            assertTrue(faults.size() >= schedule.faults().size(), schedule.toString());
+            assertTrue(
+                    faults.stream()
+                                    .filter(action -> !action.affectsApp() && !action.isWireFault())
+                                    .count()
+                            <= 1,
+                    schedule.toString());
+            assertFalse(
+                    String.join(";", schedule.toScenario())
+                            .matches(".*;(pause|disconnect|cut) [xyz].* app.*;(start|heal) .*"),
+                    schedule.toString());
+        }
+        assertEquals(
+                expectedKinds,
+                schedules.stream()
+                        .flatMap(schedule -> schedule.kinds().stream())
+                        .distinct()
+                        .count());
+    }
+
+    @Test
     void overlappingFaultsBecomeATimeline() {
         assertEquals(
                 "name controller as x;name another as y;name another as z;cut y from others;wait 1000ms;kill x;wait"
@@ -95,8 +141,8 @@ class ScheduleSearchTest {
     void shrinkerKeepsOnlyTheFaultThatCausesTheLoss() throws Exception {
         Shrinker.Trial trial = candidate -> loss(candidate.faults().contains(ISOLATION) ? 40 : 0, "leader-alone");
 
-        Schedule smallest = Shrinker.shrink(
-                new Schedule(List.of(ISOLATION, KILL, PAUSE)), loss(49, "leader-alone"), trial, smaller -> {});
+        Schedule smallest =
+                Shrinker.shrink(new Schedule(List.of(ISOLATION, KILL, PAUSE)), LIKE_ORIGINAL, trial, smaller -> {});
 
         assertEquals(List.of(ISOLATION), smallest.faults());
     }
@@ -106,8 +152,6 @@ class ScheduleSearchTest {
     void shrinkerRejectsADifferentFailure(long lost, String cause) throws Exception {
         Schedule schedule = new Schedule(List.of(ISOLATION, KILL));
 
-        assertEquals(
-                schedule,
-                Shrinker.shrink(schedule, loss(49, "leader-alone"), candidate -> loss(lost, cause), smaller -> {}));
+        assertEquals(schedule, Shrinker.shrink(schedule, LIKE_ORIGINAL, candidate -> loss(lost, cause), smaller -> {}));
     }
 }

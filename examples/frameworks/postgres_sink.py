@@ -1,0 +1,37 @@
+"""Stores each order in PostgreSQL. The variables PGHOST, PGUSER and so on select the database."""
+
+import os
+
+import psycopg2
+from confluent_kafka import Consumer, KafkaException
+
+
+def main() -> None:
+    database = psycopg2.connect("")
+    with database, database.cursor() as cursor:
+        cursor.execute("CREATE TABLE IF NOT EXISTS orders (id text PRIMARY KEY, body jsonb NOT NULL)")
+
+    consumer = Consumer({
+        "bootstrap.servers": os.environ["KAFKA_BOOTSTRAP"],
+        "group.id": "order-store",
+        "auto.offset.reset": "earliest",
+        # By default, an offset can be committed as soon as poll() has returned its record.
+        "enable.auto.offset.store": False,
+    })
+    consumer.subscribe(["orders"])
+
+    while True:
+        order = consumer.poll(1)
+        if order is None:
+            continue
+        if order.error():
+            raise KafkaException(order.error())
+
+        with database, database.cursor() as cursor:
+            row = (order.key().decode(), order.value().decode())
+            cursor.execute("INSERT INTO orders VALUES (%s, %s) ON CONFLICT DO NOTHING", row)
+        consumer.store_offsets(order)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,88 @@
+package scripts.lib.experiments.crash;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.runtime.ClusterRequest;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
+import scripts.lib.experiments.app.ProcessTree;
+import scripts.lib.experiments.explore.ScheduleGenerator;
+import scripts.lib.experiments.explore.TrialResult;
+import scripts.lib.experiments.explore.Trials;
+
+/** The runs of {@code crash-test --explore}. */
+public final class CrashTrials extends Trials {
+    private final CrashTestOptions options;
+
+    /** Throws {@link Cli.Exit} if the options are invalid. */
+    public CrashTrials(Runner crashTest, Cli.Common common, CrashTestOptions options) throws Exception {
+        super(
+                crashTest,
+                common,
+                clusterFor(options),
+                new Texts("explore.app", "explore.app-result", "explore.app-summary", "explore.app-pass"));
+        this.options = options;
+    }
+
+    private static ClusterOptions clusterFor(CrashTestOptions options) throws Exception {
+        options.validate();
+        ClusterOptions cluster = new ClusterRequest(null, null, null, options.kafka).toOptions();
+        cluster.timeouts = Objects.requireNonNullElse(options.timeouts, Timeouts.FAST);
+        cluster.brokerProperties = options.effectiveBrokerProperties();
+        return cluster;
+    }
+
+    @Override
+    protected ScheduleGenerator newGenerator(long seed) {
+        return ScheduleGenerator.forApplication(
+                seed, cluster.timeouts, !options.outputs.isEmpty(), options.instances > 1);
+    }
+
+    @Override
+    protected List<String> arguments(Path scenarioFile) {
+        return options.argumentsWith(scenarioFile, common);
+    }
+
+    /** The reason is the worst kind of difference, because a loss often comes with harmless duplicates. */
+    @Override
+    protected TrialResult read(Event verdict, int exitCode, Duration took) {
+        Set<String> reasons = Stream.of("lost", "wrong", "duplicated")
+                .filter(kind -> verdict.whole(kind, 0) > 0)
+                .limit(1)
+                .collect(Collectors.toSet());
+        boolean hasRecovered = verdict.objects("faults").stream()
+                .noneMatch(fault -> fault.text("result").equals("incomplete"));
+        return new TrialResult(
+                verdict.text("verdict"),
+                exitCode,
+                verdict.text("text"),
+                verdict.whole("input", 0),
+                verdict.whole("lost", 0),
+                reasons,
+                hasRecovered && exitCode != Cli.INCOMPLETE,
+                took);
+    }
+
+    /** The size of a loss says nothing here, because it depends on how much the application had buffered. */
+    @Override
+    protected boolean isSameFailure(TrialResult original, TrialResult other) {
+        return other.hasFailed() && other.reasons().equals(original.reasons());
+    }
+
+    @Override
+    protected boolean needsEmptyCluster() {
+        return true;
+    }
+
+    @Override
+    protected void killPrograms() {
+        ProcessTree.killAll();
+    }
+}

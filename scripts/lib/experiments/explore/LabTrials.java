@@ -1,0 +1,103 @@
+package scripts.lib.experiments.explore;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+import scripts.lib.cluster.embedded.ClusterOptions;
+import scripts.lib.cluster.embedded.Timeouts;
+import scripts.lib.cluster.runtime.ClusterRequest;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
+import scripts.lib.experiments.lab.LabOptions;
+import scripts.lib.experiments.scenario.TypedOptions;
+import scripts.lib.experiments.workload.RunningProgram;
+
+/** The runs of {@code lab --explore}. */
+public final class LabTrials extends Trials {
+    /** The exploration passes these options on to every run, and shows them in the command that replays a failure. */
+    private static final Set<String> FORWARDED_OPTIONS = Set.of(
+            "--producer-command",
+            "--consumer-command",
+            "--stored",
+            "--id-in-value",
+            "--id-in-header",
+            "--processed",
+            "--processed-group",
+            "--guarantee",
+            "--acks",
+            "--flush",
+            "--kafka",
+            "--broker-property",
+            "--rate",
+            "--records",
+            "--lang",
+            "--student");
+
+    /** The rate is higher than the lab's default, so that a short fault still affects many records. */
+    private static final List<String> SCENARIO_SETTINGS = List.of("set records 1000", "set rate 100");
+
+    private final boolean includesUnsafe;
+
+    public LabTrials(Runner lab, Cli.Common common, LabOptions options, boolean includesUnsafe) throws Exception {
+        super(
+                lab,
+                common,
+                clusterFor(options),
+                new Texts(
+                        includesUnsafe ? "explore.unsafe" : "explore.safe",
+                        "explore.result",
+                        "explore.summary",
+                        "explore.pass"));
+        this.includesUnsafe = includesUnsafe;
+
+        // These calls reject a misspelled program before the cluster starts.
+        options.userProducer();
+        options.userGroup();
+    }
+
+    private static ClusterOptions clusterFor(LabOptions lab) {
+        ClusterOptions options = new ClusterRequest(null, null, null, lab.settings.kafka).toOptions();
+        options.timeouts = Objects.requireNonNullElse(lab.timeouts, Timeouts.FAST);
+        options.brokerProperties = lab.settings.brokerProperties;
+        return options;
+    }
+
+    @Override
+    protected ScheduleGenerator newGenerator(long seed) {
+        return ScheduleGenerator.forCluster(seed, cluster.timeouts, includesUnsafe);
+    }
+
+    @Override
+    protected List<String> arguments(Path scenarioFile) {
+        return TypedOptions.withScenario(scenarioFile, common, FORWARDED_OPTIONS::contains);
+    }
+
+    @Override
+    protected List<String> settings() {
+        return Stream.concat(super.settings().stream(), SCENARIO_SETTINGS.stream())
+                .toList();
+    }
+
+    @Override
+    protected TrialResult read(Event verdict, int exitCode, Duration took) {
+        return TrialResult.ofLab(verdict, exitCode, took);
+    }
+
+    @Override
+    protected boolean isSameFailure(TrialResult original, TrialResult other) {
+        return other.reproduces(original);
+    }
+
+    @Override
+    protected boolean needsEmptyCluster() {
+        return false;
+    }
+
+    @Override
+    protected void killPrograms() {
+        RunningProgram.killAll();
+    }
+}

@@ -38,6 +38,9 @@ class CrashTestUsageTest {
         --output out no-such-program -u | 'no-such-program' wasn't found
         -- sh | Specify where the application writes
         --output in -- sh | appears twice
+        --output out --seed 1 -- sh | Add --explore
+        --output out --explore 1m --keep -- sh | Remove either --explore or --keep
+        --explore 1m -- sh | Specify where the application writes
         --output a,b -- sh | Repeat the option
         --output out --guarantee once -- sh | expected one of [at-least-once, exactly-once]
         --output a/b -- sh | isn't a valid topic name

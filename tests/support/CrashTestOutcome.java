@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import scripts.CrashTest;
@@ -18,14 +19,24 @@ public record CrashTestOutcome(Path out, int code, String text) {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     public static TestCluster.Child start(Path out, List<String> args) throws Exception {
+        return start(out, args, Map.of());
+    }
+
+    private static TestCluster.Child start(Path out, List<String> args, Map<String, String> variables)
+            throws Exception {
         List<String> all = new ArrayList<>(List.of("--out", out.toString()));
         all.addAll(args);
-        Map<String, String> environment = Map.of("KRAFT_LAB_HOME", TestCluster.HOME.toString());
+        Map<String, String> environment = new HashMap<>(variables);
+        environment.put("KRAFT_LAB_HOME", TestCluster.HOME.toString());
         return TestCluster.child(environment, CrashTest.class, all.toArray(String[]::new));
     }
 
     public static CrashTestOutcome run(Path out, List<String> args) throws Exception {
-        TestCluster.Child child = start(out, args);
+        return run(out, args, Map.of());
+    }
+
+    public static CrashTestOutcome run(Path out, List<String> args, Map<String, String> variables) throws Exception {
+        TestCluster.Child child = start(out, args, variables);
         int code = child.awaitExit(PATIENCE);
         return new CrashTestOutcome(out, code, child.text());
     }

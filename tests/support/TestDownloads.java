@@ -31,6 +31,7 @@ public final class TestDownloads {
         if (includesClass(testIds, "MavenTest") && Terminal.has("mvn")) {
             fetchMavenPlugins(problems);
         }
+        fetchExamples(testIds, problems);
         if (!isSoak) {
             return;
         }
@@ -45,6 +46,22 @@ public final class TestDownloads {
             } catch (IOException e) {
                 problems.accept("npm couldn't download " + KAFKAJS + ": " + e.getMessage());
             }
+        }
+    }
+
+    private static void fetchExamples(Set<String> testIds, Consumer<String> problems) throws InterruptedException {
+        try {
+            if (includesClass(testIds, "PublishedBugsTest")) {
+                Examples.downloadPublishedBugs();
+            }
+            if (includesClass(testIds, "FrameworksTest")) {
+                Examples.downloadFrameworks();
+            }
+            if (includesClass(testIds, "TestSuiteExamplesTest")) {
+                Examples.download("test-suites");
+            }
+        } catch (IOException e) {
+            problems.accept(e.getMessage());
         }
     }
 

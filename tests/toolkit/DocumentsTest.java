@@ -3,11 +3,25 @@ package toolkit;
 import static org.junit.jupiter.api.Assertions.*;
 
 import java.io.*;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.*;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.*;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -230,9 +244,23 @@ public class DocumentsTest {
         return commands;
     }
 
+    /** Returns the arguments of the first crash-test command in a document that mentions the text. */
+    public static List<String> crashTestArguments(String document, String text) throws IOException {
+        return commands(read(document)).stream()
+                .filter(words ->
+                        words.indexOf("crash-test") == 0 && words.toString().contains(text))
+                .map(words -> words.subList(1, words.size()))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError(document + " has no crash-test command for " + text));
+    }
+
     /** Fails unless the first word is an alias and the rest are options and parameters that its script accepts. */
     static void parse(List<String> command) throws Exception {
         if (command.isEmpty() || Files.isRegularFile(REPO.resolve(command.get(0)))) return; // ./jbang alone; a file
+        if (command.get(0).startsWith("-D")) {
+            parse(command.subList(1, command.size()));
+            return;
+        }
         if (List.of("info", "export").contains(command.get(0))) return; // of JBang
         if (command.equals(List.of("help"))) {
             return;

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import scripts.Completion;
 import support.Repository;
 import support.Terminal;
@@ -45,12 +49,13 @@ class LintTest {
 
     @Test
     void esLint() throws Exception {
-        findsNothing(installed("eslint"), "--config", "tests/lint/eslint.config.mjs", "scripts");
+        findsNothing(installed("eslint"), "--config", "tests/lint/eslint.config.mjs", "scripts", "examples/frameworks");
     }
 
     @Test
     void typeScript() throws Exception {
         findsNothing(installed("tsc"), "--project", "tests/lint");
+        findsNothing(installed("tsc"), "--project", "tests/lint/tsconfig.examples.json");
     }
 
     @Test

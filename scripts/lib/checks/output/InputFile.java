@@ -76,12 +76,17 @@ public final class InputFile {
             return;
         }
         if (records.isEmpty()) {
-            isJsonLines = line.matches("(?s)\\s*\\{\\s*\".*") && !line.matches("(?s)\\s*\\{[^{}]*}:.*");
+            isJsonLines = file.toString().matches("(?i).*\\.(json|jsonl|ndjson)") || startsWithJsonObject(line);
         }
 
         AppRecord record = isJsonLines ? parseJson(line) : parseKeyAndValue(line);
         requireRoom(record);
         records.add(record);
+    }
+
+    /** In a KEY:VALUE line, the key can be a JSON object too. */
+    private static boolean startsWithJsonObject(String line) {
+        return line.matches("(?s)\\s*\\{\\s*\".*") && !line.matches("(?s)\\s*\\{[^{}]*}:.*");
     }
 
     private void requireRoom(AppRecord record) {
@@ -120,7 +125,7 @@ public final class InputFile {
             }
             return new AppRecord(readPart(fields, "key"), readPart(fields, "value"), readHeaders(fields));
         } catch (IOException e) {
-            throw error("The file starts with a JSON object, but this line isn't exactly one valid JSON object."
+            throw error("The file is read as JSON Lines, but this line isn't exactly one valid JSON object."
                     + (line.contains(TemplateInput.PLACEHOLDER)
                             ? " In JSON Lines, {id} must be inside a string."
                             : ""));

@@ -60,6 +60,16 @@ class InputFileTest {
         assertEquals(expected, describe(read(text.getBytes(UTF_16))));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"[", "// exported", "```jsonl"})
+    void aJsonFileIsNeverReadAsKeysAndValues(String firstLine) throws IOException {
+        Path file = Files.writeString(directory.resolve("input.jsonl"), firstLine + "\n{\"key\":\"a\"}\n");
+
+        Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> InputFile.read(file, RecordId.KEY));
+
+        assertTrue(refusal.getMessage().contains("line 1: The file is read as JSON Lines"), refusal.getMessage());
+    }
+
     @Test
     void jsonLinesCarryBinaryDataHeadersAndNulls() throws IOException {
         InputRecords records = read("""
@@ -88,8 +98,8 @@ class InputFileTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         ;; | contains no records
         {"orderId":1} | line 1: 'orderId' isn't a field of a record
-        {"value":1};a:b | line 2: The file starts with a JSON object
-        {"value":1} {"value":2} | line 1: The file starts with a JSON object
+        {"value":1};a:b | line 2: The file is read as JSON Lines
+        {"value":1} {"value":2} | line 1: The file is read as JSON Lines
         {"valueBase64":"?"} | valid Base64
         {"value":"a","valueBase64":"YQ=="} | not both
         {"headers":[]} | must be an object

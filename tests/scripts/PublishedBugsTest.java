@@ -1,0 +1,55 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import scripts.lib.core.cli.Cli;
+import support.CrashTestOutcome;
+import support.Examples;
+import support.TestCluster;
+import toolkit.DocumentsTest;
+
+/** Runs each command of docs/results/published-bugs.md with the affected and with the fixed library. */
+@Tag("releases")
+@Tag("nightly")
+class PublishedBugsTest {
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void freeTheMachine() throws Exception {
+        TestCluster.down();
+    }
+
+    static List<Examples.PublishedBug> bugs() {
+        return Examples.PUBLISHED_BUGS;
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void failsWithTheAffectedVersion(Examples.PublishedBug bug) throws Exception {
+        CrashTestOutcome run = run(bug, bug.affected()).exits(Cli.ANOMALY);
+
+        assertEquals("pass", run.fault("No fault").text("result"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void passesWithTheFixedVersion(Examples.PublishedBug bug) throws Exception {
+        run(bug, bug.fixed()).exits(Cli.OK);
+    }
+
+    private CrashTestOutcome run(Examples.PublishedBug bug, String version) throws Exception {
+        List<String> arguments =
+                new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/published-bugs.md", bug.script()));
+        arguments.set(arguments.indexOf("-Dversion=" + bug.affected()), "-Dversion=" + version);
+        return CrashTestOutcome.run(directory.resolve("run"), arguments);
+    }
+}

@@ -1,0 +1,79 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import support.Examples;
+import support.Repository;
+import support.TestCluster;
+
+/** Runs the JUnit and pytest examples in examples/test-suites. */
+@Tag("shell")
+@Tag("nightly")
+class TestSuiteExamplesTest {
+    private static final String PYTEST_FILE = "examples/test-suites/test_broker_failure.py";
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void freeTheMachine() throws Exception {
+        TestCluster.down();
+    }
+
+    @BeforeAll
+    static void requirePytest() {
+        Examples.assumePythonModule("pytest");
+        Examples.assumePythonModule("confluent_kafka");
+    }
+
+    private String pytest(String file) throws IOException, InterruptedException {
+        return Examples.run(
+                "/usr/bin/python3",
+                "-B",
+                "-m",
+                "pytest",
+                "-p",
+                "no:cacheprovider",
+                "--basetemp",
+                directory + "/pytest",
+                file);
+    }
+
+    @Test
+    void bothSuitesPassAtTheSameTime() throws Exception {
+        FutureTask<String> junit = new FutureTask<>(() -> Examples.run(
+                "./jbang", "-Djava.io.tmpdir=" + directory, "examples/test-suites/BrokerFailureTest.java"));
+        new Thread(junit).start();
+        String python = pytest(PYTEST_FILE);
+
+        assertTrue(junit.get().contains(" 1 tests successful"), junit.get());
+        assertTrue(python.contains("1 passed"), python);
+        assertFalse(TestCluster.isRunning(directory.toString()));
+    }
+
+    @Test
+    void aFailingTestLeavesNoNodeRunning() throws Exception {
+        Path copy = Files.createDirectories(directory.resolve("examples/test-suites"))
+                .resolve("test_failing.py");
+        Files.createSymbolicLink(directory.resolve("jbang"), Repository.ROOT.resolve("jbang"));
+        Files.writeString(
+                copy,
+                Files.readString(Repository.ROOT.resolve(PYTEST_FILE))
+                        .replace("cluster.restart(leader)", "assert leader < 0"));
+
+        IOException failure = assertThrows(IOException.class, () -> pytest(copy.toString()));
+
+        assertTrue(failure.getMessage().contains("1 failed in"), failure.getMessage());
+        assertFalse(TestCluster.isRunning(directory.toString()));
+    }
+}

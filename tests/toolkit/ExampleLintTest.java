@@ -1,0 +1,84 @@
+package toolkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import support.Examples;
+import support.Terminal;
+
+/** Lints and type-checks the example applications and test suites. LintTest covers their JavaScript. */
+@Tag("slow")
+@Tag("processes")
+class ExampleLintTest {
+    private static final List<String> PYTHON_FILES =
+            List.of("examples/frameworks/postgres_sink.py", "examples/test-suites/test_broker_failure.py");
+
+    static List<Path> scripts() throws IOException {
+        return Examples.scripts("your-application", "published-bugs", "frameworks", "test-suites");
+    }
+
+    /** The excluded lints concern the libraries' jars and resources that are only closed. */
+    @ParameterizedTest
+    @MethodSource("scripts")
+    void java(Path script, @TempDir Path classes) throws Exception {
+        String libraries = Examples.run("./jbang", "info", "classpath", "--deps-only", script.toString())
+                .strip();
+        ByteArrayOutputStream findings = new ByteArrayOutputStream();
+
+        ToolProvider.getSystemJavaCompiler()
+                .run(
+                        null,
+                        findings,
+                        findings,
+                        "-Xlint:all,-path,-classfile,-try",
+                        "-proc:none",
+                        "-cp",
+                        libraries,
+                        "-sourcepath",
+                        script.getParent().toString(),
+                        "-d",
+                        classes.toString(),
+                        script.toString());
+
+        assertEquals("", findings.toString(StandardCharsets.UTF_8));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "pyflakes",
+                "mypy --ignore-missing-imports --disallow-untyped-defs --cache-dir=/dev/null --no-error-summary"
+                        + " --no-site-packages"
+            })
+    void python(String linter) throws Exception {
+        Examples.assumePythonModule(linter.split(" ")[0]);
+        Stream<String> command = Stream.of(("/usr/bin/python3 -m " + linter).split(" "));
+
+        assertEquals(
+                "", Examples.run(Stream.concat(command, PYTHON_FILES.stream()).toArray(String[]::new)));
+    }
+
+    @Test
+    void go() throws Exception {
+        assumeTrue(
+                Terminal.has("go") && Files.exists(Examples.SARAMA),
+                "Debian's Go and Sarama packages aren't installed");
+
+        assertEquals("", Examples.run("gofmt", "-d", "examples/frameworks/sarama-invoicer.go"));
+        assertEquals("", Examples.go("vet", "examples/frameworks/sarama-invoicer.go"));
+    }
+}

@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
-//DEPS org.apache.kafka:connect-runtime:4.4.0
-//DEPS org.apache.kafka:connect-file:4.4.0
+//DEPS org.apache.kafka:connect-runtime:4.3.1
+//DEPS org.apache.kafka:connect-file:4.3.1
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 

@@ -1,6 +1,7 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
@@ -48,6 +49,15 @@ class CrashTestExploreTest {
         assertTrue(run.text().contains("which has 1 fault: ./jbang crash-test --scenario "), run.text());
         assertTrue(run.text().contains("in 3 of 3 replays"), run.text());
         assertTrue(run.lastLine().endsWith("never reached out."), run.text());
+    }
+
+    /** The first schedule of this seed only rejects a write, but this sink doesn't write to Kafka. */
+    @Test
+    void aScheduleWithoutAnApplicableFaultIsNotCounted() throws Exception {
+        CrashTestOutcome run = explore("--seed 83 --schedules 1 --output-command cat\t{state}/rows", "sink");
+
+        assertEquals(Cli.OK, run.code(), run.text());
+        assertFalse(run.text().contains("Schedule 1 (reject-write)"), run.text());
     }
 
     /** Records or offsets that an earlier schedule left in the cluster would make a later one fail. */

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -79,6 +80,9 @@ class CrashTestVerdictsTest {
                 + "drop commit after it is written once";
 
         run(steps, topicAnd("--guarantee exactly-once"), "transactional").exits(Cli.OK);
+
+        List<Map<String, Object>> events = TestCluster.events(Files.readAllLines(out().resolve("events.jsonl")));
+        assertEquals("EndTxn", TestCluster.ofType(events, "wire-fault").get(0).get("request"));
     }
 
     @Test

@@ -1,14 +1,15 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.core.cli.Cli;
 import support.CrashTestOutcome;
@@ -22,11 +23,6 @@ import toolkit.DocumentsTest;
 class PublishedBugsTest {
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     static List<Examples.PublishedBug> bugs() {
         return Examples.PUBLISHED_BUGS;
@@ -46,7 +42,23 @@ class PublishedBugsTest {
         run(bug, bug.fixed()).exits(Cli.OK);
     }
 
+    @ParameterizedTest
+    @CsvSource({"4.1.0, The second record was processed.", "4.2.1, The second record never reached the listener."})
+    void springsAsynchronousListenerStallsSinceTheFix(String version, String expected) throws Exception {
+        TestCluster.healthy();
+        String script = "examples/published-bugs/SpringAsyncStall.java";
+
+        String output = Examples.run(
+                "sh",
+                "-c",
+                "KAFKA_BOOTSTRAP=" + Cli.Common.LAB_NODES + " ./jbang -Dversion=" + version + " " + script
+                        + " || true");
+
+        assertTrue(output.strip().endsWith("The first record was processed.\n" + expected), output);
+    }
+
     private CrashTestOutcome run(Examples.PublishedBug bug, String version) throws Exception {
+        TestCluster.down();
         List<String> arguments =
                 new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/published-bugs.md", bug.script()));
         arguments.set(arguments.indexOf("-Dversion=" + bug.affected()), "-Dversion=" + version);

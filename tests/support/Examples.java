@@ -52,6 +52,9 @@ public final class Examples {
                 run("./jbang", "build", "-Dversion=" + version, "examples/published-bugs/" + bug.script);
             }
         }
+        for (String version : List.of("4.1.0", "4.2.1")) {
+            run("./jbang", "build", "-Dversion=" + version, "examples/published-bugs/SpringAsyncStall.java");
+        }
     }
 
     static void downloadFrameworks() throws IOException, InterruptedException {

@@ -34,17 +34,17 @@ final class AppWireFaults {
         pending.add(active);
     }
 
-    /** An application that commits its offsets in transactions sends no OffsetCommit requests. */
+    /** In a transaction, the offsets take effect only with the EndTxn request. */
     private WireFault aimAtActualCommit(WireFault fault) {
         WireFault.Target target = fault.target();
-        boolean isOnAnyCommit = target.apis().equals(Set.of(ApiKeys.OFFSET_COMMIT)) && target.topic() == null;
-        if (!isOnAnyCommit || !session.traffic.commitsInTransactions()) {
+        boolean isOnAnyCommit = target.apis().equals(Set.of(ApiKeys.OFFSET_COMMIT, ApiKeys.TXN_OFFSET_COMMIT))
+                && target.topic() == null;
+        // The group coordinator's errors, such as REBALANCE_IN_PROGRESS, make no sense in an EndTxn response.
+        if (!isOnAnyCommit || !session.traffic.commitsInTransactions() || fault.kind() == WireFault.Kind.REFUSE) {
             return fault;
         }
 
-        // The group coordinator's errors, such as REBALANCE_IN_PROGRESS, make no sense in an EndTxn response.
-        ApiKeys api = fault.kind() == WireFault.Kind.REFUSE ? ApiKeys.TXN_OFFSET_COMMIT : ApiKeys.END_TXN;
-        var actual = new WireFault.Target(Set.of(api), target.clientId(), target.nodeId(), null);
+        var actual = new WireFault.Target(Set.of(ApiKeys.END_TXN), target.clientId(), target.nodeId(), null);
         return new WireFault(fault.text(), fault.kind(), actual, fault.schedule(), fault.delay(), fault.error());
     }
 

@@ -12,6 +12,7 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
+import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.explore.ScheduleGenerator;
 import scripts.lib.experiments.explore.TrialResult;
@@ -42,12 +43,21 @@ public final class CrashTrials extends Trials {
     @Override
     protected ScheduleGenerator newGenerator(long seed) {
         return ScheduleGenerator.forApplication(
-                seed, cluster.timeouts, !options.outputs.isEmpty(), options.instances > 1);
+                seed,
+                cluster.timeouts,
+                !options.outputs.isEmpty(),
+                options.instances > 1 && options.instances < AppSession.MAX_INSTANCES);
     }
 
     @Override
     protected List<String> arguments(Path scenarioFile) {
         return options.argumentsWith(scenarioFile, common);
+    }
+
+    /** crash-test needs an empty directory, and saves its own copy of the scenario there. */
+    @Override
+    protected Path scenarioFileFor(Path runDirectory) {
+        return runDirectory.resolveSibling("schedule.txt");
     }
 
     /** The reason is the worst kind of difference, because a loss often comes with harmless duplicates. */
@@ -57,16 +67,21 @@ public final class CrashTrials extends Trials {
                 .filter(kind -> verdict.whole(kind, 0) > 0)
                 .limit(1)
                 .collect(Collectors.toSet());
-        boolean hasRecovered = verdict.objects("faults").stream()
-                .noneMatch(fault -> fault.text("result").equals("incomplete"));
+        List<String> rows = verdict.objects("faults").stream()
+                .map(row -> row.text("result"))
+                .toList();
+        boolean isSkipped = rows.contains("skipped")
+                && rows.stream().filter(row -> !row.equals("skipped")).toList().equals(List.of("pass"));
+        boolean hasRecovered =
+                isSkipped || (!verdict.text("verdict").equals("incomplete") && !rows.contains("incomplete"));
         return new TrialResult(
-                verdict.text("verdict"),
+                isSkipped ? TrialResult.SKIPPED : verdict.text("verdict"),
                 exitCode,
                 verdict.text("text"),
                 verdict.whole("input", 0),
                 verdict.whole("lost", 0),
                 reasons,
-                hasRecovered && exitCode != Cli.INCOMPLETE,
+                hasRecovered,
                 took);
     }
 

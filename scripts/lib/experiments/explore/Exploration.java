@@ -114,6 +114,10 @@ public final class Exploration {
             Schedule schedule = generator.next();
             Path runDirectory = directory.resolve("schedule-" + (report.schedules() + 1));
             TrialResult result = runTrial(schedule, runDirectory);
+            if (result.verdict().equals(TrialResult.SKIPPED)) {
+                OwnFiles.delete(runDirectory);
+                continue;
+            }
             report.addSchedule(schedule, result, runDirectory, Duration.ofNanos(deadlineNanos - System.nanoTime()));
 
             if (result.hasFailed()) {
@@ -123,7 +127,7 @@ public final class Exploration {
             if (result.hasPassed()) {
                 OwnFiles.delete(runDirectory);
             }
-        } while (System.nanoTime() - deadlineNanos < 0
+        } while ((System.nanoTime() - deadlineNanos < 0 || report.schedules() == 0)
                 && report.schedules() < maxSchedules
                 && report.incomplete() < MAX_INCOMPLETE_SCHEDULES);
     }

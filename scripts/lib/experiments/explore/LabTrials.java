@@ -82,6 +82,11 @@ public final class LabTrials extends Trials {
     }
 
     @Override
+    protected Path scenarioFileFor(Path runDirectory) {
+        return runDirectory.resolve("scenario.txt");
+    }
+
+    @Override
     protected TrialResult read(Event verdict, int exitCode, Duration took) {
         return TrialResult.ofLab(verdict, exitCode, took);
     }

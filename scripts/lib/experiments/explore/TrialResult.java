@@ -11,7 +11,7 @@ import scripts.lib.core.events.Event;
 /**
  * The result of one run with one schedule.
  *
- * @param verdict "pass", "fail" or "incomplete"
+ * @param verdict "pass", "fail", "incomplete" or {@link #SKIPPED}
  * @param text the run's last line
  * @param acknowledged the number of records that had to survive
  * @param reasons the checks that failed and the causes of the lost records, as verdict.json names them
@@ -26,6 +26,9 @@ public record TrialResult(
         Set<String> reasons,
         boolean hasRecovered,
         Duration took) {
+    /** None of the schedule's faults applied to the application. */
+    public static final String SKIPPED = "skipped";
+
     /** A smaller schedule may lose this many times fewer or more records, and still count as the same failure. */
     private static final int MAX_LOSS_RATIO = 4;
 

@@ -1,10 +1,8 @@
 package scripts.lib.experiments.explore;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +42,9 @@ public abstract class Trials {
     /** Returns the arguments that run a scenario file with the user's programs and settings. */
     protected abstract List<String> arguments(Path scenarioFile);
 
+    /** Returns where to write a run's scenario. A file outside the run's directory is deleted after the run. */
+    protected abstract Path scenarioFileFor(Path runDirectory);
+
     protected abstract TrialResult read(Event verdict, int exitCode, Duration took);
 
     protected abstract boolean isSameFailure(TrialResult original, TrialResult other);
@@ -71,7 +72,7 @@ public abstract class Trials {
     /** Runs a schedule, and leaves the run's files in a new directory. Throws InterruptedException after Ctrl-C. */
     final TrialResult run(Schedule schedule, Path directory, Path clusterDirectory) throws Exception {
         long startNanos = System.nanoTime();
-        Path scenarioFile = Files.writeString(directory.resolveSibling("schedule.txt"), scenario(schedule));
+        Path scenarioFile = Files.writeString(scenarioFileFor(Files.createDirectories(directory)), scenario(schedule));
         List<String> args = new ArrayList<>(List.of("--out", directory.toString()));
         args.addAll(arguments(scenarioFile));
 
@@ -86,7 +87,9 @@ public abstract class Trials {
             }
             exitCode = common.exit(e).code;
         } finally {
-            keepScenario(scenarioFile, directory);
+            if (!scenarioFile.startsWith(directory)) {
+                Files.delete(scenarioFile);
+            }
         }
 
         if (exitCode == Cli.INTERRUPTED) {
@@ -94,11 +97,5 @@ public abstract class Trials {
         }
         Event verdict = new Event(JSON.std.mapFrom(verdictFile.toFile()));
         return read(verdict, exitCode, Duration.ofNanos(System.nanoTime() - startNanos));
-    }
-
-    /** The file moves into the run's directory only afterwards, because crash-test needs an empty directory. */
-    private static void keepScenario(Path file, Path directory) throws IOException {
-        Files.move(
-                file, Files.createDirectories(directory).resolve("scenario.txt"), StandardCopyOption.REPLACE_EXISTING);
     }
 }

@@ -1,9 +1,10 @@
 # The lab's cluster in Docker with dedicated controllers: the brokers kafka01 to kafka03 of compose.yaml, and kafka11 to
 # kafka13, which have no client port. Names, ids and ports are those of "./jbang cluster up --brokers 3 --controllers 3"
 # (docs/guides/local-clusters.md). It is the same project as compose.yaml: end one before you start the other.
+# The official images are untested. The tests use an image built from Kafka's jars.
 #
 #   docker compose -f compose/compose.dedicated.yaml up -d --wait
-#   ./jbang lab --runtime docker
+#   ./jbang lab --runtime docker --records 100000
 #   docker compose -f compose/compose.dedicated.yaml down -v -t 5
 #
 # "!override" takes Compose 2.24 or newer.

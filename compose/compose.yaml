@@ -1,5 +1,6 @@
 # The lab's cluster in Docker: three combined broker and controller nodes with the names, ids, client ports and settings
 # of the embedded one (./jbang cluster), so that all scripts work on either. From the repository's folder:
+# The official images are untested. The tests use an image built from Kafka's jars.
 #
 #   docker compose -f compose/compose.yaml up -d --wait                 # three healthy nodes
 #   KRAFT_LAB_TIMEOUTS=fast docker compose -f compose/compose.yaml up -d --wait   # with outages a third as long

@@ -11,6 +11,12 @@
 
 package scripts;
 
+import java.io.PrintWriter;
+import java.util.Locale;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import scripts.lib.cluster.embedded.BrokerJars;
 import java.io.*;
 import java.util.*;
 import java.util.concurrent.Callable;
@@ -56,6 +62,7 @@ import scripts.lib.core.cli.StandardStream;
             "  delete                   Stop the cluster and delete its data.",
             "  status                   Show the state of each node.",
             "  logs NODE                Print the end of a node's server log.",
+            "  download                 Download the --kafka version for use offline.",
             "  add-controller           Add a dedicated controller to the quorum.",
             "  remove-controller NODE   Remove a voter from the quorum.",
             "  replace-controller NODE  Delete a voter's data and replace the voter.",
@@ -122,6 +129,13 @@ public class Cluster implements Callable<Integer> {
             NodeLog.explain(System.in, lines, common.out);
             return 0;
         }
+        if (action == ClusterAction.DOWNLOAD) {
+            String version = BrokerJars.fullVersion(Objects.requireNonNullElse(options.kafka, BrokerJars.OWN));
+            BrokerJars.classPath(version);
+            common.print("Kafka " + version + " is now available offline.");
+            return Cli.OK;
+        }
+
         EmbeddedCluster cluster = new EmbeddedCluster(home.dataDir, options, common);
         switch (action) {
             case UP -> {

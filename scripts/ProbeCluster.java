@@ -12,6 +12,10 @@
 
 package scripts;
 
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
+import scripts.lib.cluster.probe.ProbeWording;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.*;
@@ -94,7 +98,8 @@ public class ProbeCluster implements Callable<Integer> {
         List<ProbeAnswer> answers = probe.run();
         int width = TerminalWidth.of(common.out);
         if (!common.json) {
-            ProbeTable.lines(answers).forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
+            boolean isTerminal = width != TerminalWidth.NO_LIMIT;
+            ProbeTable.lines(answers, isTerminal ? new ProbeWording("en") : UnaryOperator.identity()).forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
         }
         probe.requireController();
         probe.requireLeaders();

@@ -1,5 +1,6 @@
 package scripts;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -44,6 +45,10 @@ class KnownFailuresTest {
         String verdict = assertFailsAndIsFixed(
                 "last-replica-standing", "--kafka 3.9.1", "", "the last in-sync replica lost power");
 
+        assertTrue(report("affected").contains("<tr class=\"anomaly\">"));
+        assertTrue(report("affected").contains("t use Eligible Leader Replicas."));
+        assertTrue(report("fixed").contains("This cluster uses Eligible Leader Replicas."));
+        assertFalse(report("affected").contains("when 0 of 3 nodes"));
         assertFalse(verdict.contains("Set acks=all") || verdict.contains("unclean.leader.election"), verdict);
     }
 
@@ -51,6 +56,10 @@ class KnownFailuresTest {
     void lateAbortLosesACommittedWriteUntilKip890() throws Exception {
         assertFailsAndIsFixed("late-abort", "--kafka 3.9.1", "", "1 committed transaction lost records");
 
+        assertTrue(report("affected").contains("<h1>1 committed transaction lost records.</h1>"));
+        assertEquals(1, report("affected").split("<tr class=\"anomaly\">").length - 1);
+        assertFalse(report("fixed").contains("<tr class=\"anomaly\">"));
+        assertTrue(report("fixed").contains("The delayed request reaches the broker."));
         assertTrue(Files.readString(directory.resolve("affected.xml")).contains("1 transaction is torn"));
         assertTrue(Files.readString(directory.resolve("fixed/notebook.md")).contains("have now copied these records"));
     }
@@ -79,6 +88,16 @@ class KnownFailuresTest {
         assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("await late-request"), verdict);
     }
 
+    @Tag("nightly")
+    @Test
+    void aScenarioThatEndsWithStartIsCheckedOnlyWhenTheNodeIsBack() throws Exception {
+        Path scenario = Files.writeString(directory.resolve("restart.txt"), "set records 1000\nset timeouts fast\nkill 2\nawait writes\nstart 2\n");
+
+        runLab(scenario.toString(), "", "restart", Cli.OK);
+
+        assertTrue(Files.readString(directory.resolve("restart/notebook.md")).contains("Wait until the cluster has recovered"));
+    }
+
     @Tag("soak")
     @ParameterizedTest
     @CsvSource(
@@ -95,6 +114,10 @@ class KnownFailuresTest {
     void otherKnownFailuresOccurUntilTheyAreFixed(String scenario, String affected, String fixed, String cause)
             throws Exception {
         assertFailsAndIsFixed(scenario, affected, fixed, cause);
+    }
+
+    private String report(String run) throws Exception {
+        return Files.readString(directory.resolve(run).resolve("report.html"));
     }
 
     /** Returns the verdict of the affected run. */

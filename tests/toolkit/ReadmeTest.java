@@ -60,10 +60,11 @@ class ReadmeTest {
 
         String printed = lab.run().exits(Cli.ANOMALY).out();
         String reason = "[\\d,]+ acknowledged (record was|records were) lost\\. With acks=1, the leader acknowledges.*";
-        assertTrue(printed.lines().anyMatch(line -> line.startsWith("FAIL: ")), printed);
+        assertTrue(lab.lastLine().matches("FAIL: (an|[\\d,]+) acknowledged records? (was|were) lost\\."), printed);
         assertTrue(printed.contains("Set acks=all."), printed);
-        assertTrue(printed.matches("(?s).*` to see the affected partitions and offsets\\. " + reason), printed);
+        assertFalse(printed.contains("to see the affected partitions"), "the cluster has stopped: " + printed);
         assertTrue(lab.notebook().matches("(?s).*" + reason), lab.notebook());
+        assertTrue(lab.notebook().contains("## Conclusion\n\nFAIL: "), lab.notebook());
         assertTrue(lab.notebook().contains(" cut off | "), lab.notebook());
 
         Map<String, Object> verdict = lab.verdict();

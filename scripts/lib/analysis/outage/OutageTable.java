@@ -1,5 +1,9 @@
 package scripts.lib.analysis.outage;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -183,7 +187,7 @@ public final class OutageTable {
 
     private List<String> phaseTitles(String first, List<Gap.Phase> phases, String last) {
         List<String> titles = new ArrayList<>(List.of("#", words.text("outages." + first)));
-        phases.forEach(phase -> titles.add(words.text("phase." + phase)));
+        phases.forEach(phase -> titles.add(words.text("column." + phase)));
         titles.add(words.text("outages.sum"));
         titles.add(words.text("outages." + last));
         return titles;

@@ -23,6 +23,8 @@ import scripts.lib.core.events.Event;
 final class CheckResults {
     private static final int MAX_LISTED_TOPICS = 5;
 
+    final TransactionResults transactionResults;
+
     private final RunModel run;
     private final ReportTranslator translator;
     private final List<Event> deliveryVerdicts;
@@ -36,6 +38,7 @@ final class CheckResults {
         deliveryVerdicts = run.verdicts.of(DELIVERY);
         loadVerdicts = run.verdicts.of(LOAD);
         replicaVerdict = run.verdicts.of(REPLICAS).stream().findFirst();
+        transactionResults = new TransactionResults(run.verdicts, translator);
         consumerResults = new ConsumerResults(run.verdicts, translator);
     }
 
@@ -76,6 +79,7 @@ final class CheckResults {
             failures.add(translator.translate("check.lost", lostRecords()));
         }
 
+        failures.addAll(transactionResults.failures());
         failures.addAll(consumerResults.failures(hasDataLoss()));
         failures.addAll(deliveryFailures());
         for (Event verdict : run.verdicts.with("fail", WORD)) {
@@ -265,6 +269,7 @@ final class CheckResults {
     /** Returns the record counts and topics of the delivery checks, followed by the other checks that passed. */
     List<StatusLine> statusLines() {
         List<StatusLine> lines = new ArrayList<>();
+        transactionResults.statusLine().ifPresent(lines::add);
         if (!deliveryVerdicts.isEmpty()) {
             lines.add(recordCountLine("", deliveryVerdicts, lostProducerRecords()));
         }

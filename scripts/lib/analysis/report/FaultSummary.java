@@ -31,9 +31,9 @@ final class FaultSummary {
             return translator.translate("impact.slow-links", fault.delayMs());
         }
 
-        long faulted = run.timeline
-                .activeAt(Event.micros(fault.completed()) + SIMULTANEOUS_US)
-                .size();
+        // A scenario may start the nodes again within that time.
+        long completedUs = Event.micros(fault.completed());
+        long faulted = Math.max(run.timeline.activeAt(completedUs).size(), run.timeline.activeAt(completedUs + SIMULTANEOUS_US).size());
         if (!(run.setup.get("nodes") instanceof Number total)) {
             return translator.translate("impact.nodes-faulted", faulted);
         }

@@ -64,7 +64,9 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
             List<StatusLine> lines = new ArrayList<>(toStatusLines(Severity.FAIL, allButFirst(failures)));
             lines.addAll(toStatusLines(Severity.INCOMPLETE, caveats));
             lines.addAll(results.statusLines());
-            return new Headline(Severity.FAIL, failures.get(0), results.explainLoss(verdictFile), lines);
+            List<String> explanation = new ArrayList<>(results.explainLoss(verdictFile));
+            explanation.addAll(results.transactionResults.causes());
+            return new Headline(Severity.FAIL, failures.get(0), explanation, lines);
         }
 
         if (!caveats.isEmpty()) {
@@ -86,13 +88,14 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         String message = verdictFile.message();
         OptionalInt unfinishedStep = firstUnfinishedStep(run);
         if (unfinishedStep.isEmpty()) {
-            return new Headline(severity, message, List.of(), List.of());
+            return new Headline(severity, message, verdictFile.details(), List.of());
         }
 
         // A message that names the step also explains why it failed, and can be too long for a heading.
         int step = unfinishedStep.getAsInt();
         if (message.contains(run.steps.get(step).name())) {
-            return new Headline(severity, describeAbort(run, step, translator), List.of(message), List.of());
+            List<String> explanation = Stream.concat(Stream.of(message), verdictFile.details().stream()).toList();
+            return new Headline(severity, describeAbort(run, step, translator), explanation, List.of());
         }
         return new Headline(severity, message, List.of(describeStep(run, step, translator)), List.of());
     }

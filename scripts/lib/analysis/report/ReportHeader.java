@@ -58,6 +58,7 @@ final class ReportHeader {
             section.add(Html.of("p", run.currentStep()).with("class", "step"));
         }
         section.add(renderHeadline(run, runIndex));
+        run.evidence().ifPresent(evidence -> section.add(EvidenceSection.render(evidence, translator)));
         section.add(Html.of("div").with("class", "story"));
         section.add(renderStatusLines(run.headline().statusLines()));
         section.add(Html.of("p", describeSettingsAndTime(run)).with("class", "of"));

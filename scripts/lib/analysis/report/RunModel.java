@@ -75,6 +75,8 @@ final class RunModel {
     Optional<Map<String, String>> topicSettings = Optional.empty();
     /** Sentences about the traffic of the user's programs that no check covered. */
     final Set<String> unchecked = new LinkedHashSet<>();
+    /** The table that explains the scenario, if the lab has written one. */
+    Optional<Event> evidence = Optional.empty();
     /** For how long the lab's machine had no free core. */
     double busyMs;
     /** Of its steps' names, and of its page. */
@@ -112,6 +114,9 @@ final class RunModel {
             entry("perf-window", event -> windows.add(event)),
             entry("perf-summary", this::loadSummary),
             entry("replicas-verdict", event -> verdicts.add(REPLICAS, event, "same", "replicas")),
+            entry("transaction-verdict", event -> verdicts.add(Verdicts.Check.TRANSACTIONS, event, "transactions")),
+            entry("evidence", event -> evidence = Optional.of(event)),
+            entry("mystery", event -> event.whole("seed")),
             entry("load-verdict", event -> verdicts.add(LOAD, event)),
             entry("processing-verdict", event -> verdicts.add(PROCESSING, event, "committed", "processed")),
             entry("consumer-verdict", event -> verdicts.add(CONSUMERS, event, "committed")),

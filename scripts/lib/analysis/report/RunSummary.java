@@ -28,7 +28,8 @@ record RunSummary(
         Headline headline,
         List<KeyFigure> figures,
         List<Incident> incidents,
-        List<GivenAnswer> answers) {
+        List<GivenAnswer> answers,
+        Optional<Event> evidence) {
     private static final int LENGTH_UP_TO_MINUTES = "yyyy-MM-ddTHH:mm".length();
 
     static RunSummary of(
@@ -58,7 +59,8 @@ record RunSummary(
                 headline.withDetails(impact, extraLines),
                 figures,
                 incidents,
-                verdictFile.map(VerdictFile::answers).orElse(List.of()));
+                verdictFile.map(VerdictFile::answers).orElse(List.of()),
+ run.evidence);
     }
 
     boolean isRunning() {

@@ -47,6 +47,11 @@ record VerdictFile(Event json, List<GivenAnswer> answers) {
         return json.text("sentence", json.text("text", ""));
     }
 
+    /** Returns the explanations that follow the summary. */
+    List<String> details() {
+        return json.list("details").stream().map(String::valueOf).toList();
+    }
+
     String scenario() {
         return json.text("scenario", "");
     }

@@ -1,5 +1,14 @@
 package scripts.lib.analysis.report;
 
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.*;
 import java.util.stream.*;
 import scripts.lib.core.events.Event;
@@ -21,6 +30,7 @@ final class Verdicts {
         WORD(""),
         /** A topic whose records nobody knows. */
         TOPIC(""),
+        TRANSACTIONS("topics"),
         REPLICAS("");
 
         /** The field that names the parts of the subject: a later check may have more. */

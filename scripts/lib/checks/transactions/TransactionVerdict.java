@@ -76,7 +76,7 @@ public record TransactionVerdict(
                 .collect(Collectors.joining(" "));
     }
 
-    private static String explain(TransactionAnomaly anomaly, Messages messages) {
+    public static String explain(TransactionAnomaly anomaly, Messages messages) {
         return messages.text(
                 anomaly == TransactionAnomaly.HANGING ? "transactions.late-write" : "transactions.late-end");
     }

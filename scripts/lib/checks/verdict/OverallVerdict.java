@@ -28,27 +28,34 @@ public final class OverallVerdict {
         unchecked.addAll(sentences);
     }
 
-    public List<String> unchecked() {
-        return unchecked;
-    }
-
     /** A program that failed turns a PASS into a FAIL, but the checks take precedence otherwise. */
     public void setProgramFailure(String clause) {
         programFailure = clause;
     }
 
+    /** Returns true if there is something to say besides the verdicts. */
+    boolean hasRemarks() {
+        return !doubts.isEmpty() || !unchecked.isEmpty() || !programFailure.isEmpty();
+    }
+
     /** Prints the line, unless it would only repeat the last line of a single verdict. */
     public void print(PrintWriter out) {
-        boolean hasNews = !doubts.isEmpty() || !unchecked.isEmpty() || !programFailure.isEmpty();
-        if (hasNews || verdicts.size() > 1) {
-            out.println(TerminalWidth.wrap(Cli.printable(line()), TerminalWidth.of(out)));
+        if (hasRemarks() || verdicts.size() > 1) {
+            lines().forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), TerminalWidth.of(out))));
         }
     }
 
-    String line() {
-        List<String> sentences = new ArrayList<>(List.of(describeResult() + "."));
-        sentences.addAll(unchecked);
-        return String.join(" ", sentences);
+    /** Returns the details, if there are any, followed by the last line. */
+    List<String> lines() {
+        String[] resultAndSentence = describeResult().split(": ", 2);
+        List<String> clauses = new ArrayList<>(List.of(resultAndSentence[1].split("; ")));
+        if (!unchecked.isEmpty()) {
+            clauses.add(1, "some traffic wasn't checked");
+        }
+
+        List<String> lines = new ArrayList<>(unchecked);
+        lines.addAll(LastLine.of(resultAndSentence[0], String.join("; ", clauses) + ".", clauses));
+        return lines;
     }
 
     private String describeResult() {
@@ -71,11 +78,7 @@ public final class OverallVerdict {
 
     private String describeFirstOf(Result result, String whatOthersDid) {
         Verdict<?> first = with(result).get(0);
-        List<String> clauses = new ArrayList<>(List.of(first.headline()));
-        clauses.addAll(first.notices());
-        if (result == Result.INCOMPLETE) {
-            first.incomplete().stream().findFirst().ifPresent(clauses::add);
-        }
+        List<String> clauses = new ArrayList<>(first.mainClauses());
 
         int others = with(result).size() - 1;
         if (others > 0) {

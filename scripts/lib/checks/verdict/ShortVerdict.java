@@ -8,14 +8,13 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 
 /**
- * The form of a verdict that a terminal shows. It starts with the result and omits every count that is zero.
+ * The form of a verdict that a terminal shows. It ends with the result, and omits every count that is zero.
  *
  * @param headline the sentence after the result, without a period
  * @param details one line for each finding, reason or piece of advice
  */
 public record ShortVerdict(Verdict.Result result, String headline, List<String> details) {
     private static final int MAX_LISTED = 5;
-    private static final String INDENT = "  ";
 
     public static <K extends Enum<K> & Findings.Kind> ShortVerdict of(Verdict<K> verdict) {
         List<String> details = new ArrayList<>();
@@ -58,8 +57,8 @@ public record ShortVerdict(Verdict.Result result, String headline, List<String> 
 
     /** Returns the text, wrapped at word boundaries. */
     public String text(int width) {
-        List<String> lines = new ArrayList<>(List.of(result + ": " + headline + "."));
-        details.forEach(detail -> lines.add(INDENT + detail));
+        List<String> lines = new ArrayList<>(details);
+        lines.add(result + ": " + headline + ".");
         return lines.stream()
                 .map(line -> TerminalWidth.wrap(Cli.printable(line), width))
                 .collect(Collectors.joining("\n"));

@@ -1,5 +1,12 @@
 package scripts.lib.checks.verdict;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.io.PrintWriter;
 import java.util.*;
 import scripts.lib.core.cli.Cli;
@@ -96,7 +103,17 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
     default void print(PrintWriter out, int width) {
         tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
         limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
-        out.println(TerminalWidth.wrap(outcome().result + ": " + Cli.printable(sentence()) + ".", width));
+        LastLine.of(outcome().result.name(), sentence() + ".", mainClauses()).forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), width)));
+    }
+
+    /** Returns the headline, the findings, and the first reason for an inconclusive result. */
+    default List<String> mainClauses() {
+        List<String> clauses = new ArrayList<>(List.of(headline()));
+        clauses.addAll(notices());
+        if (outcome().result == Result.INCOMPLETE) {
+            incomplete().stream().findFirst().ifPresent(clauses::add);
+        }
+        return clauses;
     }
 
     default String verdict() {

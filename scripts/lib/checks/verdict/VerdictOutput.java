@@ -23,15 +23,15 @@ public final class VerdictOutput {
         overall.addUnchecked(sentences);
     }
 
-    /** Prints all verdicts of a command. The short form starts with the worst one, which decides the exit code. */
+    /** Prints all verdicts of a command. The short form ends with the worst one, which decides the exit code. */
     public void printAll(Cli.Common common, List<? extends Verdict<?>> verdicts) {
-        Comparator<Verdict<?>> worstFirst =
-                Comparator.comparing(verdict -> verdict.outcome().result(), Comparator.reverseOrder());
-        List<? extends Verdict<?>> ordered =
-                isShort(common) ? verdicts.stream().sorted(worstFirst).toList() : verdicts;
+        Comparator<Verdict<?>> worstLast = Comparator.comparing(verdict -> verdict.outcome().result());
+        List<? extends Verdict<?>> ordered = isShort(common) ? verdicts.stream().sorted(worstLast).toList() : verdicts;
 
         ordered.forEach(verdict -> print(common, verdict));
-        finish(common);
+        if (!isShort(common) || overall.hasRemarks()) {
+            finish(common);
+        }
     }
 
     /** Prints one of several verdicts as soon as it is known. Call {@link #finish} after the last one. */
@@ -56,12 +56,9 @@ public final class VerdictOutput {
         finish(common);
     }
 
-    /** Points to --long if any verdict was shortened. The long form ends with the overall verdict. */
+    /** Prints the overall verdict, unless a single verdict has already said everything. */
     public void finish(Cli.Common common) {
-        if (hasPrintedShortForm) {
-            overall.unchecked().forEach(common::print);
-            common.out.println("--long shows every count.");
-        } else if (!common.json) {
+        if (!common.json) {
             overall.print(common.out);
         }
     }
@@ -71,6 +68,7 @@ public final class VerdictOutput {
     }
 
     private void printShort(PrintWriter out, ShortVerdict verdict) {
+        out.println(hasPrintedShortForm ? "" : "--long shows every count.");
         out.println(verdict.text(TerminalWidth.of(out)));
         hasPrintedShortForm = true;
     }

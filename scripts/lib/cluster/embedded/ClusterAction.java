@@ -1,5 +1,8 @@
 package scripts.lib.cluster.embedded;
 
+import java.util.List;
+import java.util.Locale;
+import picocli.CommandLine.TypeConversionException;
 import java.util.*;
 import java.util.stream.Collectors;
 import picocli.CommandLine.*;
@@ -12,6 +15,7 @@ public enum ClusterAction {
     DELETE(false),
     STATUS(false),
     LOGS(true),
+    DOWNLOAD(false),
     ADD_CONTROLLER(false),
     REMOVE_CONTROLLER(true),
     REPLACE_CONTROLLER(true),

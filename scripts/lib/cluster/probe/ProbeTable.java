@@ -1,5 +1,12 @@
 package scripts.lib.cluster.probe;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 import java.util.*;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,18 +16,25 @@ import scripts.lib.core.cli.Cli;
 public final class ProbeTable {
     private ProbeTable() {}
 
+    /** Returns the table in the form that pipes and files get. */
     public static List<String> lines(List<ProbeAnswer> answers) {
+        return lines(answers, UnaryOperator.identity());
+    }
+
+    /** @param wording rewords the headings, the outcomes and the details */
+    public static List<String> lines(List<ProbeAnswer> answers, UnaryOperator<String> wording) {
         Map<List<Object>, List<ProbeAnswer>> alike = new LinkedHashMap<>();
         for (ProbeAnswer answer : answers) {
             List<Object> key = List.of(answer.question(), answer.result(), answer.isInvisible());
             alike.computeIfAbsent(key, k -> new ArrayList<>()).add(answer);
         }
-        List<String> lines = new ArrayList<>(List.of(line("QUESTION", "NODE", "ANSWER", "MS", "DETAIL")));
-        alike.values().forEach(same -> lines.add(line(same)));
+        Object[] headings = Stream.of("QUESTION", "NODE", "ANSWER", "MS", "DETAIL").map(wording).toArray();
+        List<String> lines = new ArrayList<>(List.of(line(headings)));
+        alike.values().forEach(same -> lines.add(row(same, wording)));
         return lines;
     }
 
-    private static String line(List<ProbeAnswer> same) {
+    private static String row(List<ProbeAnswer> same, UnaryOperator<String> wording) {
         ProbeAnswer first = same.get(0);
         String nodes = commas(
                 same.stream().map(ProbeAnswer::node).filter(node -> node > 0).toList());
@@ -28,9 +42,9 @@ public final class ProbeTable {
         return line(
                 first.question(),
                 nodes.isEmpty() ? "-" : nodes,
-                first.outcome().toString(),
+                wording.apply(first.outcome().toString()),
                 first.outcome() == ProbeAnswer.Outcome.NOT_ASKED ? "-" : "" + slowest,
-                Cli.printable(detail(first)));
+                Cli.printable(wording.apply(detail(first))));
     }
 
     private static String line(Object... cells) {

@@ -81,6 +81,7 @@ public class LabJournal implements Closeable {
     private boolean isHidden;
     private boolean isStdoutReserved;
     private boolean isMuted;
+    private boolean isBrief;
 
     /** @param failed gets why an event could not be written: what is computed from the events would lack it */
     public LabJournal(Cli.Common common, Messages words, Writer events, Consumer<IOException> failed) {
@@ -128,6 +129,15 @@ public class LabJournal implements Closeable {
     /** Prints no steps, for a command that shows its progress in another way. */
     public synchronized void mute() {
         isMuted = true;
+    }
+
+    /** Prints no {@link #detail}s from now on. The notebook still gets them. */
+    public void beBrief() {
+        isBrief = true;
+    }
+
+    public boolean isBrief() {
+        return isBrief;
     }
 
     private synchronized void print(String lines) {
@@ -200,6 +210,22 @@ public class LabJournal implements Closeable {
     public void line(String line) {
         step().lines.add(line);
         print("   " + Cli.printable(line));
+    }
+
+    /** Adds a line that a brief run doesn't print, such as the row of a table. */
+    public void detail(String line) {
+        if (isBrief) {
+            step().lines.add(line);
+        } else {
+            line(line);
+        }
+    }
+
+    /** Prints a line in place of the details that a brief run has left out. */
+    public void summarize(String line) {
+        if (isBrief) {
+            print("   " + Cli.printable(line));
+        }
     }
 
     /** Says something whose last argument is the time since a System.nanoTime(), all of it spent waiting for Kafka. */

@@ -65,6 +65,11 @@ public final class ProbeMeaning {
         return String.join(" ", sentences);
     }
 
+    /** Says how many checks worked, and which ones didn't. */
+    String summary() {
+        return failed.isEmpty() ? whenAllAnswered().get(0) : whenSomeFailed().stream().limit(2).collect(Collectors.joining(" "));
+    }
+
     private List<String> whenAllAnswered() {
         ProbeAnswer slowest = Collections.max(asked, Comparator.comparing(ProbeAnswer::ms));
         return List.of(words.text("probe.all", asked.size(), question(slowest.question()), slowest.ms()), leadership());

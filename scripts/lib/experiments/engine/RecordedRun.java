@@ -78,7 +78,7 @@ public abstract class RecordedRun implements Experiment {
 
     protected void onSnapshot(WatchIsr.Snapshot snapshot) {}
 
-    protected void afterChecks() {}
+    protected void afterChecks() throws InterruptedException {}
 
     /** Is called as soon as the run is over, even if it ended early. */
     protected void onEnd() {}
@@ -226,7 +226,7 @@ public abstract class RecordedRun implements Experiment {
     /** Returns the last line of a run that an error has ended. */
     protected String describeEarlyEnd(String reason) {
         int step = journal.unfinishedStep();
-        return journal.text("ended.incomplete", step, journal.titleOf(step), reason);
+        return journal.text("ended.incomplete", step, journal.titleOf(step)) + "\n" + reason;
     }
 
     /** Cleans up in another thread, because Ctrl-C interrupts this one. Returns true if the verdict was written. */
@@ -274,7 +274,7 @@ public abstract class RecordedRun implements Experiment {
         options.junit.write(common.spec.name());
     }
 
-    private boolean isClusterLeft() {
+    protected final boolean isClusterLeft() {
         return cluster.isLeft() || options.keepsCluster;
     }
 

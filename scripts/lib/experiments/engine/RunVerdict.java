@@ -22,13 +22,27 @@ public abstract class RunVerdict {
 
     public List<ScenarioExpectations.Result> expectations = List.of();
 
-    /** @param text the last line, which starts with the outcome in capitals */
-    public record End(String scenario, String text, Duration took) {
-        /** Returns the text without the outcome's prefix, for views that show the outcome in another way. */
+    /** @param message the run's last line, which starts with the outcome in capitals, and a line for each explanation */
+    public record End(String scenario, String message, Duration took) {
+        public String lastLine() {
+            return message.lines().findFirst().orElse("");
+        }
+
+        /** Returns the explanations, which are printed above the last line. */
+        public List<String> details() {
+            return message.lines().skip(1).map(String::strip).filter(line -> !line.isEmpty()).toList();
+        }
+
+        /** Returns the last line and the explanations as one paragraph. */
+        public String text() {
+            return (lastLine() + " " + String.join(" ", details())).strip();
+        }
+
+        /** Returns the last line without the outcome's prefix, for views that show the outcome in another way. */
         public String sentence() {
-            String[] parts = text.split(" ", 2);
+            String[] parts = lastLine().split(" ", 2);
             if (parts.length == 1) {
-                return text;
+                return lastLine();
             }
 
             String outcome = parts[0].endsWith(":") ? "" : parts[0].toLowerCase(Locale.ROOT) + " ";
@@ -45,7 +59,7 @@ public abstract class RunVerdict {
     /** Returns true if at least one check has a result. */
     public abstract boolean hasAnswer();
 
-    /** Returns the run's last line. */
+    /** Returns the {@link End#message}. */
     public abstract String sentence(Messages words, LabFolder folder);
 
     /** Adds a test case for each check, including the checks that didn't run. */
@@ -70,10 +84,13 @@ public abstract class RunVerdict {
         EventFields json = new EventFields()
                 .with("verdict", name())
                 .with("scenario", end.scenario)
-                .with("text", end.text)
+                .with("text", end.text())
                 .with("sentence", end.sentence())
                 .with("tookMs", end.took.toMillis())
                 .with("waitedForKafkaMs", journal.waited().toMillis());
+        if (!end.details().isEmpty()) {
+ json.with("details", end.details());
+}
         journal.identity.addTo(json);
         Duration busy = journal.machine.overloadedTime();
         if (!busy.isZero()) {

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.engine;
 
+import java.util.function.UnaryOperator;
+import scripts.lib.cluster.probe.ProbeWording;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -47,8 +49,12 @@ final class ScenarioProbe {
         List<ProbeAnswer> answers = new Probe(common, topic.get(), timeout(), !cluster.isExternal()).run();
 
         expectations.onProbe(answers);
-        ProbeTable.lines(answers).forEach(journal::line);
-        return new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words).text();
+        boolean isForPeople = journal.isBrief() || !journal.words.language.equals("en");
+        ProbeTable.lines(answers, isForPeople ? new ProbeWording(journal.words.language) : UnaryOperator.identity()).forEach(journal::detail);
+
+        ProbeMeaning meaning = new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words);
+        journal.summarize(meaning.summary());
+        return meaning.text();
     }
 
     private Duration timeout() {

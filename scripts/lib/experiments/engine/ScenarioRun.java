@@ -51,6 +51,9 @@ public final class ScenarioRun {
 
     private long changeEndNanos = changeStartNanos;
 
+    /** True from a fault on the cluster until the replicas are known to be in sync. */
+    private boolean isRecovering;
+
     public ScenarioRun(LabScenario scenario, Rig rig, Context context) {
         this.scenario = scenario;
         this.rig = rig;
@@ -122,6 +125,7 @@ public final class ScenarioRun {
     /** Reverts the remaining faults, if there are any. */
     public void restore() throws Exception {
         if (!faults.isAnyActive()) {
+            awaitRestartedNodes();
             return;
         }
 
@@ -135,6 +139,18 @@ public final class ScenarioRun {
         }
         perform(ScenarioAction.await(Condition.IN_SYNC));
         endStep();
+    }
+
+    /** A node that has only just been started would look like a missing replica to the checks. */
+    private void awaitRestartedNodes() throws Exception {
+        if (isRecovering) {
+            stepAction = ScenarioAction.await(Condition.IN_SYNC);
+            journal.plan.expectRecoveryAfter(journal.steps.size());
+            journal.begin(journal.text("scenario.settle"), "watch-isr --until in-sync");
+            perform(stepAction);
+            meaning.add(journal.text("scenario.settle-means"));
+            endStep();
+        }
     }
 
     /**
@@ -217,6 +233,7 @@ public final class ScenarioRun {
     }
 
     private void runFault(Fault fault, ScenarioAction action) throws Exception {
+        isRecovering |= fault.target.isNode() || fault.target.isLinks();
         Injection injection = "majority".equals(action.target()) && fault.target.isNode()
                 ? injectUntilQuorumIsLost(fault, action)
                 : inject(fault, action);
@@ -325,6 +342,7 @@ public final class ScenarioRun {
     private void await(Condition condition) throws Exception {
         conditions.await(
                 condition, new LabJournal.Since(changeStartNanos, texts.timeAfter(stepAction)), changeEndNanos);
+        isRecovering &= condition != Condition.IN_SYNC || faults.isAnyActive();
         if (condition == Condition.NEW_LEADERS) {
             // A former leader may have acknowledged writes until now, which doesn't show that writes have recovered.
             changeEndNanos = System.nanoTime();

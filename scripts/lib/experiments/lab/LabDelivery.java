@@ -1,5 +1,6 @@
 package scripts.lib.experiments.lab;
 
+import java.util.Optional;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -96,11 +97,11 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
      *
      * @param labTopic the topic that the lab assigned to the producer; write stalls are measured only for this topic
      */
-    String describeCounts(Messages messages, String labTopic, ResilientProducer.Summary summary) {
+    String describeCounts(Messages messages, String labTopic, Optional<ResilientProducer.Summary> sent) {
         List<String> parts = new ArrayList<>();
         for (DeliveryVerdict verdict : verdicts.subList(0, Math.min(MAX_LISTED_TOPICS, verdicts.size()))) {
             boolean showsStall = verdicts.size() == 1 || verdict.topic().equals(labTopic);
-            String stall = showsStall ? describeLongestStall(messages, summary) : "";
+            String stall = sent.filter(summary -> showsStall).map(summary -> describeLongestStall(messages, summary)).orElse("");
             boolean showsTopicName = verdicts.size() > 1 || !verdict.topic().equals(labTopic);
             parts.add(describeTopic(messages, verdict, showsTopicName)
                     + stall

@@ -48,22 +48,21 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     }
 
     /** Returns the lab's final line for a failed group check. */
-    String failureMessage(Messages messages, String countsText, Path ledger, CheckAdvice advice) {
+    String failureMessage(Messages messages, Path ledger, CheckAdvice advice) {
         if (explanationKey().equals(UNREPORTED_KEY)) {
-            return messages.text("verdict.fail-processed", countReported(ReportedAnomaly.NOT_PROCESSED), countsText);
+            return messages.text("verdict.fail-processed", countReported(ReportedAnomaly.NOT_PROCESSED)) + "\n" + messages.text("verdict.commit-later");
         }
         if (explanationKey().equals(REPEATED_KEY)) {
             return messages.text(
-                    "verdict.fail-processed-twice", countReported(ReportedAnomaly.PROCESSED_TWICE), countsText);
+                    "verdict.fail-processed-twice", countReported(ReportedAnomaly.PROCESSED_TWICE));
         }
         if (verdicts.get(0) instanceof ProcessingVerdict) {
-            String failure = messages.text("verdict.fail-processing", countsText);
+            String failure = messages.text("verdict.fail-processing");
             return advice.appendTo(failure, messages, "verdict.see-records", "check-processing", ledger);
         }
 
-        String failure = messages.text("verdict.fail-group", countsText);
-        String withAdvice = advice.appendTo(failure, messages, "verdict.see-records", "check-delivery", ledger);
-        return (withAdvice + " " + describeFailureCauses(messages)).strip();
+        String failure = (messages.text("verdict.fail-group") + "\n" + describeFailureCauses(messages)).strip();
+        return advice.appendTo(failure, messages, "verdict.see-records", "check-delivery", ledger);
     }
 
     /** Returns the key suffix of the message that explains the result in the notebook. */

@@ -30,7 +30,7 @@ public final class LabNotebook {
     public record Run(String title, String command, boolean clusterRanBefore, int nodes) {}
 
     /** What stands above the steps. */
-    record Head(Run run, String ended, String time) {}
+    record Head(Run run, String ended, String time, boolean hasFailed) {}
 
     private final Messages words;
     private final LabIdentity identity;
@@ -49,7 +49,8 @@ public final class LabNotebook {
         for (int i = 0; i < journal.steps.size(); i++) notebook.step(i + 1, journal.steps.get(i));
         notebook.outages(outages);
         notebook.charts(new LabCharts(journal.words).of(run));
-        notebook.conclusion(new LabConclusion(journal).toMarkdown(outages.outages()));
+        String failure = head.hasFailed ? Markdown.sentence(head.ended) + "\n\n" : "";
+        notebook.conclusion((failure + new LabConclusion(journal).toMarkdown(outages.outages())).strip());
         notebook.say(journal.text("notebook.page"));
         return notebook.parts;
     }

@@ -132,7 +132,7 @@ public final class LabProducer implements Workload {
             journal.say("program.stopped", sent.acknowledged(), sent.errors());
         }
         ResilientProducer.Gap gap = sent.longestGap();
-        journal.say("stop.gap", LabJournal.seconds(gap.length()), gap.from());
+        journal.detail(journal.text("stop.gap", LabJournal.seconds(gap.length()), gap.from()));
         journal.end(journal.text("stop.means"));
         onStop.accept(sent);
     }
@@ -187,6 +187,6 @@ public final class LabProducer implements Workload {
     @Override
     public void reportLongestStall() {
         String key = program == null ? "producer.gap" : "program.gap";
-        journal.say(key, LabJournal.seconds(client.longestGap()), sendErrors);
+        journal.detail(journal.text(key, LabJournal.seconds(client.longestGap()), sendErrors));
     }
 }

@@ -1,5 +1,6 @@
 package scripts.lib.experiments.lab;
 
+import java.util.stream.Collectors;
 import java.io.*;
 import java.io.IOException;
 import java.util.*;
@@ -40,9 +41,9 @@ public final class LabReport extends RunReport {
 
     @Override
     protected void present(RunVerdict.End end, String time) throws IOException {
-        writeNotebooks(new LabNotebook.Head(run, end.text(), time));
+        writeNotebooks(new LabNotebook.Head(run, end.text(), time, verdict.hasFailed()));
         journal.reserveStdout();
-        print(end.text(), time);
+        print(end, time);
     }
 
     private void writeNotebooks(LabNotebook.Head head) {
@@ -62,21 +63,34 @@ public final class LabReport extends RunReport {
         return all;
     }
 
-    private void print(String ended, String time) throws IOException {
+    private void print(RunVerdict.End end, String time) throws IOException {
         if (common.json) return;
-        String summary = journal.text("ended.took", time) + "\n" + journal.text("ended.run", folder) + "\n"
-                + journal.text("ended.page", folder.file("report.html"));
-        if (width != TerminalWidth.NO_LIMIT) {
-            String lastLine = Invocation.adapt(verdict.withoutCounts(ended, journal.words));
-            String text = new LabSummary(journal.words, width, account.incidents())
-                    .text(Cli.printable(lastLine), verdict.checks(journal.words));
-            printTerminalSummary("\n" + text + "\n\n" + summary);
+        boolean isTerminal = width != TerminalWidth.NO_LIMIT;
+
+        // A wrong answer isn't a failed check. Only programs need the prefix, and they don't read a terminal.
+        String lastLine = isTerminal && verdict.isOnlyMisread() ? end.sentence() : end.lastLine();
+        String details = end.details().stream().map(line -> printable(line) + "\n").collect(Collectors.joining());
+        String ending = (details.isEmpty() ? "" : details + "\n")
+                + journal.text("ended.took", time) + "\n"
+                + journal.text("ended.run", folder) + "\n"
+                + journal.text("ended.page", folder.file("report.html")) + "\n"
+                + printable(lastLine);
+        List<String> checks = verdict.checks(journal.words, !isTerminal).stream().map(Cli::printable).toList();
+        if (isTerminal) {
+            printTerminalSummary("\n" + new LabSummary(journal.words, width, account.incidents()).text(checks) + ending);
             return;
         }
+
         String table = new OutageTable(account.outages(), OutageTable.Gaps.LONGEST, journal.words).moments(width);
-        common.out.printf(Locale.ROOT, "%n%s%n%s%n%s%n", table, summary, Cli.printable(Invocation.adapt(ended)));
+        common.out.printf(Locale.ROOT, "%n%s%n", table);
+        checks.forEach(common.out::println);
+        ending.lines().forEach(common.out::println);
         if (common.out.checkError()) { // nobody reads the pipe any more
-            (summary + "\n" + ended).lines().forEach(line -> common.say("%s", line));
+            ending.lines().forEach(line -> common.say("%s", line));
         }
+    }
+
+    private static String printable(String line) {
+        return Cli.printable(Invocation.adapt(line));
     }
 }

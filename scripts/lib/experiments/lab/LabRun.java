@@ -2,6 +2,10 @@
 
 package scripts.lib.experiments.lab;
 
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.scenario.ScenarioTargets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -90,6 +94,7 @@ public final class LabRun extends RecordedRun {
     private LabTransactions transactions;
     private LabSurvivor survivor;
     private LabChecks checks;
+    private ScenarioEvidence evidence;
 
     // These are null unless the run has a dashboard or is a mystery.
     private LabDashboard dashboard;
@@ -104,7 +109,6 @@ public final class LabRun extends RecordedRun {
         this.dataDir = dataDir;
         this.answers = answers;
         isTrial = !options.handlesCtrlC();
-        verdict.checkAdvice = isTrial ? CheckAdvice.OMITTED : CheckAdvice.SHOWN;
     }
 
     /** Throws {@link Cli.Exit} if the language isn't supported. */
@@ -162,7 +166,7 @@ public final class LabRun extends RecordedRun {
     }
 
     /** Throws {@link Cli.Exit} if the cluster won't have what the scenario needs. */
-    private ExperimentCluster prepareCluster(Messages words) throws IOException {
+    private ExperimentCluster prepareCluster(Messages words) throws Exception {
         if (output.dashboardPort != null) {
             dashboard = new LabDashboard(folder.file(""), output.dashboardPort);
             common.say("%s", words.text("dashboard.address", dashboard.address()));
@@ -182,6 +186,13 @@ public final class LabRun extends RecordedRun {
             DiskSpaceCheck.require(planned.dataDir().get(), choice.records, words);
         }
         planned.expectedRoles().ifPresent(roles -> readScenario(words, roles).requireNodes(roles));
+
+        // An existing cluster or the user's programs can have further topics and groups.
+        boolean isNew = planned.dataDir().isPresent() && !new LocalCluster(planned.dataDir().get()).hasData();
+        if (isNew && choice.userProducer() == null && choice.userGroup() == null) {
+            List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
+            ScenarioTargets.requireTopics(scenario, topics, PARTITIONS);
+        }
         return planned;
     }
 
@@ -208,6 +219,9 @@ public final class LabRun extends RecordedRun {
     private void prepareScreen() {
         screen = LabScreen.below(common, journal.words, choice.records);
         journal.listen(screen::seen);
+        if (screen.width() != TerminalWidth.NO_LIMIT && !common.verbose) {
+            journal.beBrief();
+        }
         expectSteps(journal.plan, scenario, choice.storedOptions);
 
         // In a mystery, the number of steps would be a hint about the fault.
@@ -255,6 +269,7 @@ public final class LabRun extends RecordedRun {
 
     @Override
     protected void setUp() throws Exception {
+        verdict.checkAdvice = isClusterLeft() && !isTrial ? CheckAdvice.SHOWN : CheckAdvice.OMITTED;
         createTopics();
         rig.watch().pollRarely();
         new LabLoadTest(cluster, journal, folder).run(LOAD, choice.records);
@@ -324,7 +339,7 @@ public final class LabRun extends RecordedRun {
     @Override
     public void play(ScenarioRun run) throws Exception {
         if (riddle == null) {
-            super.play(run);
+            playWithEvidence(run);
             return;
         }
 
@@ -335,13 +350,26 @@ public final class LabRun extends RecordedRun {
         mystery.play(run, cluster, answers);
     }
 
+    private void playWithEvidence(ScenarioRun run) throws Exception {
+        evidence = new ScenarioEvidence(rig, scenario, CRITICAL);
+        evidence.start();
+        try {
+            super.play(run);
+        } finally {
+            evidence.stop();
+        }
+    }
+
     @Override
     public List<Check> checks() {
         return checks.all(producer, consumers, transactions, survivor, List.of(LOAD, CRITICAL));
     }
 
     @Override
-    protected void afterChecks() {
+    protected void afterChecks() throws InterruptedException {
+        if (evidence != null && verdict.hasAnswer()) {
+            evidence.emit(transactions.history, verdict.expectations);
+        }
         if (mystery != null) {
             mystery.gradeAnswers(verdict, notebookRun().command());
         }
@@ -354,6 +382,11 @@ public final class LabRun extends RecordedRun {
         }
         if (mystery != null) {
             mystery.keepAnswers(verdict);
+
+            // The seed would reveal the fault, so it is recorded only now.
+            EventFields drawn = new EventFields().with("seed", choice.mystery.seed().orElseThrow());
+            choice.mystery.level().ifPresent(level -> drawn.with("level", level));
+            journal.emit("mystery", drawn.toArray());
         }
         screen.close();
     }

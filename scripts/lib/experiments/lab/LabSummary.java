@@ -8,8 +8,8 @@ import scripts.lib.analysis.report.Incident;
 import scripts.lib.core.cli.Messages;
 
 /**
- * Formats the summary that a terminal shows at the end of a run. It has the verdict, one line per check, and a bar
- * chart of the longest stalls.
+ * Formats the summary that a terminal shows at the end of a run. It has one line per check, and a bar chart of the
+ * longest stalls.
  */
 final class LabSummary {
     private static final String INDENT = "  ";
@@ -24,14 +24,15 @@ final class LabSummary {
                 bars(incidents, Incident::isConsumerStall));
     }
 
-    String text(String verdict, List<String> checkResults) {
-        List<String> paragraphs = new ArrayList<>(List.of(verdict));
+    /** Each paragraph ends with an empty line. */
+    String text(List<String> checkResults) {
+        List<String> paragraphs = new ArrayList<>();
         for (List<String> lines : List.of(checkResults, chart.writeLines(), chart.consumerLines())) {
             if (!lines.isEmpty()) {
-                paragraphs.add(INDENT + String.join("\n" + INDENT, lines));
+                paragraphs.add(INDENT + String.join("\n" + INDENT, lines) + "\n\n");
             }
         }
-        return String.join("\n\n", paragraphs);
+        return String.join("", paragraphs);
     }
 
     private static List<OutageChart.Bar> bars(List<Incident> incidents, Predicate<Incident> isIncluded) {

@@ -56,9 +56,10 @@ public final class LabSurvivor {
     private void print(int node, List<LogExplainer.Sentence> sentences) {
         journal.begin(journal.text("survivor.title", node), cluster.explainCommand(NodeSpec.name(node)));
         journal.ask("survivor.question");
-        sentences.stream().limit(MOST_LINES).forEach(sentence -> journal.line(sentence.toString()));
+        sentences.stream().limit(MOST_LINES).forEach(sentence -> journal.detail(sentence.toString()));
         int more = sentences.size() - MOST_LINES;
-        if (more > 0) journal.say("survivor.more", more);
+        if (more > 0) journal.detail(journal.text("survivor.more", more));
+        journal.summarize(journal.text("survivor.summary", sentences.size()));
         journal.end(journal.text("survivor.means"));
     }
 

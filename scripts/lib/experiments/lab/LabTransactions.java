@@ -27,10 +27,14 @@ import scripts.lib.faults.wire.WireFault;
 public final class LabTransactions implements Workload {
     static final String LEDGER = "transactions.jsonl";
 
+    private static final String WRITE = "write ";
+
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final Path ledger;
     private final ScenarioWireFaults wireFaults;
+
+    final TransactionHistory history;
 
     /** Is null until the scenario first needs it. */
     private TransactionalProducer producer;
@@ -39,6 +43,7 @@ public final class LabTransactions implements Workload {
         this.cluster = cluster;
         this.journal = journal;
         wireFaults = new ScenarioWireFaults(journal);
+        history = new TransactionHistory(journal);
         ledger = folder.file(LEDGER);
     }
 
@@ -63,11 +68,13 @@ public final class LabTransactions implements Workload {
     public void injectWireFault(WireFault fault) throws Exception {
         wireFaults.add(producer().inject(fault));
         journal.say("transaction.fault", fault.text());
+        history.add(journal.text("evidence.fault", fault.text()), "");
     }
 
     @Override
     public void awaitLateRequest() throws InterruptedException {
         wireFaults.awaitLateRequest();
+        history.add(journal.text("evidence.late"), "");
     }
 
     @Override
@@ -80,31 +87,46 @@ public final class LabTransactions implements Workload {
     public void runTransaction(String operation) throws Exception {
         TransactionalProducer client = producer();
         long startNanos = System.nanoTime();
+        boolean isWrite = operation.startsWith(WRITE);
+        int partition = isWrite ? Integer.parseInt(operation.substring(WRITE.length())) : -1;
+        String response;
+        boolean hasEnded = false;
         try {
-            switch (operation) {
-                case "commit" -> {
-                    client.commit();
-                    journal.say("transaction.committed", secondsSince(startNanos));
-                }
-                case "abort" -> {
-                    client.abort();
-                    journal.say("transaction.aborted", secondsSince(startNanos));
-                }
-                default -> {
-                    int partition = Integer.parseInt(operation.substring("write ".length()));
-                    journal.say("transaction.written", partition, client.write(partition));
-                }
+            if (isWrite) {
+                long offset = client.write(partition);
+                journal.say("transaction.written", partition, offset);
+                response = journal.text("evidence.stored", offset);
+            } else {
+                response = end(client, operation.equals("commit"), startNanos);
+                hasEnded = true;
             }
         } catch (InterruptException e) {
             throw e;
         } catch (ExecutionException | KafkaException | IllegalStateException e) {
             Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
-            journal.say(
-                    "transaction.failed",
-                    "transaction " + operation,
-                    secondsSince(startNanos),
-                    cause.getClass().getSimpleName());
+            response = cause.getClass().getSimpleName();
+            journal.say("transaction.failed", "transaction " + operation, secondsSince(startNanos), response);
         }
+
+        if (isWrite) {
+            history.addWrite(partition, client.latestKey(), response);
+        } else {
+            history.add(journal.text(operation.equals("commit") ? "evidence.commit" : "evidence.abort"), response);
+        }
+        if (hasEnded) {
+            history.endTransaction(operation.equals("commit"));
+        }
+    }
+
+    /** Returns Kafka's response in words. */
+    private String end(TransactionalProducer client, boolean commits, long startNanos) {
+        if (commits) {
+            client.commit();
+        } else {
+            client.abort();
+        }
+        journal.say(commits ? "transaction.committed" : "transaction.aborted", secondsSince(startNanos));
+        return journal.text("evidence.confirmed", secondsSince(startNanos));
     }
 
     private static double secondsSince(long startNanos) {

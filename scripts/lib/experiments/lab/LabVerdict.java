@@ -146,10 +146,9 @@ public final class LabVerdict extends RunVerdict {
         return delivery != null && group != null && load != null;
     }
 
-    /** Returns the last line of the lab. */
     @Override
     public String sentence(Messages words, LabFolder folder) {
-        return (describeRun(words, folder) + " " + String.join(" ", unchecked)).strip();
+        return (describeRun(words, folder) + "\n" + String.join(" ", unchecked)).strip();
     }
 
     private String describeRun(Messages words, LabFolder folder) {
@@ -159,60 +158,64 @@ public final class LabVerdict extends RunVerdict {
 
         ScenarioFailure failure = scenarioFailure.get();
         if (hasFailed()) {
-            return describeChecks(words, folder) + " "
-                    + words.text("ended.scenario-failed", failure.step(), failure.reason());
+            return describeChecks(words, folder) + "\n" + words.text("ended.scenario-failed", failure.step(), failure.reason());
         }
 
-        String incomplete = words.text("ended.incomplete", failure.step(), failure.title(), failure.reason());
-        return hasAnswer() ? incomplete + " " + words.text("ended.checked", counts(words)) : incomplete;
+        String incomplete = words.text("ended.incomplete", failure.step(), failure.title()) + "\n" + failure.reason();
+        return hasAnswer() ? incomplete + " " + words.text("ended.checked") : incomplete;
     }
 
     private String describeChecks(Messages words, LabFolder folder) {
-        String counts = counts(words);
-        if (isOnlyMisread()) return words.text("mystery.unsolved", rightAnswers(), answers.size(), counts);
-        if (exitCode() == 0 && !answers.isEmpty()) return words.text("mystery.solved", answers.size(), counts);
-        if (exitCode() == 0) return words.text("verdict.pass", counts);
-        if (isMostlyOfLoad() || delivery != null && delivery.hasFailed()) {
+        if (isOnlyMisread()) {
+            return words.text("verdict.unsolved", rightAnswers(), answers.size());
+        }
+        if (exitCode() == Cli.OK && !answers.isEmpty()) {
+            return words.text("verdict.solved", answers.size());
+        }
+        if (exitCode() == Cli.OK) {
+            return words.text(unchecked.isEmpty() ? "verdict.pass" : "verdict.pass-unchecked");
+        }
+        if (hasFailed()) {
+            return describeFailure(words, folder);
+        }
+        if (exitCode() == Cli.MISSED) {
+            return words.text("verdict.gave-up") + "\n" + String.join(" ", failures);
+        }
+        return delivery.acknowledged() == 0 ? words.text("verdict.nothing") : words.text("verdict.incomplete") + "\n" + unproved().strip();
+    }
+
+    private String describeFailure(Messages words, LabFolder folder) {
+        if (isMostlyOfLoad() || (delivery != null && delivery.hasFailed())) {
             Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
-            String solved = answers.isEmpty() ? "" : " " + words.text("mystery.means", rightAnswers(), gradedAnswers());
-            String failure = "FAIL: " + found(words) + " (" + counts + ").";
-            String withAdvice = checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger);
-            return (withAdvice + " " + reasons(words)).strip() + solved;
+            String failure = ("FAIL: " + found(words) + ".\n" + reasons(words)).strip();
+            String solved = answers.isEmpty() ? "" : "\n" + words.text("mystery.means", rightAnswers(), gradedAnswers());
+            return checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger) + solved;
         }
         for (TransactionVerdict result : transactions) {
             if (result.exitCode() == Cli.ANOMALY) {
-                return words.text(
-                        "verdict.fail-transactions",
-                        result.describeFailure(words),
-                        counts,
-                        result.describeCauses(words));
+                return words.text("verdict.fail-transactions", result.describeFailure(words)) + "\n" + result.describeCauses(words);
             }
         }
+
         if (word != null && word.hasOnlyDuplicates()) {
-            return words.text("verdict.fail-stored-twice", word.count(ReportedAnomaly.MORE_OFTEN), counts);
+            return words.text("verdict.fail-stored-twice", word.count(ReportedAnomaly.MORE_OFTEN));
         }
-        if (word != null && word.exitCode() == Cli.ANOMALY)
-            return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED), counts);
-        if (readers != null && readers.hasFailed())
-            return readers.failureMessage(words, counts, folder.file("ledger.jsonl"), checkAdvice);
-        if (group != null && group.hasFailed())
-            return group.failureMessage(words, counts, folder.file("consumers.jsonl"), checkAdvice);
+        if (word != null && word.exitCode() == Cli.ANOMALY) {
+            return words.text("verdict.fail-word", word.count(ReportedAnomaly.NOT_STORED));
+        }
+        if (readers != null && readers.hasFailed()) {
+            return readers.failureMessage(words, folder.file("ledger.jsonl"), checkAdvice);
+        }
+        if (group != null && group.hasFailed()) {
+            return group.failureMessage(words, folder.file("consumers.jsonl"), checkAdvice);
+        }
+
         Optional<ScenarioExpectations.Result> unmet = firstUnmetExpectation();
         if (unmet.isPresent()) {
-            return words.text(
-                    "verdict.fail-expectation",
-                    unmet.get().condition(),
-                    counts,
-                    unmet.get().describe());
+            return words.text("verdict.fail-expectation", unmet.get().condition()) + "\n" + unmet.get().describe();
         }
-        if (hasFailed()) {
-            String failure = words.text("verdict.replicas", replicas.same(), replicas.replicas(), counts);
-            return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
-        }
-        if (exitCode() == Cli.MISSED) return words.text("verdict.gave-up", String.join(" ", failures), counts);
-        return delivery.acknowledged() == 0
-                ? words.text("verdict.nothing", counts)
-                : words.text("verdict.incomplete", counts, unproved());
+        String failure = words.text("verdict.replicas", replicas.same(), replicas.replicas());
+        return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
     }
 
     /** Returns why records are lost, of the producer and of the load: each reason once, where both have one topic. */
@@ -224,7 +227,11 @@ public final class LabVerdict extends RunVerdict {
             return delivery.describeFailureCauses(words) + reasons;
         }
         Stream<Diagnosis> ofProducer = delivery.worst().reasonsOfFailure().stream();
-        return describeCauses(Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream())), words);
+        List<Diagnosis> causes = Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream()));
+
+        // The last line already has the number.
+        boolean explainsAll = causes.size() == 1 && causes.get(0).explainsLoss() && causes.get(0).records() == totalLost();
+        return explainsAll ? causes.get(0).describeWithoutCount(words) : describeCauses(causes, words);
     }
 
     /** Describes causes with their advice, but doesn't recommend acks=all if this run lost records despite it. */
@@ -259,27 +266,27 @@ public final class LabVerdict extends RunVerdict {
         return (delivery == null ? 0 : delivery.count(Anomaly.LOST)) + (load == null ? 0 : load.lost());
     }
 
-    private String counts(Messages words) {
-        return String.join("; ", ofClients(words));
-    }
-
-    /** Returns the last line without what the checks found, which stands in lines of its own. */
-    String withoutCounts(String sentence, Messages words) {
-        return sentence.replace(" (" + counts(words) + ")", "");
-    }
-
-    /** Returns what each check found. */
-    List<String> checks(Messages words) {
-        List<String> checks = ofClients(words);
+    /**
+     * Returns a line for each check.
+     *
+     * @param showsStall false if a chart shows the stalls
+     */
+    List<String> checks(Messages words, boolean showsStall) {
+        List<String> checks = ofClients(words, showsStall);
         if (replicas != null) checks.add(words.text("verdict.same", replicas.same(), replicas.replicas()));
         return checks;
     }
 
-    private List<String> ofClients(Messages words) {
+    private List<String> ofClients(Messages words, boolean showsStall) {
         List<String> counts = new ArrayList<>();
-        if (delivery != null) counts.add(delivery.describeCounts(words, topic, sent));
         for (TransactionVerdict result : transactions) {
-            counts.add(words.text("verdict.transactions", result.transactions(), result.committed()));
+            String failure = result.exitCode() == Cli.ANOMALY ? "; " + result.describeFailure(words) : "";
+            counts.add(words.text("verdict.transactions", result.transactions(), result.committed()) + failure);
+        }
+        if (delivery != null) {
+            String line = delivery.describeCounts(words, topic, Optional.of(sent).filter(summary -> showsStall));
+            boolean isSecondProducer = !transactions.isEmpty() && program.isEmpty() && !isGroupOwn;
+            counts.add(isSecondProducer ? words.text("verdict.ordinary", line) : line);
         }
         if (readers != null) counts.add(readers.describeCounts(words));
         if (group != null) counts.add(group.describeCounts(words));

@@ -135,16 +135,22 @@ public final class LabScenario {
 
     /** Throws an Exit if an action is on a node that the cluster does not have, which would be seen only then. */
     public void requireNodes(ClusterRoles roles) {
+        boolean addsNodes = actions.stream().anyMatch(action -> action.keyword().equals("add-controller"));
+        List<String> ids = roles.nodes().stream().map(String::valueOf).toList();
         for (ScenarioAction action : actions) {
-            if (action.target() == null || !action.target().matches(ScenarioReader.NODE_REGEX)) continue;
-            int id = Integer.parseInt(action.target().replace("kafka", ""));
-            boolean isAdded = actions.stream().anyMatch(a -> a.keyword().equals("add-controller"));
-            if (roles.nodes().contains(id) || isAdded) continue;
-            String nodes = roles.nodes().stream().map(String::valueOf).collect(Collectors.joining(", "));
-            throw ScenarioLine.error(
-                    name,
-                    action.position().line(),
-                    "The cluster has no node " + id + ". Use one of its node IDs: " + nodes + ".");
+            List<String> named = action.nodes().stream()
+                    .filter(node -> node.matches(ScenarioReader.NODE_REGEX))
+                    .map(node -> node.replaceFirst("^(kafka)?0*(?=\\d)", ""))
+                    .toList();
+            for (String id : named) {
+                if (!addsNodes && !ids.contains(id)) {
+                    String problem = "The cluster has no node " + id + ". Use one of its node IDs: " + String.join(", ", ids) + ".";
+                    throw ScenarioLine.error(name, action.position().line(), problem);
+                }
+            }
+            if (named.size() == 2 && named.get(0).equals(named.get(1))) {
+                throw ScenarioLine.error(name, action.position().line(), "A link needs two different nodes.");
+            }
         }
     }
 

@@ -63,10 +63,13 @@ public final class TransactionalProducer {
         }
 
         records++;
-        String key = transactionalId + "/" + records;
-        return producer.send(new ProducerRecord<>(TOPIC, partition, key, "record " + records))
+        return producer.send(new ProducerRecord<>(TOPIC, partition, latestKey(), "record " + records))
                 .get()
                 .offset();
+    }
+
+    public String latestKey() {
+        return transactionalId + "/" + records;
     }
 
     public void commit() {

@@ -210,6 +210,7 @@ public final class Guesses {
     private void solveController(Outage.Fault firstFault, long secondFaultMicros) {
         long faultMicros = Event.micros(firstFault.applied());
 
+        // After the second fault, the controller may be another one, so later events prove nothing.
         Collection<Integer> betweenFaults =
                 controllerByTimeMicros.subMap(faultMicros, secondFaultMicros).values();
         List<Integer> candidates = new ArrayList<>(betweenFaults);
@@ -219,9 +220,6 @@ public final class Guesses {
         if (beforeFault != null) {
             candidates.add(beforeFault.getValue());
         }
-
-        // A watcher that started late missed the election, but still reports the winner.
-        candidates.addAll(controllerByTimeMicros.tailMap(secondFaultMicros).values());
 
         candidates.stream()
                 .filter(controller -> controller >= 0 && !firstFault.nodes().contains(controller))

@@ -43,6 +43,10 @@ public final class MysteryOptions {
                     + " seed together determine the fault.")
     String student;
 
+    public Optional<Integer> level() {
+        return Optional.ofNullable(level);
+    }
+
     public Optional<Long> seed() {
         return Optional.ofNullable(seed);
     }

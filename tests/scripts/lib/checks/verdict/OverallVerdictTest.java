@@ -19,7 +19,7 @@ class OverallVerdictTest {
         overall.add(PlantedVerdicts.lost("payments", 0, 10));
         overall.addDoubt("a fault never triggered");
 
-        assertEquals("FAIL: orders lost 2 of 10 acknowledged records; 2 records were lost.", overall.line());
+        assertEquals("FAIL: orders lost 2 of 10 acknowledged records; 2 records were lost.", lastLine());
     }
 
     @Test
@@ -28,7 +28,7 @@ class OverallVerdictTest {
         overall.add(PlantedVerdicts.lost("payments", 0, 10));
         overall.addUnchecked(List.of("Share group workers wasn't checked."));
 
-        assertEquals("PASS: all 2 checks passed. Share group workers wasn't checked.", overall.line());
+        assertEquals(List.of("Share group workers wasn't checked.", "PASS: all 2 checks passed; some traffic wasn't checked."), overall.lines());
     }
 
     @Test
@@ -36,10 +36,23 @@ class OverallVerdictTest {
         overall.add(PlantedVerdicts.lost("orders", 0, 10));
 
         overall.setProgramFailure("the program exited with code 3");
-        assertTrue(overall.line().startsWith("FAIL: the program exited with code 3, although all 10"), overall.line());
+        assertTrue(lastLine().startsWith("FAIL: the program exited with code 3, although all 10"), lastLine());
 
         overall.addDoubt("a fault never triggered");
-        assertEquals("INCOMPLETE: a fault never triggered.", overall.line());
+        assertEquals("INCOMPLETE: a fault never triggered.", lastLine());
+    }
+
+    @Test
+    void aLongResultIsPrintedAboveAShortLastLine() {
+        String longDoubt = "the fault '" + "x".repeat(120) + "' never triggered";
+        overall.addDoubt("a check couldn't be completed");
+        overall.addDoubt(longDoubt);
+
+        assertEquals(List.of("In detail: a check couldn't be completed; " + longDoubt + ".", "INCOMPLETE: a check couldn't be completed."), overall.lines());
+    }
+
+    private String lastLine() {
+        return overall.lines().get(overall.lines().size() - 1);
     }
 
     @Test

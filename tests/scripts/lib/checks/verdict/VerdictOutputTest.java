@@ -41,12 +41,13 @@ public class VerdictOutputTest {
     }
 
     @Test
-    void terminalShowsTheWorstVerdictFirstAndNoTables() throws Exception {
+    void terminalShowsNoTablesAndEndsWithTheOverallVerdict() throws Exception {
         assertEquals("""
-            FAIL: payments lost 1,163 of 5,425 acknowledged records.
-              1,163 records were lost.
-            PASS: all 5,425 acknowledged records are in orders, once and in order.
             --long shows every count.
+            PASS: all 5,425 acknowledged records are in orders, once and in order.
+
+            1,163 records were lost.
+            FAIL: payments lost 1,163 of 5,425 acknowledged records.
             EXIT 0\
             """, screen().strip());
     }
@@ -78,22 +79,22 @@ public class VerdictOutputTest {
 
         findings.add(ProcessingAnomaly.SKIPPED, 2, 3, () -> place(2, 17));
         assertEquals("""
+            3 records were skipped, for example at offset 17 of partition 2.
+            Inconclusive: partition 1 does not answer.
             FAIL: group g failed the check for at-least-once mode (2,000 committed records
-              of t).
-              3 records were skipped, for example at offset 17 of partition 2.
-              Inconclusive: partition 1 does not answer.\
+              of t).\
             """, shortForm(processing(Verdict.Result.FAIL, findings, List.of("partition 1 does not answer"))));
     }
 
     @Test
-    void loadAndGroupChecksStartWithWhatWentWrong() {
+    void loadAndGroupChecksEndWithWhatWentWrong() {
         String load = shortForm(PlantedVerdicts.load("t", 2, 1000));
-        assertTrue(load.startsWith("FAIL: t lost 2 of the load test's 1,000 acknowledged records.\n"), load);
+        assertTrue(load.endsWith("\nFAIL: t lost 2 of the load test's 1,000 acknowledged records."), load);
         assertTrue(load.contains("acks=1"), "the cause is shown: " + load);
 
         String group = shortForm(PlantedVerdicts.skipped("g", "t", 4));
-        assertTrue(group.startsWith("FAIL: group g committed records that it didn't receive in t"), group);
-        assertTrue(group.contains("\n  4 records were skipped.\n"), group);
+        assertTrue(group.contains("\nFAIL: group g committed records that it didn't receive in t"), group);
+        assertTrue(group.startsWith("4 records were skipped.\n"), group);
     }
 
     @Test
@@ -110,7 +111,7 @@ public class VerdictOutputTest {
         String text = shortForm(new ReportedVerdict(outcome, "t", null, 1));
         assertTrue(
                 words(text)
-                        .endsWith("1 ID is reported as stored but missing from the topic (record a7 in line 9 of the"
+                        .startsWith("1 ID is reported as stored but missing from the topic (record a7 in line 9 of the"
                                 + " program's output)."),
                 text);
         assertFalse(text.contains("partition"), text);

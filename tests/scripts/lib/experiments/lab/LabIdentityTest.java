@@ -48,7 +48,7 @@ class LabIdentityTest {
         for (String language : List.of("en", "ru")) {
             LabJournal journal = journal(language);
             LabNotebook.Head header =
-                    new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
+                    new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
             String notebook = MarkdownNotebook.render(LabNotebook.parts(header, journal, ReportRun.ofEnded(directory)));
 
             for (String expected : List.of("Ann", "20261222T101112123456", "lab-7")) {

@@ -59,7 +59,7 @@ class LabNotebookTest {
         journal.line(FORGED);
         journal.end("It is in `test_topic`, and in __consumer_offsets. " + FORGED);
         LabNotebook.Run run = new LabNotebook.Run(FORGED, "lab --scenario " + FORGED, false, 3);
-        LabNotebook.Head head = new LabNotebook.Head(run, "INCOMPLETE: " + FORGED, FORGED);
+        LabNotebook.Head head = new LabNotebook.Head(run, "INCOMPLETE: " + FORGED, FORGED, false);
         List<NotebookPart> parts = LabNotebook.parts(head, journal, ReportRun.ofEnded(folder));
         String notebook = MarkdownNotebook.render(parts);
         List<String> headings =
@@ -75,7 +75,7 @@ class LabNotebookTest {
     void namesBrokerSettingsThatDifferFromKafkasDefaults() throws Exception {
         LabJournal journal = journal();
         journal.brokerSettings = Map.of("replica.fetch.wait.max.ms", "25");
-        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
+        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
 
         String notebook = MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
 
@@ -92,7 +92,7 @@ class LabNotebookTest {
         PlantedRun.controllerKilled().write(folder);
         ReportRun run = ReportRun.ofEnded(folder);
         run.readNew();
-        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s");
+        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
         Map<String, Object> notebook = JSON.std.mapFrom(JupyterNotebook.render(LabNotebook.parts(head, journal, run)));
         assertEquals(List.of(4, 5), List.of(notebook.get("nbformat"), notebook.get("nbformat_minor")));
         List<Map<String, Object>> cells = cells(notebook);

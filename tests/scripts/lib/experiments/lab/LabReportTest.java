@@ -1,5 +1,10 @@
 package scripts.lib.experiments.lab;
 
+import java.nio.file.Files;
+import java.util.stream.Collectors;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import support.Repository;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +24,7 @@ import support.PlantedRun;
 /** Tests the summary that the lab prints at the end of a run. */
 class LabReportTest {
     @Test
-    void terminalShowsVerdictThenChecksThenStallBars(@TempDir Path directory) throws Exception {
+    void terminalShowsChecksThenStallBarsThenVerdict(@TempDir Path directory) throws Exception {
         PlantedRun run = new PlantedRun().boot("default", "all", 0).writes(10).kill(1, 11);
         run.writes(15).start(1).writes(6).kill(2, 5).writes(15).start(2).write(directory);
         Cli.Common common = new Cli.Common();
@@ -30,7 +35,7 @@ class LabReportTest {
 
         String output = stdout.toString();
         List<String> lines = output.strip().lines().toList();
-        assertEquals("PASS: no acknowledged record was lost or skipped.", lines.get(0));
+        assertEquals("PASS: no acknowledged record was lost or skipped.", lines.get(lines.size() - 1));
         assertTrue(lines.contains("  group: 982 processed, 0 skipped, 0 repeated"), output);
 
         List<String> bars = lines.stream()
@@ -48,7 +53,35 @@ class LabReportTest {
                         .map(line -> line.replace(directory.toString(), "runs/example"))
                         .allMatch(line -> line.startsWith("The run took ") || line.length() < 80),
                 output);
-        assertEquals("Report: " + directory.resolve("report.html"), lines.get(lines.size() - 1));
+        assertEquals("Report: " + directory.resolve("report.html"), lines.get(lines.size() - 2));
+    }
+
+    /** The files in tests/golden/endings show the whole ending in a terminal with 80 columns. */
+    @ParameterizedTest
+    @ValueSource(strings = {"pass", "fail", "incomplete"})
+    void endsWithAShortVerdictBelowTheDetails(String outcome, @TempDir Path directory) throws Exception {
+        new PlantedRun().boot("default", "all", 0).writes(10).kill(1, 11).writes(15).start(1).write(directory);
+        Cli.Common common = new Cli.Common();
+        StringWriter stdout = new StringWriter();
+        common.out = new PrintWriter(stdout, true);
+
+        PlantedLabResult result = new PlantedLabResult(common, LabRun.messages("en"), directory);
+        if (outcome.equals("incomplete")) {
+            result.failStep(8, "Stop node 2", "kafka02 didn't exit within 30 s, because the cluster has no quorum.");
+        }
+        result.printCompleted(79, 0, outcome.equals("fail") ? 20_160 : 0);
+
+        // The bars consist of other characters if the locale doesn't support Unicode.
+        String screen = stdout.toString().replace(directory.toString(), "runs/example").strip().lines()
+                .map(line -> line.replaceAll("[^\\x20-\\x7e]|[#=~:.-]{3,}", "").stripTrailing())
+                .filter(line -> !line.contains("new leaders"))
+                .map(line -> LabScreen.fold(line, 79) + "\n")
+                .collect(Collectors.joining());
+        Path golden = Repository.ROOT.resolve("tests/golden/endings/" + outcome + ".txt");
+        if ("write".equals(System.getenv("GOLDEN"))) {
+            Files.writeString(Files.createDirectories(golden.getParent()).resolve(outcome + ".txt"), screen);
+        }
+        assertEquals(Files.readString(golden), screen);
     }
 
     /** A user who runs "lab | head -3" still needs to see the verdict. */

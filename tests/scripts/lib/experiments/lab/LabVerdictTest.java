@@ -98,10 +98,10 @@ class LabVerdictTest {
 
         assertEquals(Cli.ANOMALY, verdict.exitCode());
         assertEquals(
-                "FAIL: 3 acknowledged records were lost (producer: 10 acknowledged, 3 lost, 0 duplicated, max stall"
-                        + " 4.25 s). Run `./jbang check-delivery " + directory.resolve("ledger.jsonl")
+                "FAIL: 3 acknowledged records were lost. Run `./jbang check-delivery " + directory.resolve("ledger.jsonl")
                         + "` to see the affected partitions and offsets.",
                 finalLine());
+        assertEquals("producer: 10 acknowledged, 3 lost, 0 duplicated, max stall 4.25 s", counts());
         assertEquals("fail", verdictJson("classic").get("verdict"));
     }
 
@@ -164,7 +164,7 @@ class LabVerdictTest {
 
         verdict.group = new LabGroupResult("lab", List.of(allDelivered(), reportedAsProcessedExcept(4)));
         assertEquals(List.of("unsaid", Cli.ANOMALY), List.of(verdict.group.explanationKey(), verdict.exitCode()));
-        String expectedStart = "FAIL: your consumers committed 4 records that they didn't report as processed (";
+        String expectedStart = "FAIL: your consumers committed 4 records that they didn't report as processed.";
         assertTrue(finalLine().startsWith(expectedStart), finalLine());
     }
 
@@ -173,14 +173,12 @@ class LabVerdictTest {
         verdict.delivery = deliveryWithLoss("critical_data", 1);
 
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000);
-        String expectedEnd = "load-ledger.jsonl` to see the affected partitions and offsets. 20,000 acknowledged"
-                + " records were lost. With acks=1, the leader acknowledges a record without waiting for it to be"
-                + " replicated. Set acks=all.";
-        assertTrue(finalLine().startsWith("FAIL: 20,001 acknowledged records were lost ("), finalLine());
+        String expectedEnd = " 20,000 acknowledged records were lost. With acks=1, the leader acknowledges a record without waiting for it to be replicated. Set acks=all." + advice("load-ledger.jsonl");
+        assertTrue(finalLine().startsWith("FAIL: 20,001 acknowledged records were lost."), finalLine());
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
 
         verdict.load = PlantedVerdicts.load("test_topic");
-        assertTrue(finalLine().startsWith("FAIL: an acknowledged record was lost ("), finalLine());
+        assertTrue(finalLine().startsWith("FAIL: an acknowledged record was lost."), finalLine());
         assertTrue(finalLine().endsWith("/ledger.jsonl` to see the affected partitions and offsets."), finalLine());
     }
 
@@ -190,12 +188,12 @@ class LabVerdictTest {
         verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.afterPowerCut("critical_data", 3, 10)));
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000, true);
 
-        String expectedEnd = " to see the affected partitions and offsets. 20,003 acknowledged records were lost in a"
-            + " power cut. Most likely, all the required replicas lost power before they flushed the records to disk."
+        String expectedEnd = " all the required replicas lost power before they flushed the records to disk."
             + " With acks=all, the leader waits for replication but not for a flush, so this setting doesn't protect"
             + " against a simultaneous power loss. Set flush.messages=1 on the topic, or use independent power"
-            + " supplies.";
+            + " supplies." + advice("load-ledger.jsonl");
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
+        assertEquals(1, Pattern.compile("20,003").matcher(finalLine()).results().count(), finalLine());
 
         Map<?, ?> load = (Map<?, ?>) verdictJson("power-cut-all").get("load");
         assertEquals("power-cut", firstReason(load).get("cause"));
@@ -209,11 +207,11 @@ class LabVerdictTest {
 
         String reason = "990 acknowledged records were lost. With acks=1, the leader acknowledges a record without"
                 + " waiting for it to be replicated.";
-        String expectedCounts = "(producer (audit): 1000 acknowledged, 990 lost, 0 duplicated; producer"
+        String expectedCounts = "producer (audit): 1000 acknowledged, 990 lost, 0 duplicated; producer"
                 + " (critical_data): 1000 acknowledged, 0 lost, 0 duplicated, max stall 4.25 s; load";
-        String expectedEnd = "/ledger.jsonl` to see the affected partitions and offsets. audit: " + reason
-                + " Set acks=all. test_topic: " + reason.replace("990", "20,000") + " Set acks=all.";
-        assertTrue(finalLine().contains(expectedCounts), finalLine());
+        String expectedEnd = " audit: " + reason
+                + " Set acks=all. test_topic: " + reason.replace("990", "20,000") + " Set acks=all." + advice("ledger.jsonl");
+        assertTrue(counts().contains(expectedCounts), counts());
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
         assertFalse(
                 finalLine().contains("acknowledged with acks=all"),
@@ -250,8 +248,8 @@ class LabVerdictTest {
                 new LabGroupResult("billing", List.of(PlantedVerdicts.skipped("billing", "critical_data", 105)));
 
         assertEquals(Cli.ANOMALY, verdict.exitCode());
-        assertTrue(finalLine().startsWith("FAIL: your consumers failed the consumer group check ("), finalLine());
-        assertTrue(finalLine().contains("105 skipped"), finalLine());
+        assertTrue(finalLine().startsWith("FAIL: your consumers failed the consumer group check."), finalLine());
+        assertTrue(counts().contains("105 skipped"), counts());
     }
 
     @Test
@@ -261,7 +259,15 @@ class LabVerdictTest {
 
         String expectedEnd = " 5 acknowledged records were lost. With acks=1, the leader acknowledges a record without"
                 + " waiting for it to be replicated. Set acks=all.";
-        assertTrue(finalLine().endsWith(expectedEnd), finalLine());
+        assertTrue(finalLine().contains(expectedEnd + " Run `./jbang check-delivery "), finalLine());
+    }
+
+    @Test
+    void suggestsNoCheckIfTheClusterIsAboutToStop() throws Exception {
+        verdict.delivery = deliveryWithLossInAuditTopic();
+        verdict.checkAdvice = CheckAdvice.OMITTED;
+
+        assertFalse((finalLine() + checks.meaning(verdict.delivery)).contains("check-delivery"), finalLine());
     }
 
     @Test
@@ -287,8 +293,8 @@ class LabVerdictTest {
         assertEquals("incomplete", verdictJson("mine").get("verdict"));
         assertTrue(
                 finalLine()
-                        .startsWith("INCOMPLETE: step 8 (Stop node 2) didn't finish: It timed out. The lab then"
-                                + " recovered the cluster and ran the checks (producer: 10 acknowledged, 0 lost"),
+                        .startsWith("INCOMPLETE: step 8 (Stop node 2) didn't finish. It timed out. The lab then"
+                                + " recovered the cluster and ran the checks."),
                 finalLine());
     }
 
@@ -373,8 +379,8 @@ class LabVerdictTest {
         Map<String, String> sentencesByFinalLine = Map.of(
                 "FAIL: 3 acknowledged records are lost (a: b).",
                 "3 acknowledged records are lost (a: b).",
-                EN.text("ended.incomplete", 3, "Load test", "kafka02 ended."),
-                "Step 3 (Load test) didn't finish: kafka02 ended.",
+                EN.text("ended.incomplete", 3, "Load test") + "\nkafka02 ended.",
+                "Step 3 (Load test) didn't finish.",
                 EN.text("ended.interrupted", 3),
                 "Interrupted during step 3. None of the checks finished, so the run is inconclusive.");
 
@@ -388,7 +394,7 @@ class LabVerdictTest {
         verdict.delivery = deliveryWithLoss("audit", 3);
         verdict.load = PlantedVerdicts.load("test_topic");
 
-        assertTrue(finalLine().contains(" lost (producer (audit): 10 acknowledged, 3 lost"), finalLine());
+        assertTrue(counts().startsWith("producer (audit): 10 acknowledged, 3 lost"), counts());
         Map<String, Object> json = verdictJson("classic");
         assertEquals(List.of("audit", 3), List.of(json.get("topic"), json.get("totalLost")));
     }
@@ -401,7 +407,7 @@ class LabVerdictTest {
         verdict.sent = new ResilientProducer.Summary(10, 10, 0, 0, 0, Map.of(-1, topicGap, 3, partitionGap));
         verdict.delivery = deliveryWithLoss("critical_data", 1);
 
-        assertTrue(finalLine().contains("max stall 4.14 s (70.19 s on one partition)"), finalLine());
+        assertTrue(counts().contains("max stall 4.14 s (70.19 s on one partition)"), counts());
     }
 
     private static LabDelivery deliveryWithLoss(String topic, long lostRecords) {
@@ -432,12 +438,23 @@ class LabVerdictTest {
     }
 
     private String finalLine() {
-        return verdict.sentence(EN, new LabFolder(directory, LabRun.FILES));
+        return end("classic").text();
+    }
+
+    private LabVerdict.End end(String scenario) {
+        return new LabVerdict.End(scenario, verdict.sentence(EN, new LabFolder(directory, LabRun.FILES)), Duration.ZERO);
+    }
+
+    private String counts() {
+        return String.join("; ", verdict.checks(EN, true));
+    }
+
+    private String advice(String ledger) {
+        return " Run `./jbang check-delivery " + directory.resolve(ledger) + "` to see the affected partitions and offsets.";
     }
 
     private Map<String, Object> verdictJson(String scenario) throws Exception {
-        LabVerdict.End end = new LabVerdict.End(scenario, finalLine(), Duration.ZERO);
-        return JSON.std.mapFrom(verdict.json(end, journal));
+        return JSON.std.mapFrom(verdict.json(end(scenario), journal));
     }
 
     private static Map<?, ?> firstReason(Map<?, ?> topic) {

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.lab;
 
+import java.util.Optional;
+import scripts.lib.experiments.engine.ScenarioFailure;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +37,7 @@ public final class PlantedLabResult {
         this.common = common;
         this.messages = messages;
         directory = new LabFolder(runDirectory, LabRun.FILES);
+        verdict.checkAdvice = CheckAdvice.OMITTED;
     }
 
     /** Returns the verdict of a run whose producer has stopped but whose checks haven't started. */
@@ -58,6 +61,10 @@ public final class PlantedLabResult {
                 header,
                 List.of("m-1"),
                 new ProcessingVerdict.Counts(records, records, 0));
+    }
+
+    public void failStep(int step, String title, String reason) {
+        verdict.scenarioFailure = Optional.of(new ScenarioFailure(step, title, reason));
     }
 
     /** Prints the summary of a run that completed all checks. */

@@ -462,7 +462,7 @@ class RunOutputConsistencyTest {
 
             ReportRun storedRun = ReportRun.ofEnded(directory);
             storedRun.readNew();
-            terminalSummary = new LabSummary(messages, 80, storedRun.incidents()).text(finalLine, List.of());
+            terminalSummary = new LabSummary(messages, 80, storedRun.incidents()).text(List.of()) + finalLine;
 
             JUnitReport junit = new JUnitReport();
             new CommandLine(CommandLine.Model.CommandSpec.forAnnotatedObject(junit))

@@ -90,6 +90,18 @@ class GuessesTest {
     }
 
     @Test
+    void doesNotGradeTheControllerIfTheWatcherStartedAfterTheSecondFault() throws Exception {
+        PlantedRun run = new PlantedRun();
+        run.event(5, "guess", "guess", "question", "controller", "guess", "3");
+        run.fault(10, 2, "kill").restored(20, 2).fault(30, 3, "kill").controller(40, 1, 5);
+        Path events = run.validate().inOrder().write(directory);
+
+        String line = TestCluster.run(Guess::run, "" + events).exits(Cli.OK).out();
+
+        assertTrue(line.startsWith("Not known yet: "), line);
+    }
+
+    @Test
     void appendsGuessesToEventFile() throws Exception {
         Path events = PlantedRun.controllerKilled().write(directory);
 

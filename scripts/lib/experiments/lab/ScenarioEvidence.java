@@ -1,0 +1,106 @@
+package scripts.lib.experiments.lab;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Rig;
+import scripts.lib.experiments.engine.ScenarioExpectations;
+import scripts.lib.experiments.scenario.LabScenario;
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.Fault;
+
+/**
+ * Collects the evidence for a scenario whose outcome the write stalls don't explain. These are the scenarios with
+ * transactions, expectations, power cuts or network partitions.
+ */
+final class ScenarioEvidence {
+    private static final int MAX_STEPS = 12;
+
+    private final Rig rig;
+    private final LabJournal journal;
+    private final LabScenario scenario;
+    private final Optional<ReplicaHistory> history;
+    private volatile boolean isRecording;
+
+    ScenarioEvidence(Rig rig, LabScenario scenario, String topic) {
+        this.rig = rig;
+        this.scenario = scenario;
+        journal = rig.journal();
+
+        boolean isAboutCluster = has(Fault.Effect.POWER_LOSS) || has(Fault.Effect.PARTITION) || hasExpectations();
+        boolean isShort = scenario.actions.stream().filter(ScenarioAction::startsStep).count() <= MAX_STEPS;
+        history = rig.cluster().dataDir()
+                .filter(directory -> isAboutCluster && isShort && !scenario.hasTransactions())
+                .map(directory -> new ReplicaHistory(rig, topic, new LocalCluster(directory)));
+    }
+
+    private boolean has(Fault.Effect effect) {
+        return scenario.actions.stream().flatMap(action -> action.fault().stream()).anyMatch(fault -> fault.effect == effect);
+    }
+
+    private boolean hasExpectations() {
+        return scenario.actions.stream().anyMatch(action -> action.keyword().equals("expect"));
+    }
+
+    void start() {
+        history.ifPresent(states -> {
+            states.record(journal.text("evidence.start"));
+            isRecording = true;
+            journal.listen(event -> {
+                if (isRecording && "phase".equals(event.get("type")) && "end".equals(event.get("state"))) {
+                    states.record(String.valueOf(event.get("phase")));
+                }
+            });
+        });
+    }
+
+    void stop() {
+        isRecording = false;
+    }
+
+    /** The verdict doesn't depend on the evidence, so a cluster that doesn't respond causes only a warning. */
+    void emit(TransactionHistory transactions, List<ScenarioExpectations.Result> expectations) throws InterruptedException {
+        try {
+            if (scenario.hasTransactions()) {
+                transactions.compareWithLog(rig.cluster().common).emit(journal, explain(expectations));
+            } else if (history.isPresent()) {
+                Evidence table = hasExpectations() ? history.get().controllers() : history.get().replicas();
+                table.emit(journal, explain(expectations));
+            }
+        } catch (InterruptException e) {
+            throw new InterruptedException();
+        } catch (ExecutionException | KafkaException | Cli.Exit e) {
+            rig.cluster().common.say("%s", journal.text("evidence.missing", Cli.reason(e)));
+        }
+    }
+
+    private List<String> explain(List<ScenarioExpectations.Result> expectations) throws ExecutionException, InterruptedException {
+        List<String> sentences = new ArrayList<>(scenario.actions.stream()
+                .filter(action -> action.keyword().equals("means"))
+                .map(ScenarioAction::text)
+                .distinct()
+                .toList());
+        expectations.stream().filter(ScenarioExpectations.Result::isMet).forEach(result -> sentences.add(result.describe()));
+
+        if (scenario.hasTransactions()) {
+            sentences.add(journal.text(featureLevel("transaction.version") >= 2 ? "evidence.own-epochs" : "evidence.shared-epoch"));
+        } else if (has(Fault.Effect.POWER_LOSS)) {
+            sentences.add(journal.text(featureLevel("eligible.leader.replicas.version") >= 1 ? "evidence.elr" : "evidence.no-elr"));
+        }
+        return sentences;
+    }
+
+    private int featureLevel(String feature) throws ExecutionException, InterruptedException {
+        try (Admin admin = rig.cluster().common.admin()) {
+            var range = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(feature);
+            return range == null ? 0 : range.maxVersionLevel();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package scripts.lib.experiments.lab;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import scripts.lib.core.cli.Await;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.workload.TransactionalProducer;
+
+/** Records what the transactional producer did and what it was told, and compares that with what consumers see. */
+final class TransactionHistory {
+    private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+
+    /** @param key the key of the record that the operation wrote, or null */
+    private record Operation(int transaction, String action, String response, String key, int partition) {}
+
+    private final LabJournal journal;
+    private final List<Operation> operations = new ArrayList<>();
+
+    /** Maps the number of each finished transaction to true if Kafka confirmed its commit. */
+    private final Map<Integer, Boolean> isCommitted = new HashMap<>();
+
+    TransactionHistory(LabJournal journal) {
+        this.journal = journal;
+    }
+
+    private int current() {
+        return isCommitted.size() + 1;
+    }
+
+    void addWrite(int partition, String key, String response) {
+        operations.add(new Operation(current(), journal.text("evidence.write", partition), response, key, partition));
+    }
+
+    /** @param action a step of the proxy, or an attempt to end the transaction */
+    void add(String action, String response) {
+        operations.add(new Operation(current(), action, response, null, -1));
+    }
+
+    void endTransaction(boolean hasCommitted) {
+        isCommitted.put(current(), hasCommitted);
+    }
+
+    /** Reads the topic as an application would. */
+    Evidence compareWithLog(Cli.Common common) throws InterruptedException {
+        Set<String> visible = new HashSet<>();
+        List<TopicPartition> partitions = operations.stream()
+                .filter(operation -> operation.key != null)
+                .map(operation -> new TopicPartition(TransactionalProducer.TOPIC, operation.partition))
+                .distinct()
+                .toList();
+        Map<TopicPartition, Long> stableOffsets;
+        try (var consumer = newConsumer(common, "read_committed")) {
+            consumer.assign(partitions);
+            stableOffsets = consumer.endOffsets(partitions);
+            boolean isRead = Await.within(common.timeout, () -> {
+                consumer.poll(POLL_TIMEOUT).forEach(record -> visible.add(record.key()));
+                return partitions.stream().allMatch(partition -> consumer.position(partition) >= stableOffsets.get(partition));
+            });
+            if (!isRead) {
+                throw new KafkaException("The topic couldn't be read to its end.");
+            }
+        }
+        return toTable(visible, readBlockedKeys(common, stableOffsets));
+    }
+
+    /** Returns the keys beyond the last stable offsets. */
+    private static Set<String> readBlockedKeys(Cli.Common common, Map<TopicPartition, Long> stableOffsets) throws InterruptedException {
+        Set<String> blocked = new HashSet<>();
+        try (var consumer = newConsumer(common, "read_uncommitted")) {
+            consumer.assign(stableOffsets.keySet());
+            stableOffsets.forEach(consumer::seek);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(stableOffsets.keySet());
+            Await.within(common.timeout, () -> {
+                consumer.poll(POLL_TIMEOUT).forEach(record -> blocked.add(record.key()));
+                return ends.keySet().stream().allMatch(partition -> consumer.position(partition) >= ends.get(partition));
+            });
+        }
+        return blocked;
+    }
+
+    private static KafkaConsumer<String, String> newConsumer(Cli.Common common, String isolation) {
+        Properties settings = common.client("isolation.level", isolation, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
+        return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
+    }
+
+    Evidence toTable(Set<String> visibleKeys, Set<String> blockedKeys) {
+        Evidence table = new Evidence(Stream.of("evidence.transaction", "evidence.action", "evidence.told", "evidence.seen").map(journal::text).toList());
+        for (Operation operation : operations) {
+            boolean isVisible = operation.key != null && visibleKeys.contains(operation.key);
+            boolean isBlocked = operation.key != null && blockedKeys.contains(operation.key);
+            Boolean mustBeVisible = operation.key == null ? null : isCommitted.get(operation.transaction);
+            boolean isAnomaly = mustBeVisible != null && (isBlocked || mustBeVisible != isVisible);
+
+            String seenKey = isBlocked ? "evidence.blocked" : "evidence.hidden";
+            String seen = operation.key == null ? "" : journal.text(isVisible ? "evidence.visible" : seenKey);
+            table.addRow(List.of("" + operation.transaction, operation.action, operation.response, seen), isAnomaly);
+        }
+        return table;
+    }
+}

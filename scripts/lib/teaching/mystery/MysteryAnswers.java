@@ -239,7 +239,11 @@ public final class MysteryAnswers {
             case WHAT -> messages.text("why." + facts.fault());
             case NODES, TIME -> "";
             case LOST -> messages.text(lostRecords > 0 ? "why.lost" : "why.none-lost", lostRecords);
-            case REMEDY -> messages.text("why." + facts.remedy(lostRecords));
+            case REMEDY -> {
+                // The built-in producer uses acks=1 only if the leader is isolated.
+                boolean isUnexpectedLoss = lostRecords > 0 && facts.fault() != MysteryFault.CUT_OFF;
+                yield messages.text(isUnexpectedLoss ? "why.unexpected-loss" : "why." + facts.remedy(lostRecords));
+            }
         };
     }
 }

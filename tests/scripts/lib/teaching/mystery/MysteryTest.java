@@ -1,6 +1,7 @@
 package scripts.lib.teaching.mystery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -165,6 +166,34 @@ class MysteryTest {
         assertEquals(
                 "correct correct",
                 outcomes(answerAndGrade(oneWay, 0, "6\n1->3")).substring(0, 15));
+    }
+
+    private static String reason(MysteryFault fault, Question question, long lostRecords) {
+        return new MysteryAnswers(ENGLISH)
+                .grade(facts(fault, List.of(faultEvent(1))), lostRecords)
+                .get(question.ordinal())
+                .reason();
+    }
+
+    /** Durations depend on the timeouts, and a busy machine can cause elections and raise any latency. */
+    @ParameterizedTest
+    @EnumSource(MysteryFault.class)
+    void explanationsOmitClaimsThatHoldOnlyInSomeRuns(MysteryFault fault) {
+        String reasons = reason(fault, Question.WHAT, 0) + reason(fault, Question.REMEDY, 0);
+
+        assertFalse(reasons.matches(".*(\\d s\\b|epoch didn't change|refused connections|stayed normal).*"), reasons);
+    }
+
+    @Test
+    void explanationsMentionWhatElseTheStudentSees() {
+        assertTrue(reason(MysteryFault.DEAD_CONTROLLER, Question.REMEDY, 0).contains("election"));
+        assertTrue(reason(MysteryFault.ONE_WAY, Question.REMEDY, 0).contains("only on the partitions"));
+    }
+
+    @Test
+    void blamesAcks1OnlyInMysteryThatUsesIt() {
+        assertEquals(ENGLISH.text("why.acks"), reason(MysteryFault.CUT_OFF, Question.REMEDY, 5));
+        assertEquals(ENGLISH.text("why.unexpected-loss"), reason(MysteryFault.TWO_DEAD, Question.REMEDY, 5));
     }
 
     @ParameterizedTest

@@ -10,8 +10,11 @@
 
 package scripts;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +28,8 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.teaching.grade.Assignment;
+import scripts.lib.teaching.grade.EarlierReport;
 import scripts.lib.teaching.grade.GradeFiles;
 import scripts.lib.teaching.grade.GradePage;
 import scripts.lib.teaching.grade.GradeTable;
@@ -49,7 +54,8 @@ import scripts.lib.teaching.grade.StudentResults;
                     + " gradebook.",
             "",
             "The exit code is 13 if the files of a run contradict each other, or if several students submitted the same"
-                    + " run. The exit code is 14 if a run was aborted or a file is missing."
+                    + " run. The exit code is 14 if a run was aborted, lacks a file, or doesn't match --scenario or"
+                    + " --seed."
         })
 public class Grade implements Callable<Integer> {
     @Parameters(
@@ -58,6 +64,20 @@ public class Grade implements Callable<Integer> {
             description = "Read the runs in these directories, zip files or tar archives. You can pass an archive"
                     + " downloaded from Canvas, Moodle or ILIAS without unpacking it.")
     List<Path> submissions;
+
+    @Option(
+            names = "--scenario",
+            paramLabel = "NAME|FILE",
+            description =
+                    "Report every run that didn't use this scenario. Specify 'mystery' to require a mystery. For a"
+                            + " scenario file, only the file name is compared.")
+    String scenario;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Report every run that isn't a mystery with this seed, or that didn't record its seed.")
+    Long seed;
 
     @Option(
             names = "--out",
@@ -72,6 +92,12 @@ public class Grade implements Callable<Integer> {
             description = "Write the CSV for the gradebook to this file (default: the name of the HTML report, with the"
                     + " extension .csv). The command doesn't overwrite a CSV file that you have edited.")
     Path csvFile;
+
+    @Option(
+            names = "--force",
+            description = "On a terminal, replace an existing HTML report without asking. Without a terminal, the"
+                    + " command never asks and always keeps the old report under another name.")
+    boolean force;
 
     @Mixin
     Cli.Common common = new Cli.Common();
@@ -96,11 +122,17 @@ public class Grade implements Callable<Integer> {
             throw new Cli.Exit(Cli.USAGE, "--csv and --out must specify different files.");
         }
 
-        Grades grades = Grades.read(submissions);
+        Grades grades =
+                Grades.read(submissions, new Assignment(Optional.ofNullable(scenario), Optional.ofNullable(seed)));
         Messages messages = Grades.messages(grades.language());
         Gradebook marks = new Gradebook(grades, messages);
         String csv = marks.csv();
         Optional<Path> gradebook = chooseGradebook(csv);
+
+        String html = new GradePage(grades, messages).html();
+        Optional<Path> keptReport = GradeFiles.containsOtherReport(reportFile, html, csv)
+                ? EarlierReport.protect(reportFile, this::askToReplace, messages)
+                : Optional.empty();
 
         int width = TerminalWidth.of(common.out);
         boolean isTerminal = width != TerminalWidth.NO_LIMIT;
@@ -113,7 +145,8 @@ public class Grade implements Callable<Integer> {
         }
         grades.emitTo(fields -> common.emit("graded", fields.toArray()));
 
-        writePage(new GradePage(grades, messages), csv);
+        keptReport.ifPresent(file -> common.say("%s", messages.text("grade.kept", file)));
+        writePage(html, csv);
         gradebook.ifPresent(file -> writeGradebook(file, csv));
 
         if (!common.json && isTerminal) {
@@ -129,6 +162,20 @@ public class Grade implements Callable<Integer> {
             marks.importWarning().ifPresent(warning -> common.say("%s", warning));
         }
         return grades.exitCode();
+    }
+
+    private Optional<String> askToReplace(String question) throws IOException {
+        if (common.json || !StandardStream.isTerminal(common.out) || System.console() == null) {
+            return Optional.empty();
+        }
+        if (force) {
+            return Optional.of("yes");
+        }
+
+        common.out.print(question + " ");
+        common.out.flush();
+        return Optional.ofNullable(
+                new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine());
     }
 
     /** An existing file at the default path only causes a warning, so that a class can be graded again. */
@@ -147,9 +194,9 @@ public class Grade implements Callable<Integer> {
         return Optional.empty();
     }
 
-    private void writePage(GradePage page, String csv) {
+    private void writePage(String html, String csv) {
         try {
-            GradeFiles.writePage(reportFile, page.html(), csv);
+            GradeFiles.writePage(reportFile, html, csv);
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.FAILED,

@@ -68,9 +68,11 @@
 //SOURCES ../lib/faults/wire/WireRequest.java
 //SOURCES ../lib/teaching/grade/Acks.java
 //SOURCES ../lib/teaching/grade/ArchivedFile.java
+//SOURCES ../lib/teaching/grade/Assignment.java
 //SOURCES ../lib/teaching/grade/CourseSystem.java
 //SOURCES ../lib/teaching/grade/DiskFile.java
 //SOURCES ../lib/teaching/grade/DuplicateDetector.java
+//SOURCES ../lib/teaching/grade/EarlierReport.java
 //SOURCES ../lib/teaching/grade/EventSummary.java
 //SOURCES ../lib/teaching/grade/FaultComparison.java
 //SOURCES ../lib/teaching/grade/FaultCost.java

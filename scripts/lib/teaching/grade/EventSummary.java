@@ -49,6 +49,9 @@ final class EventSummary {
     /** The scalar fields of the {@code experiment} event. */
     Event setup = new Event(Map.of());
 
+    /** The scalar fields of the {@code mystery} event, which earlier releases didn't write. */
+    Event mystery = new Event(Map.of());
+
     String language = "en";
 
     /**
@@ -120,6 +123,7 @@ final class EventSummary {
 
         switch (event.type()) {
             case "experiment" -> setup = new Event(event.scalars());
+            case "mystery" -> mystery = new Event(event.scalars());
             case "phase" -> addStep(event);
             case "busy" -> busyMs += event.whole("ms");
             case "fault", "link" -> faults.add(event);

@@ -16,10 +16,9 @@ import scripts.lib.core.cli.Messages;
 /**
  * Compares the write stalls that the same fault caused in several runs, and explains the difference.
  *
- * @param step the title of the fault, as in {@link FaultCost#step}
  * @param costs the stall in each run, longest first
  */
-record FaultComparison(String step, List<RunCost> costs) {
+record FaultComparison(List<RunCost> costs) {
     /** Stalls that differ by less than this are reported as similar. */
     private static final double MIN_EXPLAINED_DIFFERENCE_SECONDS = 1;
 
@@ -29,16 +28,16 @@ record FaultComparison(String step, List<RunCost> costs) {
     /** The impact of the fault on one run. */
     record RunCost(Grades.Entry entry, FaultCost fault) {
         private String scenario() {
-            return entry.setting("scenario");
+            return Assignment.withoutDirectory(entry.setting("scenario"));
         }
 
         private String timeouts() {
             return entry.setting("timeouts");
         }
 
-        /** Returns a key that is equal for the same fault in different runs. */
-        private String faultKey() {
-            return scenario() + fault.number() + fault.step();
+        /** Returns a key that is equal for the same fault in different runs, whatever their language or release. */
+        private List<Object> faultKey() {
+            return List.of(scenario(), fault.number(), fault.mode());
         }
     }
 
@@ -61,15 +60,27 @@ record FaultComparison(String step, List<RunCost> costs) {
 
     /** Returns a comparison for each fault that stalled writes, ordered by scenario and then by injection order. */
     static List<FaultComparison> compare(List<Grades.Entry> entries) {
-        Map<String, List<RunCost>> costsByFault = entries.stream()
+        Map<List<Object>, List<RunCost>> costsByFault = entries.stream()
                 .flatMap(entry -> entry.run().faultCosts().stream().map(fault -> new RunCost(entry, fault)))
                 .filter(cost -> cost.fault.seconds() > 0)
                 .sorted(Comparator.comparing(RunCost::scenario).thenComparing(cost -> cost.fault.number()))
                 .collect(Collectors.groupingBy(RunCost::faultKey, LinkedHashMap::new, Collectors.toList()));
 
         return costsByFault.values().stream()
-                .map(costs -> new FaultComparison(costs.get(0).fault.step(), longestFirst(costs)))
+                .map(costs -> new FaultComparison(longestFirst(costs)))
                 .toList();
+    }
+
+    /** Returns the title of the fault's step, preferably from a run in the language of the report. */
+    String heading(Messages messages) {
+        RunCost titled = costs.stream()
+                .filter(cost -> cost.entry.run().language().equals(messages.language))
+                .findFirst()
+                .orElse(costs.get(0));
+
+        // All mysteries have the same title, so only the mode distinguishes their sections.
+        String mode = titled.scenario().equals("mystery") ? " (" + titled.fault.mode() + ")" : "";
+        return titled.fault.step() + mode;
     }
 
     private static List<RunCost> longestFirst(List<RunCost> costs) {
@@ -90,7 +101,7 @@ record FaultComparison(String step, List<RunCost> costs) {
                 .map(cost -> cost.entry.submitter().name())
                 .collect(Collectors.joining(", "));
 
-        String difference = new FaultComparison(step, ended).explainDifference(messages);
+        String difference = new FaultComparison(ended).explainDifference(messages);
         return unended.isEmpty()
                 ? difference
                 : (difference + " " + messages.text("why-differ.unended", unended)).strip();

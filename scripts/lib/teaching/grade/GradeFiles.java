@@ -9,6 +9,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import scripts.lib.core.os.OwnFiles;
@@ -21,7 +22,7 @@ public final class GradeFiles {
     /** Identifies a file as a grade report, which may be overwritten. */
     private static final String PAGE_HEADER = "<!DOCTYPE html>\n<!-- kraft-lab grade -->";
 
-    private static final String PAGE_EXTENSION = "(?i)\\.html?$";
+    static final String PAGE_EXTENSION = "(?i)\\.html?$";
     private static final int MAX_CSV_BYTES = 50 << 20;
 
     private GradeFiles() {}
@@ -55,6 +56,12 @@ public final class GradeFiles {
         }
     }
 
+    /** Returns true if the file contains an earlier report that differs from the new one. */
+    public static boolean containsOtherReport(Path page, String html, String csv) throws IOException {
+        byte[] newReport = (header(csv) + html).getBytes(StandardCharsets.UTF_8);
+        return OwnFiles.begins(resolveLink(page), PAGE_HEADER) && !Arrays.equals(Files.readAllBytes(page), newReport);
+    }
+
     /** Writes the report, with a header that identifies it and the CSV file that belongs to it. */
     public static void writePage(Path page, String html, String csv) throws IOException {
         write(page, header(csv) + html);
@@ -71,7 +78,7 @@ public final class GradeFiles {
 
     /** Returns true for the output of an earlier call, which must not be taken for a submission. */
     static boolean isOutput(Path file) {
-        String name = file.getFileName().toString();
+        String name = String.valueOf(file.getFileName());
         if (name.endsWith(".csv")) {
             // A URI preserves a name that the system's locale can't represent.
             Path page = Path.of(URI.create(file.toUri().toString().replaceFirst("\\.csv$", ".html")));
@@ -80,7 +87,7 @@ public final class GradeFiles {
         return name.endsWith(".html") && OwnFiles.begins(file, PAGE_HEADER);
     }
 
-    private static Path resolveLink(Path file) throws IOException {
+    static Path resolveLink(Path file) throws IOException {
         return Files.isSymbolicLink(file) && Files.isRegularFile(file) ? file.toRealPath() : file;
     }
 

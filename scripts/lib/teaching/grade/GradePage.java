@@ -162,7 +162,7 @@ public final class GradePage {
         }
 
         return Html.of("section")
-                .add(Html.of("h2", comparison.step()))
+                .add(Html.of("h2", comparison.heading(messages)))
                 .add(Html.of("p", comparison.explain(messages)))
                 .add(list);
     }

@@ -101,7 +101,7 @@ public final class GradeTable {
         return messages.text(entry.has(Remark.Kind.MISSING) ? "grade.unknown" : "grade.yes");
     }
 
-    /** Returns a line for each problem and each wrong answer, prefixed with the run's name. */
+    /** Returns a line for each problem, overload warning and wrong answer, prefixed with the run's name. */
     private List<String> details(Grades.Entry entry) {
         List<String> lines = new ArrayList<>();
         for (Remark.Kind kind : Remark.Kind.values()) {
@@ -109,6 +109,7 @@ public final class GradeTable {
                 lines.addAll(entry.describeRemarks(kind, messages));
             }
         }
+        entry.find("busy").ifPresent(warning -> lines.add(warning.describe(messages)));
         entry.run().answers().stream()
                 .filter(answer -> !answer.isRight())
                 .map(answer -> answer.describe(messages))

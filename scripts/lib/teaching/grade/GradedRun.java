@@ -20,6 +20,7 @@ import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
  * The result of reading and checking one submitted run.
  *
  * @param setup the run's settings, such as the student and the scenario
+ * @param mystery the seed and the level of a mystery, or no fields if the run didn't record them
  * @param verdict {@code pass}, {@code fail} or {@code incomplete}, or empty if the run has no verdict
  * @param unfinishedStep the number of the first unfinished step, counted from 1, or 0 if all steps finished
  * @param answers the answers to mystery questions, followed by the guesses
@@ -27,6 +28,7 @@ import scripts.lib.teaching.mystery.MysteryAnswers.GradedAnswer;
  */
 record GradedRun(
         Event setup,
+        Event mystery,
         String language,
         String verdict,
         int unfinishedStep,
@@ -37,10 +39,11 @@ record GradedRun(
         RunContent content) {
     private static final int MAX_VERDICT_BYTES = 10_000_000;
     private static final int NO_STEP = 0;
+    private static final Event NO_FIELDS = new Event(Map.of());
 
     /** Returns a placeholder for a submission that couldn't be read. */
     static GradedRun rejected(Remark reason, RunContent content) {
-        return new GradedRun(new Event(Map.of()), "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
+        return new GradedRun(NO_FIELDS, NO_FIELDS, "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
     }
 
     /** Returns a placeholder that can still be recognized as a copy, so that damaging one file doesn't hide it. */
@@ -49,7 +52,8 @@ record GradedRun(
             EventSummary events =
                     EventSummary.read(directory.resolve(RunFiles.EVENTS)).orElseGet(EventSummary::new);
             RunContent content = RunContent.read(directory, events.fingerprints);
-            return new GradedRun(events.setup, "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
+            return new GradedRun(
+                    events.setup, NO_FIELDS, "", "", NO_STEP, List.of(), List.of(), 0, List.of(reason), content);
         } catch (IOException | RuntimeException e) {
             return rejected(reason, RunContent.of(FileSignature.NONE));
         }
@@ -74,6 +78,9 @@ record GradedRun(
         if (events.damagedLines > 0) {
             remarks.add(Remark.missing("damaged", RunFiles.EVENTS, events.damagedLines));
         }
+        if (events.busyMs > 0) {
+            remarks.add(Remark.note("busy", events.busyMs / 1e3));
+        }
 
         List<GradedAnswer> answers =
                 new ArrayList<>(verdictJson.map(GradedRun::storedAnswers).orElse(List.of()));
@@ -88,6 +95,7 @@ record GradedRun(
 
         return new GradedRun(
                 chooseSetup(verdictJson, events),
+                events.mystery,
                 events.language,
                 chooseVerdict(verdictJson, events, isManualRun),
                 findUnfinishedStep(verdictJson, events),
@@ -96,6 +104,11 @@ record GradedRun(
                 events.busyMs,
                 remarks,
                 RunContent.read(directory, events.fingerprints));
+    }
+
+    /** Returns false for a placeholder, which is the only kind of run without a language. */
+    boolean isReadable() {
+        return !language.isEmpty();
     }
 
     boolean has(Remark.Kind kind) {

@@ -21,7 +21,7 @@ public final class Grades {
     /**
      * One run and the name under which it was submitted.
      *
-     * @param remarks the remarks about duplicates, followed by the remarks about the run's files
+     * @param remarks the remarks about duplicates, the run's files and the assignment, in that order
      */
     record Entry(String name, Submitter submitter, GradedRun run, List<Remark> remarks) {
         Optional<Remark> find(String key) {
@@ -76,18 +76,24 @@ public final class Grades {
 
     /** Finds and grades all submissions in the given files, directories and archives. */
     public static Grades read(List<Path> arguments) {
-        return read(arguments, Submissions.DEFAULT_MAX_BYTES);
+        return read(arguments, Assignment.ANY);
+    }
+
+    /** Also reports the runs that don't match the assignment. */
+    public static Grades read(List<Path> arguments, Assignment assignment) {
+        return of(new Submissions(GradedRun::read, Submissions.DEFAULT_MAX_BYTES).scan(arguments), assignment);
     }
 
     static Grades read(List<Path> arguments, long maxExtractedBytes) {
-        return of(new Submissions(GradedRun::read, maxExtractedBytes).scan(arguments));
+        return of(new Submissions(GradedRun::read, maxExtractedBytes).scan(arguments), Assignment.ANY);
     }
 
-    static Grades of(List<Finding> arguments) {
+    static Grades of(List<Finding> arguments, Assignment assignment) {
         List<Roster.Submission> submissions = Roster.of(arguments);
-        List<Entry> entries = compare(submissions.stream()
+        List<Row> rows = submissions.stream()
                 .flatMap(submission -> rows(submission).stream())
-                .toList());
+                .toList();
+        List<Entry> entries = compare(rows, assignment);
 
         List<Student> students = new ArrayList<>();
         for (Roster.Submission submission : submissions) {
@@ -158,7 +164,7 @@ public final class Grades {
         return kept;
     }
 
-    private static List<Entry> compare(List<Row> rows) {
+    private static List<Entry> compare(List<Row> rows, Assignment assignment) {
         List<String> names = RunNames.derive(rows.stream().map(Row::path).toList());
         List<List<Remark>> duplicateRemarks = DuplicateDetector.detect(
                 names,
@@ -170,6 +176,7 @@ public final class Grades {
             Row row = rows.get(i);
             List<Remark> remarks = new ArrayList<>(duplicateRemarks.get(i));
             remarks.addAll(row.run().remarks());
+            remarks.addAll(assignment.check(row.run()));
             remarks.addAll(row.notes());
             entries.add(new Entry(names.get(i), row.submitter(), row.run(), remarks));
         }

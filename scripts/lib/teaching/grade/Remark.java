@@ -12,7 +12,7 @@ record Remark(Kind kind, String key, Object... args) {
     enum Kind {
         /** The run contradicts itself or duplicates another run. */
         DISAGREES,
-        /** A file is missing or unreadable, so some comparisons are impossible. */
+        /** A file is missing or unreadable, or the run doesn't match the assignment. */
         MISSING,
         /** The remark is informational and doesn't affect the result. */
         NOTE

@@ -97,6 +97,9 @@ public final class StudentResults {
         if (!work.isEmpty()) {
             result += PART_SEPARATOR + work;
         }
+        if (entries.stream().anyMatch(entry -> entry.find("busy").isPresent())) {
+            result += PART_SEPARATOR + messages.text("result.busy");
+        }
         return student.submitter().isLate() ? messages.text("result.late", result) : result;
     }
 
@@ -149,12 +152,12 @@ public final class StudentResults {
         if (missing.isEmpty()) {
             return Optional.empty();
         }
-        if (hasOnlyEvents(entry)) {
-            return Optional.of(messages.text("result.only-events"));
-        }
 
         return Optional.of(missing.stream()
-                .map(remark -> messages.text("result." + remark.key(), remark.args()))
+                .map(remark -> hasOnlyEvents(entry) && !remark.key().startsWith(Assignment.KEY_PREFIX)
+                        ? messages.text("result.only-events")
+                        : messages.text("result." + remark.key(), remark.args()))
+                .distinct()
                 .collect(Collectors.joining(", ")));
     }
 

@@ -73,8 +73,12 @@ final class Submissions {
 
     /** Scans the files and directories that were given on the command line. */
     List<Finding> scan(List<Path> arguments) {
-        List<SubmittedFile> files =
-                arguments.stream().<SubmittedFile>map(DiskFile::ofArgument).toList();
+        // A shell pattern such as * also matches the output of earlier calls.
+        boolean hasOnlyOutput = arguments.stream().allMatch(GradeFiles::isOutput);
+        List<SubmittedFile> files = arguments.stream()
+                .filter(argument -> hasOnlyOutput || !GradeFiles.isOutput(argument))
+                .<SubmittedFile>map(DiskFile::ofArgument)
+                .toList();
         return scanFiles(files, List.of(), LooseRuns.group(files), Set.of());
     }
 

@@ -19,14 +19,15 @@ class DuplicateDetectorTest {
                 LongStream.range(firstFingerprint, endFingerprint).boxed().collect(Collectors.toSet());
         Event setup = new Event(Map.of("student", student));
         RunContent content = new RunContent(RunFiles.ALL, FileSignature.NONE, fingerprints, "checksum of " + student);
-        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, List.of(), content);
+        return new GradedRun(setup, new Event(Map.of()), "en", "pass", 0, List.of(), List.of(), 0, List.of(), content);
     }
 
     /** Returns a run whose events no longer match the checksum that the unedited run recorded. */
     private static GradedRun edited(GradedRun run, String student) {
         Event setup = new Event(Map.of("student", student));
         List<Remark> remarks = List.of(Remark.disagrees("changed", RunFiles.EVENTS));
-        return new GradedRun(setup, "en", "pass", 0, List.of(), List.of(), 0, remarks, run.content());
+        return new GradedRun(
+                setup, new Event(Map.of()), "en", "pass", 0, List.of(), List.of(), 0, remarks, run.content());
     }
 
     private static List<List<Remark>> detect(List<String> names, GradedRun... runs) {

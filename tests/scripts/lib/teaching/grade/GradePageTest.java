@@ -106,6 +106,24 @@ class GradePageTest {
     }
 
     @Test
+    void groupsOutagesOfSameFaultAcrossLanguages() throws Exception {
+        Path russianRun = new PlantedSubmission(2, "Boris", "ru").write(directory.resolve("russian"));
+        for (Path submission : List.of(run, russianRun)) {
+            String language = submission.equals(run) ? "en" : "ru";
+            Path events = submission.resolve("events.jsonl");
+            String step = "{\"ts\":\"2026-11-23T12:00:00.000000Z\",\"type\":\"phase\",\"state\":\"start\","
+                    + "\"phase\":\"Title in " + language + "\"}\n";
+            Files.writeString(events, step + Files.readString(events));
+        }
+
+        List<FaultComparison> comparisons = FaultComparison.compare(Grades.read(List.of(run, russianRun)).entries);
+
+        assertEquals(1, comparisons.size());
+        assertEquals(2, comparisons.get(0).costs().size());
+        assertEquals("Title in en", comparisons.get(0).heading(Grades.messages("en")));
+    }
+
+    @Test
     void leavesUngradedAnswersOutOfTheTotals() throws Exception {
         Path verdictFile = run.resolve("verdict.json");
         Map<String, Object> verdict = JSON.std.mapFrom(verdictFile.toFile());

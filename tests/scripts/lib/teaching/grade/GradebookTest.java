@@ -93,8 +93,9 @@ class GradebookTest {
         grade().exits(Cli.INCOMPLETE);
         handIn("student-b_2");
 
+        String keptNotice = "The earlier report was kept as " + submissions.resolve("grades.old-1.html") + ".\n";
         assertEquals(
-                "Gradebook: " + csv + "\n" + MOODLE_WARNING,
+                keptNotice + "Gradebook: " + csv + "\n" + MOODLE_WARNING,
                 grade().exits(Cli.INCOMPLETE).err());
         assertEquals(3, Files.readAllLines(csv).size());
         assertTrue(Files.readString(csv).contains("Participant 2,"));

@@ -135,7 +135,8 @@ class SubmissionsTest {
         };
         byte[] classZip = zip(Map.of("student-a/ledger.jsonl", VERDICT, "student-b/verdict.json", VERDICT));
 
-        Grades grades = Grades.of(new Submissions(reader, ONE_MB).scan(List.of(writeFile("class.zip", classZip))));
+        List<Finding> findings = new Submissions(reader, ONE_MB).scan(List.of(writeFile("class.zip", classZip)));
+        Grades grades = Grades.of(findings, Assignment.ANY);
 
         assertEquals(List.of("student-a", "student-b"), names(grades));
         assertEquals(

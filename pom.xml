@@ -235,6 +235,13 @@
                   </includes>
                 </resource>
                 <resource>
+                  <directory>scripts/lib/cluster/probe</directory>
+                  <targetPath>.</targetPath>
+                  <includes>
+                    <include>*.properties</include>
+                  </includes>
+                </resource>
+                <resource>
                   <directory>scripts/lib/cluster/runtime</directory>
                   <targetPath>.</targetPath>
                   <includes>

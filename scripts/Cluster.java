@@ -11,16 +11,16 @@
 
 package scripts;
 
+import java.io.*;
 import java.io.PrintWriter;
+import java.util.*;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.*;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import scripts.lib.cluster.embedded.BrokerJars;
-import java.io.*;
-import java.util.*;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.*;
 import scripts.lib.cluster.embedded.ClusterAction;
 import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.cluster.embedded.ClusterShape;

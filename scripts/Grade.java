@@ -80,6 +80,13 @@ public class Grade implements Callable<Integer> {
     Long seed;
 
     @Option(
+            names = "--level",
+            paramLabel = "1|2|3",
+            description =
+                    "Report every run that isn't a mystery with this level. With --seed, the default is no level.")
+    Integer level;
+
+    @Option(
             names = "--out",
             paramLabel = "FILE",
             defaultValue = "grades.html",
@@ -122,8 +129,9 @@ public class Grade implements Callable<Integer> {
             throw new Cli.Exit(Cli.USAGE, "--csv and --out must specify different files.");
         }
 
-        Grades grades =
-                Grades.read(submissions, new Assignment(Optional.ofNullable(scenario), Optional.ofNullable(seed)));
+        Grades grades = Grades.read(
+                submissions,
+                new Assignment(Optional.ofNullable(scenario), Optional.ofNullable(seed), Optional.ofNullable(level)));
         Messages messages = Grades.messages(grades.language());
         Gradebook marks = new Gradebook(grades, messages);
         String csv = marks.csv();

@@ -129,7 +129,8 @@ public class Guess implements Callable<Integer> {
         boolean hasSolution = !guess.solution().isEmpty();
         String line = hasSolution
                 ? guess.describe(messages)
-                : "Not known yet: " + guess.question() + " You guessed " + guess.answer() + ", but the events contain no evidence.";
+                : "Not known yet: " + guess.question() + " You guessed " + guess.answer()
+                        + ", but the events contain no evidence.";
         if (!common.json) {
             common.out.println(TerminalWidth.wrap(Cli.printable(line), TerminalWidth.of(common.out)));
         }

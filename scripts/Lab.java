@@ -46,7 +46,10 @@ import scripts.lib.experiments.lab.LabRun;
  */
 @Command(
         name = "lab",
-        header = {"./jbang lab --timeouts fast --records 100000", "./jbang lab --scenario rolling-restart --records 10000 --dashboard"},
+        header = {
+            "./jbang lab --timeouts fast --records 100000",
+            "./jbang lab --scenario rolling-restart --records 10000 --dashboard"
+        },
         description = {
             "Runs a complete failure experiment and prints a verdict. It starts a Kafka cluster, runs a load test,"
                     + " injects faults while clients are running, and checks that no acknowledged record was lost.",

@@ -12,20 +12,20 @@
 
 package scripts;
 
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
-import scripts.lib.cluster.probe.ProbeWording;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.*;
+import java.util.List;
 import java.util.concurrent.*;
+import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
+import scripts.lib.cluster.probe.ProbeWording;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
@@ -99,7 +99,8 @@ public class ProbeCluster implements Callable<Integer> {
         int width = TerminalWidth.of(common.out);
         if (!common.json) {
             boolean isTerminal = width != TerminalWidth.NO_LIMIT;
-            ProbeTable.lines(answers, isTerminal ? new ProbeWording("en") : UnaryOperator.identity()).forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
+            ProbeTable.lines(answers, isTerminal ? new ProbeWording("en") : UnaryOperator.identity())
+                    .forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
         }
         probe.requireController();
         probe.requireLeaders();

@@ -78,10 +78,10 @@ import scripts.lib.faults.wire.WireFaultParser;
                     + " offset past a record that it didn't receive. The program can be written in any language and can"
                     + " use any Kafka client.",
             "",
-            "The last line is the overall verdict. The exit code is 13 if a record was lost or skipped, or if a"
-                    + " duplicate violates --guarantee. The exit code is 14 if some data couldn't be read, or if the"
-                    + " program succeeded without sending or committing any records. Otherwise, witness returns the"
-                    + " program's exit code."
+            "The last line is the overall verdict. After Ctrl-C, the exit code is 130. The exit code is 13 if a record"
+                    + " was lost or skipped, or if a duplicate violates --guarantee. The exit code is 14 if some data"
+                    + " couldn't be read, or if the program succeeded without sending or committing any records."
+                    + " Otherwise, witness returns the program's exit code."
         })
 public class Witness implements Callable<Integer> {
     /** A witness ledger starts with one of these prefixes, in the current format or the previous one. */

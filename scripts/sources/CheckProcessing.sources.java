@@ -21,6 +21,7 @@
 //SOURCES ../lib/checks/processing/ProcessingVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/OverallVerdict.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java

@@ -29,6 +29,7 @@
 //SOURCES ../lib/analysis/report/CrashTestModel.java
 //SOURCES ../lib/analysis/report/CrashTestPage.java
 //SOURCES ../lib/analysis/report/CrashTestResult.java
+//SOURCES ../lib/analysis/report/EvidenceSection.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
 //SOURCES ../lib/analysis/report/GivenAnswer.java
@@ -63,6 +64,7 @@
 //SOURCES ../lib/analysis/report/StatusLine.java
 //SOURCES ../lib/analysis/report/TimeBins.java
 //SOURCES ../lib/analysis/report/TimelineMarkers.java
+//SOURCES ../lib/analysis/report/TransactionResults.java
 //SOURCES ../lib/analysis/report/VerdictFile.java
 //SOURCES ../lib/analysis/report/Verdicts.java
 //SOURCES ../lib/analysis/report/WriteEvidence.java
@@ -110,8 +112,11 @@
 //SOURCES ../lib/checks/reported/ReportedRecords.java
 //SOURCES ../lib/checks/reported/RotatedFiles.java
 //SOURCES ../lib/checks/reported/RotatingLog.java
+//SOURCES ../lib/checks/transactions/TransactionAnomaly.java
+//SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/clients/group/GroupEvent.java
@@ -215,6 +220,7 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
+//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
@@ -359,6 +365,7 @@
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
 //SOURCES ../lib/experiments/scenario/TypedOptions.java
+//SOURCES ../lib/experiments/scenario/Typos.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/ConsumingGroup.java
 //SOURCES ../lib/experiments/workload/ProgramCommand.java
@@ -417,6 +424,8 @@
 //FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//FILES probe-messages.properties=../lib/cluster/probe/probe-messages.properties
+//FILES probe-messages_ru.properties=../lib/cluster/probe/probe-messages_ru.properties
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js
@@ -475,3 +484,5 @@
 //FILES scenarios/stale-controller.txt=../lib/experiments/scenario/builtin/stale-controller.txt
 //FILES scenarios/torn-write.txt=../lib/experiments/scenario/builtin/torn-write.txt
 //FILES scenarios/zombie.txt=../lib/experiments/scenario/builtin/zombie.txt
+//FILES transaction-messages.properties=../lib/checks/transactions/transaction-messages.properties
+//FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties

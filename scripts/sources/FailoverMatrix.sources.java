@@ -90,6 +90,7 @@
 //SOURCES ../lib/checks/transactions/TransactionCheck.java
 //SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
+//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
@@ -195,6 +196,7 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
+//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
@@ -320,6 +322,7 @@
 //SOURCES ../lib/experiments/scenario/ScenarioLine.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
+//SOURCES ../lib/experiments/scenario/Typos.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
@@ -386,6 +389,8 @@
 //FILES fault-messages_ru.properties=../lib/faults/model/fault-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//FILES probe-messages.properties=../lib/cluster/probe/probe-messages.properties
+//FILES probe-messages_ru.properties=../lib/cluster/probe/probe-messages_ru.properties
 //FILES scenarios/classic-dedicated.txt=../lib/experiments/scenario/builtin/classic-dedicated.txt
 //FILES scenarios/classic-large.txt=../lib/experiments/scenario/builtin/classic-large.txt
 //FILES scenarios/classic-small.txt=../lib/experiments/scenario/builtin/classic-small.txt

@@ -35,6 +35,7 @@
 //SOURCES ../lib/analysis/report/CrashTestModel.java
 //SOURCES ../lib/analysis/report/CrashTestPage.java
 //SOURCES ../lib/analysis/report/CrashTestResult.java
+//SOURCES ../lib/analysis/report/EvidenceSection.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
 //SOURCES ../lib/analysis/report/GivenAnswer.java
@@ -71,6 +72,7 @@
 //SOURCES ../lib/analysis/report/StatusLine.java
 //SOURCES ../lib/analysis/report/TimeBins.java
 //SOURCES ../lib/analysis/report/TimelineMarkers.java
+//SOURCES ../lib/analysis/report/TransactionResults.java
 //SOURCES ../lib/analysis/report/VerdictFile.java
 //SOURCES ../lib/analysis/report/Verdicts.java
 //SOURCES ../lib/analysis/report/WriteEvidence.java
@@ -178,6 +180,7 @@
 //SOURCES ../lib/checks/verdict/Findings.java
 //SOURCES ../lib/checks/verdict/GuaranteeOption.java
 //SOURCES ../lib/checks/verdict/JUnitReport.java
+//SOURCES ../lib/checks/verdict/LastLine.java
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
@@ -290,6 +293,7 @@
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
+//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
@@ -397,6 +401,7 @@
 //SOURCES ../lib/experiments/lab/CheckAdvice.java
 //SOURCES ../lib/experiments/lab/DiskSpaceCheck.java
 //SOURCES ../lib/experiments/lab/EarlyReplicaCheck.java
+//SOURCES ../lib/experiments/lab/Evidence.java
 //SOURCES ../lib/experiments/lab/LabCharts.java
 //SOURCES ../lib/experiments/lab/LabChecks.java
 //SOURCES ../lib/experiments/lab/LabClusterState.java
@@ -420,9 +425,12 @@
 //SOURCES ../lib/experiments/lab/LabTransactions.java
 //SOURCES ../lib/experiments/lab/LabVerdict.java
 //SOURCES ../lib/experiments/lab/LoadReplication.java
+//SOURCES ../lib/experiments/lab/ReplicaHistory.java
 //SOURCES ../lib/experiments/lab/ReportedProcessedStep.java
 //SOURCES ../lib/experiments/lab/ReportedStoredStep.java
+//SOURCES ../lib/experiments/lab/ScenarioEvidence.java
 //SOURCES ../lib/experiments/lab/StallCause.java
+//SOURCES ../lib/experiments/lab/TransactionHistory.java
 //SOURCES ../lib/experiments/scenario/AppFaultParser.java
 //SOURCES ../lib/experiments/scenario/Condition.java
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
@@ -432,7 +440,9 @@
 //SOURCES ../lib/experiments/scenario/ScenarioLine.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
+//SOURCES ../lib/experiments/scenario/ScenarioTargets.java
 //SOURCES ../lib/experiments/scenario/TypedOptions.java
+//SOURCES ../lib/experiments/scenario/Typos.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java
 //SOURCES ../lib/experiments/workload/BuiltInProducer.java
 //SOURCES ../lib/experiments/workload/ClusterWitness.java
@@ -531,6 +541,8 @@
 //FILES mystery-messages_ru.properties=../lib/teaching/mystery/mystery-messages_ru.properties
 //FILES outage-messages.properties=../lib/analysis/outage/outage-messages.properties
 //FILES outage-messages_ru.properties=../lib/analysis/outage/outage-messages_ru.properties
+//FILES probe-messages.properties=../lib/cluster/probe/probe-messages.properties
+//FILES probe-messages_ru.properties=../lib/cluster/probe/probe-messages_ru.properties
 //FILES report-messages.properties=../lib/analysis/report/report-messages.properties
 //FILES report-messages_ru.properties=../lib/analysis/report/report-messages_ru.properties
 //FILES report/align.js=../lib/analysis/report/web/align.js

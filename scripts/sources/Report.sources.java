@@ -25,6 +25,7 @@
 //SOURCES ../lib/analysis/report/CrashTestModel.java
 //SOURCES ../lib/analysis/report/CrashTestPage.java
 //SOURCES ../lib/analysis/report/CrashTestResult.java
+//SOURCES ../lib/analysis/report/EvidenceSection.java
 //SOURCES ../lib/analysis/report/FaultCosts.java
 //SOURCES ../lib/analysis/report/FaultSummary.java
 //SOURCES ../lib/analysis/report/GivenAnswer.java
@@ -61,6 +62,7 @@
 //SOURCES ../lib/analysis/report/StatusLine.java
 //SOURCES ../lib/analysis/report/TimeBins.java
 //SOURCES ../lib/analysis/report/TimelineMarkers.java
+//SOURCES ../lib/analysis/report/TransactionResults.java
 //SOURCES ../lib/analysis/report/VerdictFile.java
 //SOURCES ../lib/analysis/report/Verdicts.java
 //SOURCES ../lib/analysis/report/WriteEvidence.java
@@ -73,7 +75,12 @@
 //SOURCES ../lib/checks/delivery/PowerCuts.java
 //SOURCES ../lib/checks/delivery/PowerLoss.java
 //SOURCES ../lib/checks/processing/ProcessingAnomaly.java
+//SOURCES ../lib/checks/transactions/TransactionAnomaly.java
+//SOURCES ../lib/checks/transactions/TransactionVerdict.java
 //SOURCES ../lib/checks/verdict/Findings.java
+//SOURCES ../lib/checks/verdict/LastLine.java
+//SOURCES ../lib/checks/verdict/Quantity.java
+//SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/ProcessingMode.java
@@ -94,6 +101,7 @@
 //SOURCES ../lib/core/cli/Terminal.java
 //SOURCES ../lib/core/cli/TerminalWidth.java
 //SOURCES ../lib/core/cli/TextFile.java
+//SOURCES ../lib/core/cli/TextTable.java
 //SOURCES ../lib/core/cli/WindowsAcl.java
 //SOURCES ../lib/core/events/Event.java
 //SOURCES ../lib/core/events/EventFields.java
@@ -160,3 +168,5 @@
 //FILES report/timeline.js=../lib/analysis/report/web/timeline.js
 //FILES report/top.css=../lib/analysis/report/web/top.css
 //FILES report/translation.js=../lib/analysis/report/web/translation.js
+//FILES transaction-messages.properties=../lib/checks/transactions/transaction-messages.properties
+//FILES transaction-messages_ru.properties=../lib/checks/transactions/transaction-messages_ru.properties

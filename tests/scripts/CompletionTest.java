@@ -5,13 +5,28 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.nio.file.*;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.*;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.*;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.*;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine.Model.*;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import scripts.lib.core.cli.Cli;
 import support.Terminal;
 import support.TestCluster;
@@ -137,7 +152,7 @@ class CompletionTest {
                 "jbang watch-isr@kraft-lab --topic x --until in | in-sync",
                 "cd /tmp && x/y/jbang cluster up --timeouts _ | ",
                 "x/y/jbang cluster up --timeouts _ | default fast",
-                "./jbang cluster _        | up down delete status logs add-controller remove-controller"
+                "./jbang cluster _        | up down delete status logs download add-controller remove-controller"
                         + " replace-controller upgrade upgrade-features",
                 "./jbang cluster -n 5 st  | status",
                 "./jbang completion zsh _ | ",

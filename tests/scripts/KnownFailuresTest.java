@@ -91,11 +91,14 @@ class KnownFailuresTest {
     @Tag("nightly")
     @Test
     void aScenarioThatEndsWithStartIsCheckedOnlyWhenTheNodeIsBack() throws Exception {
-        Path scenario = Files.writeString(directory.resolve("restart.txt"), "set records 1000\nset timeouts fast\nkill 2\nawait writes\nstart 2\n");
+        Path scenario = Files.writeString(
+                directory.resolve("restart.txt"),
+                "set records 1000\nset timeouts fast\nkill 2\nawait writes\nstart 2\n");
 
         runLab(scenario.toString(), "", "restart", Cli.OK);
 
-        assertTrue(Files.readString(directory.resolve("restart/notebook.md")).contains("Wait until the cluster has recovered"));
+        assertTrue(Files.readString(directory.resolve("restart/notebook.md"))
+                .contains("Wait until the cluster has recovered"));
     }
 
     @Tag("soak")

@@ -1,5 +1,8 @@
 package scripts;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -7,8 +10,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The lab reports a mistake in a scenario before it starts a node. */
 class ScenarioValidationTest {
@@ -30,7 +31,19 @@ class ScenarioValidationTest {
         Path scenario = Files.writeString(directory.resolve("s.txt"), steps.replace(';', '\n'));
         Path data = directory.resolve("data");
 
-        TestCluster.Run run = TestCluster.run(Lab::run, "--scenario", "" + scenario, "--runtime", "embedded", "--records", "10", "--data-dir", "" + data, "--out", "" + directory.resolve("run")).exits(Cli.USAGE);
+        TestCluster.Run run = TestCluster.run(
+                        Lab::run,
+                        "--scenario",
+                        "" + scenario,
+                        "--runtime",
+                        "embedded",
+                        "--records",
+                        "10",
+                        "--data-dir",
+                        "" + data,
+                        "--out",
+                        "" + directory.resolve("run"))
+                .exits(Cli.USAGE);
 
         assertTrue(run.err().contains(message), run.err());
         assertFalse(Files.exists(data.resolve("kafka01")));

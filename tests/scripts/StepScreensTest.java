@@ -75,7 +75,7 @@ class StepScreensTest {
         String text = screen("", Lab.class, argumentsOfFailingLab());
 
         assertTrue(text.startsWith("1 of 19. "), text);
-        assertTrue(text.matches("(?s).*\nINCOMPLETE: .*\nReport:\\s+\\S+report\\.html\nEXIT 12"), text);
+        assertTrue(text.matches("(?s).*\nReport:\\s+\\S+report\\.html\nINCOMPLETE: [^\n]*\nEXIT 12"), text);
     }
 
     @Test

@@ -13,7 +13,8 @@ final class EvidenceSection {
         Html table = Html.of("table").add(row("th", evidence.list("columns")));
         evidence.objects("rows").stream()
                 .limit(MAX_ITEMS)
-                .forEach(row -> table.add(row("td", row.list("cells")).with("class", Boolean.TRUE.equals(row.value("anomaly")) ? "anomaly" : "")));
+                .forEach(row -> table.add(row("td", row.list("cells"))
+                        .with("class", Boolean.TRUE.equals(row.value("anomaly")) ? "anomaly" : "")));
 
         return Html.of("div")
                 .with("class", "evidence")
@@ -27,6 +28,9 @@ final class EvidenceSection {
     }
 
     private static List<Html> elements(String tag, List<?> texts) {
-        return texts.stream().limit(MAX_ITEMS).map(text -> Html.of(tag, String.valueOf(text))).toList();
+        return texts.stream()
+                .limit(MAX_ITEMS)
+                .map(text -> Html.of(tag, String.valueOf(text)))
+                .toList();
     }
 }

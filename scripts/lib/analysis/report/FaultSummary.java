@@ -33,7 +33,9 @@ final class FaultSummary {
 
         // A scenario may start the nodes again within that time.
         long completedUs = Event.micros(fault.completed());
-        long faulted = Math.max(run.timeline.activeAt(completedUs).size(), run.timeline.activeAt(completedUs + SIMULTANEOUS_US).size());
+        long faulted = Math.max(
+                run.timeline.activeAt(completedUs).size(),
+                run.timeline.activeAt(completedUs + SIMULTANEOUS_US).size());
         if (!(run.setup.get("nodes") instanceof Number total)) {
             return translator.translate("impact.nodes-faulted", faulted);
         }

@@ -94,7 +94,8 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         // A message that names the step also explains why it failed, and can be too long for a heading.
         int step = unfinishedStep.getAsInt();
         if (message.contains(run.steps.get(step).name())) {
-            List<String> explanation = Stream.concat(Stream.of(message), verdictFile.details().stream()).toList();
+            List<String> explanation = Stream.concat(Stream.of(message), verdictFile.details().stream())
+                    .toList();
             return new Headline(severity, describeAbort(run, step, translator), explanation, List.of());
         }
         return new Headline(severity, message, List.of(describeStep(run, step, translator)), List.of());

@@ -60,7 +60,7 @@ record RunSummary(
                 figures,
                 incidents,
                 verdictFile.map(VerdictFile::answers).orElse(List.of()),
- run.evidence);
+                run.evidence);
     }
 
     boolean isRunning() {

@@ -36,13 +36,21 @@ final class TransactionResults {
     }
 
     List<String> causes() {
-        return found().map(anomaly -> TransactionVerdict.explain(anomaly, messages)).distinct().toList();
+        return found().map(anomaly -> TransactionVerdict.explain(anomaly, messages))
+                .distinct()
+                .toList();
     }
 
     /** Returns nothing if no transaction was checked, or if {@link #failures} has the result. */
     Optional<StatusLine> statusLine() {
-        return verdicts.stream().findFirst().map(worst -> worst.text("verdict")).filter(outcome -> !outcome.equals("fail")).map(outcome -> outcome.equals("pass")
-                        ? new StatusLine(Severity.PASS, translator.translate("check.transactions", Verdicts.count(verdicts, "transactions")))
+        return verdicts.stream()
+                .findFirst()
+                .map(worst -> worst.text("verdict"))
+                .filter(outcome -> !outcome.equals("fail"))
+                .map(outcome -> outcome.equals("pass")
+                        ? new StatusLine(
+                                Severity.PASS,
+                                translator.translate("check.transactions", Verdicts.count(verdicts, "transactions")))
                         : new StatusLine(Severity.INCOMPLETE, translator.translate("check.transactions-incomplete")));
     }
 }

@@ -1,5 +1,6 @@
 package scripts.lib.analysis.report;
 
+import java.util.*;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -7,10 +8,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.*;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.*;
-import java.util.stream.*;
 import scripts.lib.core.events.Event;
 
 /**

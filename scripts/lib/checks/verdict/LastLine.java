@@ -25,6 +25,8 @@ final class LastLine {
         }
 
         String shortened = line + ".";
-        return whole.length() <= MAX_LENGTH || whole.equals(shortened) ? List.of(whole) : List.of("In detail: " + sentence, shortened);
+        return whole.length() <= MAX_LENGTH || whole.equals(shortened)
+                ? List.of(whole)
+                : List.of("In detail: " + sentence, shortened);
     }
 }

@@ -1,5 +1,7 @@
 package scripts.lib.checks.verdict;
 
+import java.io.PrintWriter;
+import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -7,8 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.io.PrintWriter;
-import java.util.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.cli.TextTable;
@@ -103,7 +103,8 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
     default void print(PrintWriter out, int width) {
         tables().stream().filter(table -> !table.isEmpty()).forEach(out::println);
         limits().lines().forEach(line -> out.println(TerminalWidth.wrap(line, width)));
-        LastLine.of(outcome().result.name(), sentence() + ".", mainClauses()).forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), width)));
+        LastLine.of(outcome().result.name(), sentence() + ".", mainClauses())
+                .forEach(line -> out.println(TerminalWidth.wrap(Cli.printable(line), width)));
     }
 
     /** Returns the headline, the findings, and the first reason for an inconclusive result. */

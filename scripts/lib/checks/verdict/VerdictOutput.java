@@ -25,8 +25,10 @@ public final class VerdictOutput {
 
     /** Prints all verdicts of a command. The short form ends with the worst one, which decides the exit code. */
     public void printAll(Cli.Common common, List<? extends Verdict<?>> verdicts) {
-        Comparator<Verdict<?>> worstLast = Comparator.comparing(verdict -> verdict.outcome().result());
-        List<? extends Verdict<?>> ordered = isShort(common) ? verdicts.stream().sorted(worstLast).toList() : verdicts;
+        Comparator<Verdict<?>> worstLast =
+                Comparator.comparing(verdict -> verdict.outcome().result());
+        List<? extends Verdict<?>> ordered =
+                isShort(common) ? verdicts.stream().sorted(worstLast).toList() : verdicts;
 
         ordered.forEach(verdict -> print(common, verdict));
         if (!isShort(common) || overall.hasRemarks()) {

@@ -1,11 +1,11 @@
 package scripts.lib.cluster.embedded;
 
+import java.util.*;
 import java.util.List;
 import java.util.Locale;
-import picocli.CommandLine.TypeConversionException;
-import java.util.*;
 import java.util.stream.Collectors;
 import picocli.CommandLine.*;
+import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.Cli;
 
 /** What 'cluster' does. */

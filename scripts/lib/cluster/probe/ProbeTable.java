@@ -1,5 +1,6 @@
 package scripts.lib.cluster.probe;
 
+import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -7,7 +8,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import java.util.*;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
@@ -28,7 +28,9 @@ public final class ProbeTable {
             List<Object> key = List.of(answer.question(), answer.result(), answer.isInvisible());
             alike.computeIfAbsent(key, k -> new ArrayList<>()).add(answer);
         }
-        Object[] headings = Stream.of("QUESTION", "NODE", "ANSWER", "MS", "DETAIL").map(wording).toArray();
+        Object[] headings = Stream.of("QUESTION", "NODE", "ANSWER", "MS", "DETAIL")
+                .map(wording)
+                .toArray();
         List<String> lines = new ArrayList<>(List.of(line(headings)));
         alike.values().forEach(same -> lines.add(row(same, wording)));
         return lines;

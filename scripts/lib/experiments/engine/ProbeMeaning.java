@@ -67,7 +67,9 @@ public final class ProbeMeaning {
 
     /** Says how many checks worked, and which ones didn't. */
     String summary() {
-        return failed.isEmpty() ? whenAllAnswered().get(0) : whenSomeFailed().stream().limit(2).collect(Collectors.joining(" "));
+        return failed.isEmpty()
+                ? whenAllAnswered().get(0)
+                : whenSomeFailed().stream().limit(2).collect(Collectors.joining(" "));
     }
 
     private List<String> whenAllAnswered() {

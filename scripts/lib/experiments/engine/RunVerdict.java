@@ -22,7 +22,7 @@ public abstract class RunVerdict {
 
     public List<ScenarioExpectations.Result> expectations = List.of();
 
-    /** @param message the run's last line, which starts with the outcome in capitals, and a line for each explanation */
+    /** @param message the last line, which starts with the outcome in capitals, and a line for each explanation */
     public record End(String scenario, String message, Duration took) {
         public String lastLine() {
             return message.lines().findFirst().orElse("");
@@ -30,7 +30,11 @@ public abstract class RunVerdict {
 
         /** Returns the explanations, which are printed above the last line. */
         public List<String> details() {
-            return message.lines().skip(1).map(String::strip).filter(line -> !line.isEmpty()).toList();
+            return message.lines()
+                    .skip(1)
+                    .map(String::strip)
+                    .filter(line -> !line.isEmpty())
+                    .toList();
         }
 
         /** Returns the last line and the explanations as one paragraph. */
@@ -89,8 +93,8 @@ public abstract class RunVerdict {
                 .with("tookMs", end.took.toMillis())
                 .with("waitedForKafkaMs", journal.waited().toMillis());
         if (!end.details().isEmpty()) {
- json.with("details", end.details());
-}
+            json.with("details", end.details());
+        }
         journal.identity.addTo(json);
         Duration busy = journal.machine.overloadedTime();
         if (!busy.isZero()) {

@@ -17,7 +17,10 @@ final class Evidence {
 
     /** @param isAnomaly true if the row shows the failure itself */
     void addRow(List<String> cells, boolean isAnomaly) {
-        rows.add(new EventFields().with("cells", cells).with("anomaly", isAnomaly).asMap());
+        rows.add(new EventFields()
+                .with("cells", cells)
+                .with("anomaly", isAnomaly)
+                .asMap());
     }
 
     void emit(LabJournal journal, List<String> explanations) {

@@ -165,7 +165,9 @@ public final class LabChecks {
     String meaning(LabDelivery delivery) {
         String reasons = delivery.describeCauses(journal.words);
         if (delivery.hasFailed()) {
-            return verdict.checkAdvice == CheckAdvice.SHOWN ? (reasons + " " + journal.text("check.details")).strip() : reasons;
+            return verdict.checkAdvice == CheckAdvice.SHOWN
+                    ? (reasons + " " + journal.text("check.details")).strip()
+                    : reasons;
         }
         if (!delivery.worst().verdict().equals("pass")) {
             return (journal.text("check.incomplete", String.join("; ", delivery.incompleteReasons())) + " " + reasons)

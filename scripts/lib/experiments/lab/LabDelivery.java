@@ -1,10 +1,10 @@
 package scripts.lib.experiments.lab;
 
-import java.util.Optional;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -101,7 +101,9 @@ record LabDelivery(List<DeliveryVerdict> verdicts) {
         List<String> parts = new ArrayList<>();
         for (DeliveryVerdict verdict : verdicts.subList(0, Math.min(MAX_LISTED_TOPICS, verdicts.size()))) {
             boolean showsStall = verdicts.size() == 1 || verdict.topic().equals(labTopic);
-            String stall = sent.filter(summary -> showsStall).map(summary -> describeLongestStall(messages, summary)).orElse("");
+            String stall = sent.filter(summary -> showsStall)
+                    .map(summary -> describeLongestStall(messages, summary))
+                    .orElse("");
             boolean showsTopicName = verdicts.size() > 1 || !verdict.topic().equals(labTopic);
             parts.add(describeTopic(messages, verdict, showsTopicName)
                     + stall

@@ -50,11 +50,11 @@ record LabGroupResult(String group, List<? extends Verdict<?>> verdicts) {
     /** Returns the lab's final line for a failed group check. */
     String failureMessage(Messages messages, Path ledger, CheckAdvice advice) {
         if (explanationKey().equals(UNREPORTED_KEY)) {
-            return messages.text("verdict.fail-processed", countReported(ReportedAnomaly.NOT_PROCESSED)) + "\n" + messages.text("verdict.commit-later");
+            return messages.text("verdict.fail-processed", countReported(ReportedAnomaly.NOT_PROCESSED)) + "\n"
+                    + messages.text("verdict.commit-later");
         }
         if (explanationKey().equals(REPEATED_KEY)) {
-            return messages.text(
-                    "verdict.fail-processed-twice", countReported(ReportedAnomaly.PROCESSED_TWICE));
+            return messages.text("verdict.fail-processed-twice", countReported(ReportedAnomaly.PROCESSED_TWICE));
         }
         if (verdicts.get(0) instanceof ProcessingVerdict) {
             String failure = messages.text("verdict.fail-processing");

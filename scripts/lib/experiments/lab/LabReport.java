@@ -1,12 +1,12 @@
 package scripts.lib.experiments.lab;
 
-import java.util.stream.Collectors;
 import java.io.*;
 import java.io.IOException;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
@@ -69,15 +69,19 @@ public final class LabReport extends RunReport {
 
         // A wrong answer isn't a failed check. Only programs need the prefix, and they don't read a terminal.
         String lastLine = isTerminal && verdict.isOnlyMisread() ? end.sentence() : end.lastLine();
-        String details = end.details().stream().map(line -> printable(line) + "\n").collect(Collectors.joining());
+        String details =
+                end.details().stream().map(line -> printable(line) + "\n").collect(Collectors.joining());
         String ending = (details.isEmpty() ? "" : details + "\n")
                 + journal.text("ended.took", time) + "\n"
                 + journal.text("ended.run", folder) + "\n"
                 + journal.text("ended.page", folder.file("report.html")) + "\n"
                 + printable(lastLine);
-        List<String> checks = verdict.checks(journal.words, !isTerminal).stream().map(Cli::printable).toList();
+        List<String> checks = verdict.checks(journal.words, !isTerminal).stream()
+                .map(Cli::printable)
+                .toList();
         if (isTerminal) {
-            printTerminalSummary("\n" + new LabSummary(journal.words, width, account.incidents()).text(checks) + ending);
+            printTerminalSummary(
+                    "\n" + new LabSummary(journal.words, width, account.incidents()).text(checks) + ending);
             return;
         }
 

@@ -2,10 +2,6 @@
 
 package scripts.lib.experiments.lab;
 
-import scripts.lib.cluster.embedded.LocalCluster;
-import scripts.lib.core.cli.TerminalWidth;
-import scripts.lib.core.events.EventFields;
-import scripts.lib.experiments.scenario.ScenarioTargets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -23,6 +19,7 @@ import scripts.WatchIsr;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.transactions.TransactionVerdict;
+import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ContainerCluster;
@@ -32,6 +29,8 @@ import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.StandardStream;
+import scripts.lib.core.cli.TerminalWidth;
+import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabIdentity;
 import scripts.lib.experiments.engine.LabJournal;
@@ -44,6 +43,7 @@ import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
 import scripts.lib.teaching.mystery.MysteryFault;
@@ -188,7 +188,8 @@ public final class LabRun extends RecordedRun {
         planned.expectedRoles().ifPresent(roles -> readScenario(words, roles).requireNodes(roles));
 
         // An existing cluster or the user's programs can have further topics and groups.
-        boolean isNew = planned.dataDir().isPresent() && !new LocalCluster(planned.dataDir().get()).hasData();
+        boolean isNew = planned.dataDir().isPresent()
+                && !new LocalCluster(planned.dataDir().get()).hasData();
         if (isNew && choice.userProducer() == null && choice.userGroup() == null) {
             List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
             ScenarioTargets.requireTopics(scenario, topics, PARTITIONS);
@@ -384,7 +385,8 @@ public final class LabRun extends RecordedRun {
             mystery.keepAnswers(verdict);
 
             // The seed would reveal the fault, so it is recorded only now.
-            EventFields drawn = new EventFields().with("seed", choice.mystery.seed().orElseThrow());
+            EventFields drawn =
+                    new EventFields().with("seed", choice.mystery.seed().orElseThrow());
             choice.mystery.level().ifPresent(level -> drawn.with("level", level));
             journal.emit("mystery", drawn.toArray());
         }

@@ -68,13 +68,13 @@ public final class LabTransactions implements Workload {
     public void injectWireFault(WireFault fault) throws Exception {
         wireFaults.add(producer().inject(fault));
         journal.say("transaction.fault", fault.text());
-        history.add(journal.text("evidence.fault", fault.text()), "");
+        history.addProxyStep(journal.text("evidence.fault", fault.text()));
     }
 
     @Override
     public void awaitLateRequest() throws InterruptedException {
         wireFaults.awaitLateRequest();
-        history.add(journal.text("evidence.late"), "");
+        history.addProxyStep(journal.text("evidence.late"));
     }
 
     @Override
@@ -111,7 +111,7 @@ public final class LabTransactions implements Workload {
         if (isWrite) {
             history.addWrite(partition, client.latestKey(), response);
         } else {
-            history.add(journal.text(operation.equals("commit") ? "evidence.commit" : "evidence.abort"), response);
+            history.addEnd(journal.text(operation.equals("commit") ? "evidence.commit" : "evidence.abort"), response);
         }
         if (hasEnded) {
             history.endTransaction(operation.equals("commit"));

@@ -158,7 +158,8 @@ public final class LabVerdict extends RunVerdict {
 
         ScenarioFailure failure = scenarioFailure.get();
         if (hasFailed()) {
-            return describeChecks(words, folder) + "\n" + words.text("ended.scenario-failed", failure.step(), failure.reason());
+            return describeChecks(words, folder) + "\n"
+                    + words.text("ended.scenario-failed", failure.step(), failure.reason());
         }
 
         String incomplete = words.text("ended.incomplete", failure.step(), failure.title()) + "\n" + failure.reason();
@@ -181,19 +182,23 @@ public final class LabVerdict extends RunVerdict {
         if (exitCode() == Cli.MISSED) {
             return words.text("verdict.gave-up") + "\n" + String.join(" ", failures);
         }
-        return delivery.acknowledged() == 0 ? words.text("verdict.nothing") : words.text("verdict.incomplete") + "\n" + unproved().strip();
+        return delivery.acknowledged() == 0
+                ? words.text("verdict.nothing")
+                : words.text("verdict.incomplete") + "\n" + unproved().strip();
     }
 
     private String describeFailure(Messages words, LabFolder folder) {
         if (isMostlyOfLoad() || (delivery != null && delivery.hasFailed())) {
             Path ledger = folder.file(isMostlyOfLoad() ? "load-ledger.jsonl" : "ledger.jsonl");
             String failure = ("FAIL: " + found(words) + ".\n" + reasons(words)).strip();
-            String solved = answers.isEmpty() ? "" : "\n" + words.text("mystery.means", rightAnswers(), gradedAnswers());
+            String solved =
+                    answers.isEmpty() ? "" : "\n" + words.text("mystery.means", rightAnswers(), gradedAnswers());
             return checkAdvice.appendTo(failure, words, "verdict.see-offsets", ledger) + solved;
         }
         for (TransactionVerdict result : transactions) {
             if (result.exitCode() == Cli.ANOMALY) {
-                return words.text("verdict.fail-transactions", result.describeFailure(words)) + "\n" + result.describeCauses(words);
+                return words.text("verdict.fail-transactions", result.describeFailure(words)) + "\n"
+                        + result.describeCauses(words);
             }
         }
 
@@ -212,7 +217,8 @@ public final class LabVerdict extends RunVerdict {
 
         Optional<ScenarioExpectations.Result> unmet = firstUnmetExpectation();
         if (unmet.isPresent()) {
-            return words.text("verdict.fail-expectation", unmet.get().condition()) + "\n" + unmet.get().describe();
+            return words.text("verdict.fail-expectation", unmet.get().condition()) + "\n"
+                    + unmet.get().describe();
         }
         String failure = words.text("verdict.replicas", replicas.same(), replicas.replicas());
         return checkAdvice.appendTo(failure, words, "verdict.see-replicas");
@@ -230,7 +236,9 @@ public final class LabVerdict extends RunVerdict {
         List<Diagnosis> causes = Diagnosis.sum(Stream.concat(ofProducer, ofLoad.stream()));
 
         // The last line already has the number.
-        boolean explainsAll = causes.size() == 1 && causes.get(0).explainsLoss() && causes.get(0).records() == totalLost();
+        boolean explainsAll = causes.size() == 1
+                && causes.get(0).explainsLoss()
+                && causes.get(0).records() == totalLost();
         return explainsAll ? causes.get(0).describeWithoutCount(words) : describeCauses(causes, words);
     }
 
@@ -284,7 +292,8 @@ public final class LabVerdict extends RunVerdict {
             counts.add(words.text("verdict.transactions", result.transactions(), result.committed()) + failure);
         }
         if (delivery != null) {
-            String line = delivery.describeCounts(words, topic, Optional.of(sent).filter(summary -> showsStall));
+            String line =
+                    delivery.describeCounts(words, topic, Optional.of(sent).filter(summary -> showsStall));
             boolean isSecondProducer = !transactions.isEmpty() && program.isEmpty() && !isGroupOwn;
             counts.add(isSecondProducer ? words.text("verdict.ordinary", line) : line);
         }

@@ -1,6 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import org.apache.kafka.common.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -16,18 +15,20 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.record.internal.FileRecords;
 import scripts.WatchIsr;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
-import org.apache.kafka.common.record.internal.FileRecords;
 
 /** Records the controller, and each partition's leader, ISR and logs, at the end of each step of a scenario. */
 final class ReplicaHistory {
     /** @param logEnds the log end offset of each partition on each node that has it */
-    private record State(String step, WatchIsr.Snapshot cluster, Set<Integer> down, Map<Integer, Map<Integer, Long>> logEnds) {
+    private record State(
+            String step, WatchIsr.Snapshot cluster, Set<Integer> down, Map<Integer, Map<Integer, Long>> logEnds) {
         Map<Integer, Long> logEndsOf(int partition) {
             return logEnds.getOrDefault(partition, Map.of());
         }
@@ -56,7 +57,8 @@ final class ReplicaHistory {
         for (TopicPartitionInfo partition : partitions(cluster)) {
             Map<Integer, Long> ends = logEnds.computeIfAbsent(partition.partition(), number -> new TreeMap<>());
             for (LocalNode node : brokers) {
-                readLogEnd(node.data.resolve(topic + "-" + partition.partition())).ifPresent(end -> ends.put(node.id, end));
+                readLogEnd(node.data.resolve(topic + "-" + partition.partition()))
+                        .ifPresent(end -> ends.put(node.id, end));
             }
         }
         states.add(new State(step, cluster, Set.copyOf(rig.faults().broken()), logEnds));
@@ -69,7 +71,9 @@ final class ReplicaHistory {
     /** The files show the log of a dead node too. The result is empty if the node has no readable log. */
     private static Optional<Long> readLogEnd(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
-            Path last = files.filter(file -> file.toString().endsWith(".log")).max(Comparator.naturalOrder()).orElseThrow(IOException::new);
+            Path last = files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow(IOException::new);
             long end = Long.parseLong(last.getFileName().toString().replace(".log", ""));
             try (FileRecords records = FileRecords.open(last.toFile(), false)) {
                 for (var batch : records.batches()) {
@@ -84,11 +88,17 @@ final class ReplicaHistory {
 
     /** Shows the controller alone, for a scenario that is about the quorum. */
     Evidence controllers() {
-        Evidence table = new Evidence(List.of(journal.text("evidence.after"), journal.text("evidence.controller"), journal.text("evidence.epoch")));
+        Evidence table = new Evidence(List.of(
+                journal.text("evidence.after"), journal.text("evidence.controller"), journal.text("evidence.epoch")));
         for (State state : states) {
             WatchIsr.Snapshot cluster = state.cluster;
             boolean hasController = cluster.controller() >= 0;
-            table.addRow(List.of(state.step, describeNode(cluster.controller()), hasController ? "" + cluster.quorum().epoch() : ""), false);
+            table.addRow(
+                    List.of(
+                            state.step,
+                            describeNode(cluster.controller()),
+                            hasController ? "" + cluster.quorum().epoch() : ""),
+                    false);
         }
         return table;
     }
@@ -99,7 +109,8 @@ final class ReplicaHistory {
                 .flatMap(state -> state.logEnds.keySet().stream())
                 .max(Comparator.comparingLong(this::loss).thenComparingLong(this::countLeaders))
                 .orElse(0);
-        List<String> columns = new ArrayList<>(List.of(journal.text("evidence.after"), journal.text("evidence.leader", topic + "-" + partition), "ISR"));
+        List<String> columns = new ArrayList<>(List.of(
+                journal.text("evidence.after"), journal.text("evidence.leader", topic + "-" + partition), "ISR"));
         brokers.forEach(node -> columns.add(journal.text("evidence.log", node.id)));
 
         Evidence table = new Evidence(columns);
@@ -110,12 +121,26 @@ final class ReplicaHistory {
     }
 
     private List<String> cells(State state, int partition) {
-        Optional<TopicPartitionInfo> info = partitions(state.cluster).stream().filter(each -> each.partition() == partition).findFirst();
-        String isr = info.stream().flatMap(each -> each.isr().stream()).map(Node::id).sorted().map(String::valueOf).collect(Collectors.joining(", "));
-        List<String> cells = new ArrayList<>(List.of(state.step, describeNode(info.map(TopicPartitionInfo::leader).map(Node::id).orElse(-1)), isr));
+        Optional<TopicPartitionInfo> info = partitions(state.cluster).stream()
+                .filter(each -> each.partition() == partition)
+                .findFirst();
+        String isr = info.stream()
+                .flatMap(each -> each.isr().stream())
+                .map(Node::id)
+                .sorted()
+                .map(String::valueOf)
+                .collect(Collectors.joining(", "));
+        List<String> cells = new ArrayList<>(List.of(
+                state.step,
+                describeNode(info.map(TopicPartitionInfo::leader).map(Node::id).orElse(-1)),
+                isr));
         for (LocalNode node : brokers) {
             Long end = state.logEndsOf(partition).get(node.id);
-            cells.add(end == null ? "" : journal.text(state.down.contains(node.id) ? "evidence.records-down" : "evidence.records", end));
+            cells.add(
+                    end == null
+                            ? ""
+                            : journal.text(
+                                    state.down.contains(node.id) ? "evidence.records-down" : "evidence.records", end));
         }
         return cells;
     }
@@ -133,7 +158,9 @@ final class ReplicaHistory {
     }
 
     private long loss(int partition) {
-        return IntStream.range(1, states.size()).mapToLong(step -> shrinkage(step, partition)).sum();
+        return IntStream.range(1, states.size())
+                .mapToLong(step -> shrinkage(step, partition))
+                .sum();
     }
 
     private long countLeaders(int partition) {

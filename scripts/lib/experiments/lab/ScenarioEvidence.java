@@ -7,6 +7,7 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.LabJournal;
@@ -15,6 +16,7 @@ import scripts.lib.experiments.engine.ScenarioExpectations;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.wire.WireFaultParser;
 
 /**
  * Collects the evidence for a scenario whose outcome the write stalls don't explain. These are the scenarios with
@@ -35,14 +37,25 @@ final class ScenarioEvidence {
         journal = rig.journal();
 
         boolean isAboutCluster = has(Fault.Effect.POWER_LOSS) || has(Fault.Effect.PARTITION) || hasExpectations();
-        boolean isShort = scenario.actions.stream().filter(ScenarioAction::startsStep).count() <= MAX_STEPS;
-        history = rig.cluster().dataDir()
+        boolean isShort =
+                scenario.actions.stream().filter(ScenarioAction::startsStep).count() <= MAX_STEPS;
+        history = rig.cluster()
+                .dataDir()
                 .filter(directory -> isAboutCluster && isShort && !scenario.hasTransactions())
                 .map(directory -> new ReplicaHistory(rig, topic, new LocalCluster(directory)));
     }
 
     private boolean has(Fault.Effect effect) {
-        return scenario.actions.stream().flatMap(action -> action.fault().stream()).anyMatch(fault -> fault.effect == effect);
+        return scenario.actions.stream()
+                .flatMap(action -> action.fault().stream())
+                .anyMatch(fault -> fault.effect == effect);
+    }
+
+    private boolean affectsEndOfTransaction() {
+        return scenario.actions.stream()
+                .filter(ScenarioAction::isWireFault)
+                .anyMatch(action ->
+                        WireFaultParser.parse(action.text()).target().apis().contains(ApiKeys.END_TXN));
     }
 
     private boolean hasExpectations() {
@@ -66,12 +79,15 @@ final class ScenarioEvidence {
     }
 
     /** The verdict doesn't depend on the evidence, so a cluster that doesn't respond causes only a warning. */
-    void emit(TransactionHistory transactions, List<ScenarioExpectations.Result> expectations) throws InterruptedException {
+    void emit(TransactionHistory transactions, List<ScenarioExpectations.Result> expectations)
+            throws InterruptedException {
         try {
             if (scenario.hasTransactions()) {
                 transactions.compareWithLog(rig.cluster().common).emit(journal, explain(expectations));
             } else if (history.isPresent()) {
-                Evidence table = hasExpectations() ? history.get().controllers() : history.get().replicas();
+                Evidence table = hasExpectations()
+                        ? history.get().controllers()
+                        : history.get().replicas();
                 table.emit(journal, explain(expectations));
             }
         } catch (InterruptException e) {
@@ -81,25 +97,43 @@ final class ScenarioEvidence {
         }
     }
 
-    private List<String> explain(List<ScenarioExpectations.Result> expectations) throws ExecutionException, InterruptedException {
+    private List<String> explain(List<ScenarioExpectations.Result> expectations)
+            throws ExecutionException, InterruptedException {
         List<String> sentences = new ArrayList<>(scenario.actions.stream()
                 .filter(action -> action.keyword().equals("means"))
                 .map(ScenarioAction::text)
                 .distinct()
+                .map(this::withStepTitle)
                 .toList());
-        expectations.stream().filter(ScenarioExpectations.Result::isMet).forEach(result -> sentences.add(result.describe()));
+        expectations.stream()
+                .filter(ScenarioExpectations.Result::isMet)
+                .forEach(result -> sentences.add(result.describe()));
 
-        if (scenario.hasTransactions()) {
-            sentences.add(journal.text(featureLevel("transaction.version") >= 2 ? "evidence.own-epochs" : "evidence.shared-epoch"));
+        if (affectsEndOfTransaction()) {
+            sentences.add(journal.text(
+                    featureLevel("transaction.version") >= 2 ? "evidence.own-epochs" : "evidence.shared-epoch"));
         } else if (has(Fault.Effect.POWER_LOSS)) {
-            sentences.add(journal.text(featureLevel("eligible.leader.replicas.version") >= 1 ? "evidence.elr" : "evidence.no-elr"));
+            sentences.add(journal.text(
+                    featureLevel("eligible.leader.replicas.version") >= 1 ? "evidence.elr" : "evidence.no-elr"));
         }
         return sentences;
     }
 
+    private String withStepTitle(String explanation) {
+        return journal.steps.stream()
+                .filter(step -> step.meaning.contains(explanation))
+                .findFirst()
+                .map(step -> step.title + ": " + explanation)
+                .orElse(explanation);
+    }
+
     private int featureLevel(String feature) throws ExecutionException, InterruptedException {
         try (Admin admin = rig.cluster().common.admin()) {
-            var range = admin.describeFeatures().featureMetadata().get().finalizedFeatures().get(feature);
+            var range = admin.describeFeatures()
+                    .featureMetadata()
+                    .get()
+                    .finalizedFeatures()
+                    .get(feature);
             return range == null ? 0 : range.maxVersionLevel();
         }
     }

@@ -21,6 +21,7 @@ import scripts.lib.experiments.workload.TransactionalProducer;
 /** Records what the transactional producer did and what it was told, and compares that with what consumers see. */
 final class TransactionHistory {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+    private static final int NO_TRANSACTION = 0;
 
     /** @param key the key of the record that the operation wrote, or null */
     private record Operation(int transaction, String action, String response, String key, int partition) {}
@@ -43,8 +44,12 @@ final class TransactionHistory {
         operations.add(new Operation(current(), journal.text("evidence.write", partition), response, key, partition));
     }
 
-    /** @param action a step of the proxy, or an attempt to end the transaction */
-    void add(String action, String response) {
+    void addProxyStep(String action) {
+        operations.add(new Operation(NO_TRANSACTION, action, "", null, -1));
+    }
+
+    /** Adds an attempt to commit or abort. */
+    void addEnd(String action, String response) {
         operations.add(new Operation(current(), action, response, null, -1));
     }
 
@@ -66,7 +71,8 @@ final class TransactionHistory {
             stableOffsets = consumer.endOffsets(partitions);
             boolean isRead = Await.within(common.timeout, () -> {
                 consumer.poll(POLL_TIMEOUT).forEach(record -> visible.add(record.key()));
-                return partitions.stream().allMatch(partition -> consumer.position(partition) >= stableOffsets.get(partition));
+                return partitions.stream()
+                        .allMatch(partition -> consumer.position(partition) >= stableOffsets.get(partition));
             });
             if (!isRead) {
                 throw new KafkaException("The topic couldn't be read to its end.");
@@ -76,7 +82,8 @@ final class TransactionHistory {
     }
 
     /** Returns the keys beyond the last stable offsets. */
-    private static Set<String> readBlockedKeys(Cli.Common common, Map<TopicPartition, Long> stableOffsets) throws InterruptedException {
+    private static Set<String> readBlockedKeys(Cli.Common common, Map<TopicPartition, Long> stableOffsets)
+            throws InterruptedException {
         Set<String> blocked = new HashSet<>();
         try (var consumer = newConsumer(common, "read_uncommitted")) {
             consumer.assign(stableOffsets.keySet());
@@ -84,19 +91,24 @@ final class TransactionHistory {
             Map<TopicPartition, Long> ends = consumer.endOffsets(stableOffsets.keySet());
             Await.within(common.timeout, () -> {
                 consumer.poll(POLL_TIMEOUT).forEach(record -> blocked.add(record.key()));
-                return ends.keySet().stream().allMatch(partition -> consumer.position(partition) >= ends.get(partition));
+                return ends.keySet().stream()
+                        .allMatch(partition -> consumer.position(partition) >= ends.get(partition));
             });
         }
         return blocked;
     }
 
     private static KafkaConsumer<String, String> newConsumer(Cli.Common common, String isolation) {
-        Properties settings = common.client("isolation.level", isolation, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
+        Properties settings =
+                common.client("isolation.level", isolation, "auto.offset.reset", "earliest", "fetch.max.wait.ms", 50);
         return new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer());
     }
 
     Evidence toTable(Set<String> visibleKeys, Set<String> blockedKeys) {
-        Evidence table = new Evidence(Stream.of("evidence.transaction", "evidence.action", "evidence.told", "evidence.seen").map(journal::text).toList());
+        Evidence table =
+                new Evidence(Stream.of("evidence.transaction", "evidence.action", "evidence.told", "evidence.seen")
+                        .map(journal::text)
+                        .toList());
         for (Operation operation : operations) {
             boolean isVisible = operation.key != null && visibleKeys.contains(operation.key);
             boolean isBlocked = operation.key != null && blockedKeys.contains(operation.key);
@@ -105,7 +117,8 @@ final class TransactionHistory {
 
             String seenKey = isBlocked ? "evidence.blocked" : "evidence.hidden";
             String seen = operation.key == null ? "" : journal.text(isVisible ? "evidence.visible" : seenKey);
-            table.addRow(List.of("" + operation.transaction, operation.action, operation.response, seen), isAnomaly);
+            String number = operation.transaction == NO_TRANSACTION ? "" : "" + operation.transaction;
+            table.addRow(List.of(number, operation.action, operation.response, seen), isAnomaly);
         }
         return table;
     }

@@ -17,7 +17,7 @@ import java.util.regex.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.*;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import scripts.KillNode;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
@@ -26,6 +26,7 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.node.Faults;
+import scripts.lib.faults.wire.WireFaultParser;
 
 /**
  * What is done to the cluster under the running producer, read from a small text, one action a line
@@ -138,13 +139,14 @@ public final class LabScenario {
         boolean addsNodes = actions.stream().anyMatch(action -> action.keyword().equals("add-controller"));
         List<String> ids = roles.nodes().stream().map(String::valueOf).toList();
         for (ScenarioAction action : actions) {
-            List<String> named = action.nodes().stream()
+            List<String> named = nodesOf(action).stream()
                     .filter(node -> node.matches(ScenarioReader.NODE_REGEX))
                     .map(node -> node.replaceFirst("^(kafka)?0*(?=\\d)", ""))
                     .toList();
             for (String id : named) {
                 if (!addsNodes && !ids.contains(id)) {
-                    String problem = "The cluster has no node " + id + ". Use one of its node IDs: " + String.join(", ", ids) + ".";
+                    String problem = "The cluster has no node " + id + ". Use one of its node IDs: "
+                            + String.join(", ", ids) + ".";
                     throw ScenarioLine.error(name, action.position().line(), problem);
                 }
             }
@@ -152,6 +154,25 @@ public final class LabScenario {
                 throw ScenarioLine.error(name, action.position().line(), "A link needs two different nodes.");
             }
         }
+    }
+
+    /** Returns the nodes, roles and names that an action refers to. */
+    static List<String> nodesOf(ScenarioAction action) {
+        if (action.isWireFault()) {
+            return Stream.ofNullable(
+                            WireFaultParser.parse(action.text()).target().nodeId())
+                    .map(String::valueOf)
+                    .toList();
+        }
+        if (action.target() == null) {
+            return List.of();
+        }
+        if (!action.affectsLinks()) {
+            return List.of(action.target());
+        }
+
+        LinkTarget link = LinkTarget.parse(action.target());
+        return List.of(link.node(), link.peer());
     }
 
     /** Throws an Exit if the power of a rack is cut that there is not, which would be seen only then. */

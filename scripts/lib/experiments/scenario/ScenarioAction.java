@@ -1,7 +1,5 @@
 package scripts.lib.experiments.scenario;
 
-import java.util.stream.Stream;
-import scripts.lib.faults.wire.WireFaultParser;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -117,22 +115,6 @@ public record ScenarioAction(
 
     public boolean isTransaction() {
         return keyword.equals(TRANSACTION);
-    }
-
-    /** Returns the nodes, roles and names that this action refers to. */
-    List<String> nodes() {
-        if (isWireFault()) {
-            return Stream.ofNullable(WireFaultParser.parse(text).target().nodeId()).map(String::valueOf).toList();
-        }
-        if (target == null) {
-            return List.of();
-        }
-        if (!affectsLinks()) {
-            return List.of(target);
-        }
-
-        LinkTarget link = LinkTarget.parse(target);
-        return List.of(link.node(), link.peer());
     }
 
     public boolean isHeading() {

@@ -125,7 +125,8 @@ final class ScenarioReader {
         Consumer<ScenarioLine> handler = handlers.get(line.keyword);
         if (handler == null) {
             String keywords = String.join(", ", handlers.keySet());
-            throw line.error("'" + line.keyword + "' isn't a scenario keyword." + Typos.suggest(line.keyword, handlers.keySet()) + " Valid keywords are " + keywords + ".");
+            throw line.error("'" + line.keyword + "' isn't a scenario keyword."
+                    + Typos.suggest(line.keyword, handlers.keySet()) + " Valid keywords are " + keywords + ".");
         }
 
         handler.accept(line);
@@ -359,13 +360,15 @@ final class ScenarioReader {
 
         String normalized = normalizeNode(node);
         if (!normalized.matches(allowedRegex) && !definedNames.contains(node)) {
-            throw line.error("'" + node + "' isn't a valid target for '" + line.keyword + "'." + Typos.suggest(node, knownTargets(allowedRegex)) + " Use " + hint + ".");
+            throw line.error("'" + node + "' isn't a valid target for '" + line.keyword + "'."
+                    + Typos.suggest(node, knownTargets(allowedRegex)) + " Use " + hint + ".");
         }
         return normalized;
     }
 
     private List<String> knownTargets(String allowedRegex) {
-        Stream<String> fixed = Stream.of("controller", MAJORITY, "random", "all").filter(role -> role.matches(allowedRegex));
+        Stream<String> fixed =
+                Stream.of("controller", MAJORITY, "random", "all").filter(role -> role.matches(allowedRegex));
         return Stream.concat(fixed, definedNames.stream()).toList();
     }
 
@@ -432,7 +435,9 @@ final class ScenarioReader {
                 Stream.of(Condition.values()).map(Condition::toString).collect(Collectors.joining(", "));
         String condition = line.take("one of these conditions: " + conditions);
         if (Condition.of(condition).isEmpty()) {
-            throw line.error("'" + condition + "' isn't a valid condition." + Typos.suggest(condition, List.of(conditions.split(", "))) + " Valid conditions are " + conditions + ".");
+            throw line.error("'" + condition + "' isn't a valid condition."
+                    + Typos.suggest(condition, List.of(conditions.split(", "))) + " Valid conditions are " + conditions
+                    + ".");
         }
         return line.newAction().withTarget(condition);
     }

@@ -30,7 +30,8 @@ public final class ScenarioSettings {
         String name = line.take("one of these settings: " + names);
         Syntax syntax = SYNTAX.get(name);
         if (syntax == null) {
-            throw line.error("'" + name + "' isn't a setting." + Typos.suggest(name, SYNTAX.keySet()) + " Valid settings are " + names + ".");
+            throw line.error("'" + name + "' isn't a setting." + Typos.suggest(name, SYNTAX.keySet())
+                    + " Valid settings are " + names + ".");
         }
 
         String value = line.takeAfter(name, syntax.description);

@@ -15,7 +15,7 @@ public final class ScenarioTargets {
     /** Throws {@link Cli.Exit} if a step names another topic than these, or a partition that they don't have. */
     public static void requireTopics(LabScenario scenario, List<String> topics, int partitions) {
         for (ScenarioAction action : scenario.actions) {
-            for (String target : action.nodes()) {
+            for (String target : LabScenario.nodesOf(action)) {
                 Matcher role = PARTITION_ROLE.matcher(target);
                 if (!role.matches() || role.group(1).startsWith("__")) {
                     continue;
@@ -23,10 +23,17 @@ public final class ScenarioTargets {
 
                 String topic = role.group(1);
                 if (!topics.contains(topic)) {
-                    throw error(scenario.name, action, "The cluster won't have a topic '" + topic + "'." + Typos.suggest(topic, topics) + " The topics are " + String.join(", ", topics) + ".");
+                    throw error(
+                            scenario.name,
+                            action,
+                            "The cluster won't have a topic '" + topic + "'." + Typos.suggest(topic, topics)
+                                    + " The topics are " + String.join(", ", topics) + ".");
                 }
                 if (!isBelow(role.group(2), partitions)) {
-                    throw error(scenario.name, action, "The topic " + topic + " has only the partitions 0 to " + (partitions - 1) + ".");
+                    throw error(
+                            scenario.name,
+                            action,
+                            "The topic " + topic + " has only the partitions 0 to " + (partitions - 1) + ".");
                 }
             }
         }

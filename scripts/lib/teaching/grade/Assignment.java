@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import scripts.lib.core.cli.Cli;
 
-/** The scenario and the mystery seed that the teacher requires of every run. */
-public record Assignment(Optional<String> scenario, Optional<Long> seed) {
-    static final Assignment ANY = new Assignment(Optional.empty(), Optional.empty());
+/** The scenario and the mystery's seed and level that the teacher requires of every run. */
+public record Assignment(Optional<String> scenario, Optional<Long> seed, Optional<Integer> level) {
+    static final Assignment ANY = new Assignment(Optional.empty(), Optional.empty(), Optional.empty());
 
     /** The keys of all remarks about the assignment start with this prefix. */
     static final String KEY_PREFIX = "assigned.";
@@ -18,6 +18,7 @@ public record Assignment(Optional<String> scenario, Optional<Long> seed) {
         if (run.isReadable()) {
             scenario.flatMap(required -> checkScenario(run, required)).ifPresent(remarks::add);
             seed.flatMap(required -> checkSeed(run, required)).ifPresent(remarks::add);
+            checkLevel(run).ifPresent(remarks::add);
         }
         return remarks;
     }
@@ -45,13 +46,17 @@ public record Assignment(Optional<String> scenario, Optional<Long> seed) {
         if (actual == null) {
             return unmet("no-seed", required);
         }
-        if (actual != required) {
-            return unmet("seed", actual, required);
-        }
+        return actual == required ? Optional.empty() : unmet("seed", actual, required);
+    }
 
-        // The same seed selects another fault if the student passes --level.
-        return Optional.ofNullable(run.mystery().optionalLong("level"))
-                .map(level -> Remark.note(KEY_PREFIX + "level", level));
+    /** The same seed selects another fault with another --level, so a required seed implies the level. */
+    private Optional<Remark> checkLevel(GradedRun run) {
+        Optional<Integer> actual =
+                Optional.ofNullable(run.mystery().optionalLong("level")).map(Long::intValue);
+        if ((seed.isEmpty() && level.isEmpty()) || actual.equals(level)) {
+            return Optional.empty();
+        }
+        return actual.map(chosen -> unmet("level", chosen)).orElseGet(() -> unmet("no-level", level.orElseThrow()));
     }
 
     private static Optional<Remark> unmet(String key, Object... args) {

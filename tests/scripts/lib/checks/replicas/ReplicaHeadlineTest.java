@@ -12,7 +12,7 @@ class ReplicaHeadlineTest {
     private static final int WIDTH = 79;
 
     @Test
-    void verdictComesBeforeTheDifferences() {
+    void verdictComesAfterTheDifferences() {
         List<Node> nodes = List.of(new Node(1, "localhost", 1), new Node(2, "localhost", 2));
         ReplicaQuery.Partition partition =
                 new ReplicaQuery.Partition(new ReplicaComparison.Task("t-0", 10, 1, Set.of(1, 2)), null, nodes, false);
@@ -24,11 +24,10 @@ class ReplicaHeadlineTest {
                 verdict.shortForm().text(WIDTH));
 
         verdict.add(partition, List.of(new ReplicaFinding("t-1", 2, ReplicaFinding.Kind.HOLE, 7, "0.log")), 0);
+        List<String> lines = verdict.shortForm().text(WIDTH).lines().toList();
+        assertEquals("The replica of t-1 on node 2 has a gap that starts at offset 7 (0.log).", lines.get(0));
         assertEquals(
-                List.of(
-                        "FAIL: 3 of 4 replicas matched up to the high watermark (2 partitions).",
-                        "  The replica of t-1 on node 2 has a gap that starts at offset 7 (0.log)."),
-                verdict.shortForm().text(WIDTH).lines().limit(2).toList());
+                "FAIL: 3 of 4 replicas matched up to the high watermark (2 partitions).", lines.get(lines.size() - 1));
     }
 
     @Test
@@ -43,7 +42,7 @@ class ReplicaHeadlineTest {
         verdict.add(partition, List.of(new ReplicaFinding("t-9", 2, ReplicaFinding.Kind.HOLE, 7, "0.log")), 0);
 
         assertEquals(
-                "  The replica of t-9 on node 2 has a gap that starts at offset 7 (0.log).",
-                verdict.shortForm().text(WIDTH).lines().toList().get(1));
+                "The replica of t-9 on node 2 has a gap that starts at offset 7 (0.log).",
+                verdict.shortForm().text(WIDTH).lines().toList().get(0));
     }
 }

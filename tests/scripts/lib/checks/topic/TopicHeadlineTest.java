@@ -1,6 +1,7 @@
 package scripts.lib.checks.topic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
 import java.util.List;
@@ -23,9 +24,11 @@ class TopicHeadlineTest {
 
         assertEquals(
                 List.of(
-                        "PASS: the check found no violation in orders (1,200 records).",
-                        "  The check found no sequence number in 1 record.",
-                        "  The check skipped 5 records in aborted or open transactions."),
-                ShortVerdict.of(verdict).text(79).lines().limit(3).toList());
+                        "The check found no sequence number in 1 record.",
+                        "The check skipped 5 records in aborted or open transactions."),
+                ShortVerdict.of(verdict).text(79).lines().limit(2).toList());
+        assertTrue(ShortVerdict.of(verdict)
+                .text(79)
+                .endsWith("\nPASS: the check found no violation in orders (1,200 records)."));
     }
 }

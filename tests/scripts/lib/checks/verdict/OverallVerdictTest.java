@@ -28,7 +28,11 @@ class OverallVerdictTest {
         overall.add(PlantedVerdicts.lost("payments", 0, 10));
         overall.addUnchecked(List.of("Share group workers wasn't checked."));
 
-        assertEquals(List.of("Share group workers wasn't checked.", "PASS: all 2 checks passed; some traffic wasn't checked."), overall.lines());
+        assertEquals(
+                List.of(
+                        "Share group workers wasn't checked.",
+                        "PASS: all 2 checks passed; some traffic wasn't checked."),
+                overall.lines());
     }
 
     @Test
@@ -48,7 +52,11 @@ class OverallVerdictTest {
         overall.addDoubt("a check couldn't be completed");
         overall.addDoubt(longDoubt);
 
-        assertEquals(List.of("In detail: a check couldn't be completed; " + longDoubt + ".", "INCOMPLETE: a check couldn't be completed."), overall.lines());
+        assertEquals(
+                List.of(
+                        "In detail: a check couldn't be completed; " + longDoubt + ".",
+                        "INCOMPLETE: a check couldn't be completed."),
+                overall.lines());
     }
 
     private String lastLine() {

@@ -1,8 +1,9 @@
 package scripts.lib.cluster.probe;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
 class ProbeWordingTest {
     @ParameterizedTest

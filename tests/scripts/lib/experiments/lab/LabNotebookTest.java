@@ -75,7 +75,8 @@ class LabNotebookTest {
     void namesBrokerSettingsThatDifferFromKafkasDefaults() throws Exception {
         LabJournal journal = journal();
         journal.brokerSettings = Map.of("replica.fetch.wait.max.ms", "25");
-        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
+        LabNotebook.Head head =
+                new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
 
         String notebook = MarkdownNotebook.render(LabNotebook.parts(head, journal, ReportRun.ofEnded(folder)));
 
@@ -92,7 +93,8 @@ class LabNotebookTest {
         PlantedRun.controllerKilled().write(folder);
         ReportRun run = ReportRun.ofEnded(folder);
         run.readNew();
-        LabNotebook.Head head = new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
+        LabNotebook.Head head =
+                new LabNotebook.Head(new LabNotebook.Run("A run", "lab", false, 3), "PASS: all", "1 s", false);
         Map<String, Object> notebook = JSON.std.mapFrom(JupyterNotebook.render(LabNotebook.parts(head, journal, run)));
         assertEquals(List.of(4, 5), List.of(notebook.get("nbformat"), notebook.get("nbformat_minor")));
         List<Map<String, Object>> cells = cells(notebook);

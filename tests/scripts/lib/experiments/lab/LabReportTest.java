@@ -1,10 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import java.nio.file.Files;
-import java.util.stream.Collectors;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import support.Repository;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,13 +8,18 @@ import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
 import support.PlantedRun;
+import support.Repository;
 
 /** Tests the summary that the lab prints at the end of a run. */
 class LabReportTest {
@@ -60,7 +60,13 @@ class LabReportTest {
     @ParameterizedTest
     @ValueSource(strings = {"pass", "fail", "incomplete"})
     void endsWithAShortVerdictBelowTheDetails(String outcome, @TempDir Path directory) throws Exception {
-        new PlantedRun().boot("default", "all", 0).writes(10).kill(1, 11).writes(15).start(1).write(directory);
+        new PlantedRun()
+                .boot("default", "all", 0)
+                .writes(10)
+                .kill(1, 11)
+                .writes(15)
+                .start(1)
+                .write(directory);
         Cli.Common common = new Cli.Common();
         StringWriter stdout = new StringWriter();
         common.out = new PrintWriter(stdout, true);
@@ -72,7 +78,10 @@ class LabReportTest {
         result.printCompleted(79, 0, outcome.equals("fail") ? 20_160 : 0);
 
         // The bars consist of other characters if the locale doesn't support Unicode.
-        String screen = stdout.toString().replace(directory.toString(), "runs/example").strip().lines()
+        String screen = stdout.toString()
+                .replace(directory.toString(), "runs/example")
+                .stripTrailing()
+                .lines()
                 .map(line -> line.replaceAll("[^\\x20-\\x7e]|[#=~:.-]{3,}", "").stripTrailing())
                 .filter(line -> !line.contains("new leaders"))
                 .map(line -> LabScreen.fold(line, 79) + "\n")

@@ -98,8 +98,8 @@ class LabVerdictTest {
 
         assertEquals(Cli.ANOMALY, verdict.exitCode());
         assertEquals(
-                "FAIL: 3 acknowledged records were lost. Run `./jbang check-delivery " + directory.resolve("ledger.jsonl")
-                        + "` to see the affected partitions and offsets.",
+                "FAIL: 3 acknowledged records were lost. Run `./jbang check-delivery "
+                        + directory.resolve("ledger.jsonl") + "` to see the affected partitions and offsets.",
                 finalLine());
         assertEquals("producer: 10 acknowledged, 3 lost, 0 duplicated, max stall 4.25 s", counts());
         assertEquals("fail", verdictJson("classic").get("verdict"));
@@ -173,7 +173,10 @@ class LabVerdictTest {
         verdict.delivery = deliveryWithLoss("critical_data", 1);
 
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000);
-        String expectedEnd = " 20,000 acknowledged records were lost. With acks=1, the leader acknowledges a record without waiting for it to be replicated. Set acks=all." + advice("load-ledger.jsonl");
+        String expectedEnd =
+                " 20,000 acknowledged records were lost. With acks=1, the leader acknowledges a record without waiting"
+                        + " for it to be replicated. Set acks=all."
+                        + advice("load-ledger.jsonl");
         assertTrue(finalLine().startsWith("FAIL: 20,001 acknowledged records were lost."), finalLine());
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
 
@@ -188,10 +191,12 @@ class LabVerdictTest {
         verdict.delivery = new LabDelivery(List.of(PlantedVerdicts.afterPowerCut("critical_data", 3, 10)));
         verdict.load = PlantedVerdicts.load("test_topic", 20_000, 1_000_000, true);
 
-        String expectedEnd = " all the required replicas lost power before they flushed the records to disk."
-            + " With acks=all, the leader waits for replication but not for a flush, so this setting doesn't protect"
-            + " against a simultaneous power loss. Set flush.messages=1 on the topic, or use independent power"
-            + " supplies." + advice("load-ledger.jsonl");
+        String expectedEnd =
+                " The data was lost in a power cut. Most likely, all the required replicas lost power before they"
+                        + " flushed it to disk. With acks=all, the leader waits for replication but not for a flush, so"
+                        + " this setting doesn't protect against a simultaneous power loss. Set flush.messages=1 on the"
+                        + " topic, or use independent power supplies."
+                        + advice("load-ledger.jsonl");
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
         assertEquals(1, Pattern.compile("20,003").matcher(finalLine()).results().count(), finalLine());
 
@@ -209,8 +214,8 @@ class LabVerdictTest {
                 + " waiting for it to be replicated.";
         String expectedCounts = "producer (audit): 1000 acknowledged, 990 lost, 0 duplicated; producer"
                 + " (critical_data): 1000 acknowledged, 0 lost, 0 duplicated, max stall 4.25 s; load";
-        String expectedEnd = " audit: " + reason
-                + " Set acks=all. test_topic: " + reason.replace("990", "20,000") + " Set acks=all." + advice("ledger.jsonl");
+        String expectedEnd = " audit: " + reason + " Set acks=all. test_topic: " + reason.replace("990", "20,000")
+                + " Set acks=all." + advice("ledger.jsonl");
         assertTrue(counts().contains(expectedCounts), counts());
         assertTrue(finalLine().endsWith(expectedEnd), finalLine());
         assertFalse(
@@ -442,7 +447,8 @@ class LabVerdictTest {
     }
 
     private LabVerdict.End end(String scenario) {
-        return new LabVerdict.End(scenario, verdict.sentence(EN, new LabFolder(directory, LabRun.FILES)), Duration.ZERO);
+        return new LabVerdict.End(
+                scenario, verdict.sentence(EN, new LabFolder(directory, LabRun.FILES)), Duration.ZERO);
     }
 
     private String counts() {
@@ -450,7 +456,8 @@ class LabVerdictTest {
     }
 
     private String advice(String ledger) {
-        return " Run `./jbang check-delivery " + directory.resolve(ledger) + "` to see the affected partitions and offsets.";
+        return " Run `./jbang check-delivery " + directory.resolve(ledger)
+                + "` to see the affected partitions and offsets.";
     }
 
     private Map<String, Object> verdictJson(String scenario) throws Exception {

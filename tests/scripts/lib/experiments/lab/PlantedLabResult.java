@@ -1,7 +1,5 @@
 package scripts.lib.experiments.lab;
 
-import java.util.Optional;
-import scripts.lib.experiments.engine.ScenarioFailure;
 import java.io.Writer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +7,7 @@ import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import scripts.ResilientProducer;
 import scripts.lib.checks.delivery.PlantedVerdicts;
@@ -22,6 +21,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.ScenarioFailure;
 
 /** Prints a lab's final summary from the events in a run directory and from synthetic check results. */
 public final class PlantedLabResult {

@@ -65,11 +65,11 @@ class AssignmentTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/home/ann/task.txt, course/task.txt, true", "other.txt, task.txt, false", "./classic, classic, false"})
+    @CsvSource({"work/task.txt, course/task.txt, true", "other.txt, task.txt, false", "./classic, classic, false"})
     void comparesScenarioFilesByName(String actual, String required, boolean matches) throws Exception {
         addEvent("\"type\":\"experiment\",\"scenario\":\"" + actual + "\"");
 
-        Assignment assignment = new Assignment(Optional.of(required), Optional.empty());
+        Assignment assignment = new Assignment(Optional.of(required), Optional.empty(), Optional.empty());
         assertEquals(matches, assignment.check(GradedRun.read(run)).isEmpty());
     }
 
@@ -77,10 +77,12 @@ class AssignmentTest {
     void reportsOtherSeed() throws Exception {
         addEvent("\"type\":\"mystery\",\"seed\":7,\"level\":2");
 
-        grade("--seed", "7").exits(Cli.OK);
+        grade("--seed", "7", "--level", "2").exits(Cli.OK);
+        grade("--seed", "7").exits(Cli.INCOMPLETE);
         assertTrue(Files.readString(directory.resolve("grades.html")).contains("--level 2"));
+        grade("--level", "3").exits(Cli.INCOMPLETE);
         assertReported(
-                grade("--seed", "8").exits(Cli.INCOMPLETE),
+                grade("--seed", "8", "--level", "2").exits(Cli.INCOMPLETE),
                 "This run used seed 7, but the assignment requires seed 8.",
                 "the seed was 7 instead of 8");
     }
@@ -99,7 +101,8 @@ class AssignmentTest {
     void doesNotCheckSubmissionWithoutRun() throws Exception {
         Path pdf = Files.writeString(directory.resolve("report.pdf"), "%PDF");
 
-        Grades grades = Grades.read(List.of(pdf), new Assignment(Optional.of("mystery"), Optional.of(7L)));
+        Grades grades =
+                Grades.read(List.of(pdf), new Assignment(Optional.of("mystery"), Optional.of(7L), Optional.empty()));
 
         assertEquals(1, grades.entries.get(0).remarks().size());
     }

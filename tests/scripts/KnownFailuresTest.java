@@ -42,11 +42,12 @@ class KnownFailuresTest {
 
     @Test
     void lastReplicaStandingLosesRecordsUntilKip966() throws Exception {
-        String verdict = assertFailsAndIsFixed(
-                "last-replica-standing", "--kafka 3.9.1", "", "the last in-sync replica lost power");
+        String verdict =
+                assertFailsAndIsFixed("last-replica-standing", "--kafka 3.9.1", "", "last in-sync replica lost power");
 
         assertTrue(report("affected").contains("<tr class=\"anomaly\">"));
         assertTrue(report("affected").contains("t use Eligible Leader Replicas."));
+        assertFalse(report("fixed").contains("<tr class=\"anomaly\">"));
         assertTrue(report("fixed").contains("This cluster uses Eligible Leader Replicas."));
         assertFalse(report("affected").contains("when 0 of 3 nodes"));
         assertFalse(verdict.contains("Set acks=all") || verdict.contains("unclean.leader.election"), verdict);
@@ -112,7 +113,7 @@ class KnownFailuresTest {
                 "stale-controller | --kafka 3.5.2 | '' | KAFKA-15489",
                 "isolated-leader | --timeouts fast --records 1000 --acks 1 | --timeouts fast --records 1000 | Set"
                         + " acks=all.",
-                "kill-and-power-cut | '' | --flush | one node was killed and another lost power"
+                "kill-and-power-cut | '' | --flush | node was killed and another lost power"
             })
     void otherKnownFailuresOccurUntilTheyAreFixed(String scenario, String affected, String fixed, String cause)
             throws Exception {

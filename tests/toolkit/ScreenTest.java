@@ -495,7 +495,7 @@ public class ScreenTest {
                         .startsWith("PASS: \u043d\u0435\u0442"
                                 + " \u043f\u043e\u0442\u0435\u0440\u044f\u043d\u043d\u044b\u0445"
                                 + " \u0438 \u043f\u0440\u043e\u043f\u0443\u0449\u0435\u043d\u043d\u044b\u0445"
-                                + " \u0437\u0430\u043f\u0438\u0441\u0435\u0439 "),
+                                + " \u0437\u0430\u043f\u0438\u0441\u0435\u0439."),
                 verdict.toString());
     }
 

@@ -98,7 +98,10 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
                     .toList();
             return new Headline(severity, describeAbort(run, step, translator), explanation, List.of());
         }
-        return new Headline(severity, message, List.of(describeStep(run, step, translator)), List.of());
+
+        List<String> details = new ArrayList<>(verdictFile.details());
+        details.add(describeStep(run, step, translator));
+        return new Headline(severity, message, details, List.of());
     }
 
     private static Headline withoutVerdict(RunModel run, ReportTranslator translator) {

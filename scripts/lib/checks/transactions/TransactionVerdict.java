@@ -46,13 +46,19 @@ public record TransactionVerdict(
 
     @Override
     public String headline() {
+        return outcome.result() == Verdict.Result.FAIL
+                ? describeFailure(ENGLISH) + " in " + String.join(", ", topics)
+                : describeScope();
+    }
+
+    private String describeScope() {
         return "the check examined " + Quantity.of(transactions, "transaction") + " in " + String.join(", ", topics)
                 + " (" + Quantity.of(committed) + " committed)";
     }
 
     @Override
     public String sentence() {
-        List<String> parts = new ArrayList<>(List.of(headline()));
+        List<String> parts = new ArrayList<>(List.of(describeScope()));
         if (outcome.result() == Verdict.Result.PASS) {
             parts.add("no transaction is torn or hanging");
         }

@@ -74,7 +74,7 @@ public class ClusterWatch {
         isrs.interval = ISR_INTERVAL;
     }
 
-    private void ofLeaders(Map<String, Object> fields) {
+    void ofLeaders(Map<String, Object> fields) {
         Event event = new Event(fields);
         if (event.type().equals("controller") && event.id("controller") >= 0)
             elections.putIfAbsent(event.whole("epoch"), Event.instant(event.at()));
@@ -130,7 +130,8 @@ public class ClusterWatch {
 
     /** Returns the highest epoch in which an active controller has been seen. */
     public long highestEpoch() {
-        return highestEpoch;
+        // The leader watch sees an election sooner than the next snapshot does.
+        return elections.keySet().stream().reduce(highestEpoch, Math::max);
     }
 
     /** Returns what was seen last; null before anything was. */

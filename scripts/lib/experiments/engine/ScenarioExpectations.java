@@ -70,7 +70,8 @@ public final class ScenarioExpectations {
     }
 
     private Result evaluateEpoch(String condition, String explanation) throws Exception {
-        // Wait for a fresh snapshot, which may show that there is no controller.
+        // The first snapshot may have been begun before this step, and only the second one is certainly fresh.
+        watch.await("controller", snapshot -> true);
         watch.await("controller", snapshot -> true);
 
         long epoch = watch.highestEpoch();

@@ -369,7 +369,7 @@ public final class LabRun extends RecordedRun {
     @Override
     protected void afterChecks() throws InterruptedException {
         if (evidence != null && verdict.hasAnswer()) {
-            evidence.emit(transactions.history, verdict.expectations);
+            evidence.emit(transactions.history, verdict);
         }
         if (mystery != null) {
             mystery.gradeAnswers(verdict, notebookRun().command());

@@ -103,8 +103,12 @@ final class ReplicaHistory {
         return table;
     }
 
-    /** Shows the partition whose logs shrank the most, or else one whose leader changed. */
-    Evidence replicas() {
+    /**
+     * Shows the partition whose logs shrank the most, or else one whose leader changed.
+     *
+     * @param hasLoss true to highlight the steps in which a log shrank
+     */
+    Evidence replicas(boolean hasLoss) {
         int partition = states.stream()
                 .flatMap(state -> state.logEnds.keySet().stream())
                 .max(Comparator.comparingLong(this::loss).thenComparingLong(this::countLeaders))
@@ -115,7 +119,7 @@ final class ReplicaHistory {
 
         Evidence table = new Evidence(columns);
         for (int i = 0; i < states.size(); i++) {
-            table.addRow(cells(states.get(i), partition), i > 0 && shrinkage(i, partition) > 0);
+            table.addRow(cells(states.get(i), partition), hasLoss && i > 0 && shrinkage(i, partition) > 0);
         }
         return table;
     }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.cluster.embedded.LocalCluster;
@@ -79,20 +78,22 @@ final class ScenarioEvidence {
     }
 
     /** The verdict doesn't depend on the evidence, so a cluster that doesn't respond causes only a warning. */
-    void emit(TransactionHistory transactions, List<ScenarioExpectations.Result> expectations)
-            throws InterruptedException {
+    void emit(TransactionHistory transactions, LabVerdict verdict) throws InterruptedException {
+        List<ScenarioExpectations.Result> expectations = verdict.expectations;
         try {
             if (scenario.hasTransactions()) {
                 transactions.compareWithLog(rig.cluster().common).emit(journal, explain(expectations));
             } else if (history.isPresent()) {
-                Evidence table = hasExpectations()
+                boolean hasLoss = verdict.totalLost() > 0;
+                boolean isAboutQuorum = hasExpectations() && !hasLoss && !has(Fault.Effect.POWER_LOSS);
+                Evidence table = isAboutQuorum
                         ? history.get().controllers()
-                        : history.get().replicas();
+                        : history.get().replicas(hasLoss);
                 table.emit(journal, explain(expectations));
             }
         } catch (InterruptException e) {
             throw new InterruptedException();
-        } catch (ExecutionException | KafkaException | Cli.Exit e) {
+        } catch (ExecutionException | RuntimeException e) {
             rig.cluster().common.say("%s", journal.text("evidence.missing", Cli.reason(e)));
         }
     }

@@ -65,6 +65,10 @@ final class TransactionHistory {
                 .map(operation -> new TopicPartition(TransactionalProducer.TOPIC, operation.partition))
                 .distinct()
                 .toList();
+        if (partitions.isEmpty()) {
+            return toTable(Set.of(), Set.of());
+        }
+
         Map<TopicPartition, Long> stableOffsets;
         try (var consumer = newConsumer(common, "read_committed")) {
             consumer.assign(partitions);

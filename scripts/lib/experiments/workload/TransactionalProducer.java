@@ -57,12 +57,12 @@ public final class TransactionalProducer {
 
     /** Begins a transaction if none is open, writes one record, and returns its offset. */
     public long write(int partition) throws ExecutionException, InterruptedException {
+        records++;
         if (!isTransactionOpen) {
             producer.beginTransaction();
             isTransactionOpen = true;
         }
 
-        records++;
         return producer.send(new ProducerRecord<>(TOPIC, partition, latestKey(), "record " + records))
                 .get()
                 .offset();

@@ -580,9 +580,8 @@ class ScenarioTest {
         TestCluster.Run run = runLab(file.toString()).exits(Cli.FAILED);
 
         String lastLine = run.out().lines().reduce((earlier, later) -> later).orElseThrow();
-        assertTrue(
-                lastLine.startsWith("INCOMPLETE: step 7 (Kill node 2) didn't finish: kafka02 is already down"),
-                run.out());
+        assertEquals("INCOMPLETE: step 7 (Kill node 2) didn't finish.", lastLine);
+        assertTrue(run.out().contains("\nkafka02 is already down"), run.out());
         assertEquals(1, events("fault").size(), "the rest of the scenario must be skipped");
 
         Map<String, Object> verdict =

@@ -442,7 +442,8 @@ class DeliveryTest extends DeliveryFixture {
         TestCluster.Run clean = TestCluster.run(CheckTopic::run, "--topic", "alone");
         assertEquals(0, clean.code(), clean.toString());
         assertTrue(
-                clean.out().contains("PASS: the check read 3000 records from alone (3000 with a sequence number")
+                clean.out().contains(": the check read 3000 records from alone (3000 with a sequence number")
+                        && clean.out().contains("\nPASS: ")
                         && clean.out().contains("Without the producers' ledgers, the check can't detect"),
                 clean.out());
         Golden.compare("check-topic", TestCluster.run(CheckTopic::run, "--topic", "alone", "--json"));

@@ -146,8 +146,9 @@ class ReportedRecordsClusterTest {
 
         assertEquals(
                 "FAIL: said-relayed contains duplicates (100 acknowledged records); 20 duplicate records were found; 1"
-                        + " other check failed. The program's input wasn't compared with its output.",
+                        + " other check failed; some traffic wasn't checked.",
                 lines.get(lines.size() - 1));
+        assertEquals("The program's input wasn't compared with its output.", lines.get(lines.size() - 2));
     }
 
     @Test

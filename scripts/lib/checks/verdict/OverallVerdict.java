@@ -50,7 +50,10 @@ public final class OverallVerdict {
         String[] resultAndSentence = describeResult().split(": ", 2);
         List<String> clauses = new ArrayList<>(List.of(resultAndSentence[1].split("; ")));
         if (!unchecked.isEmpty()) {
-            clauses.add(1, "some traffic wasn't checked");
+            // The limit matters most in a PASS, so there it comes before any clause that may be left out.
+            clauses.add(
+                    resultAndSentence[0].equals(Result.PASS.name()) ? 1 : clauses.size(),
+                    "some traffic wasn't checked");
         }
 
         List<String> lines = new ArrayList<>(unchecked);

@@ -23,7 +23,9 @@ class SeparateCheckNoticeTest {
         TestCluster.Run run = TestCluster.run(Witness::run, "--stored", "order (\\S+) stored", "--", "true");
 
         run.exits(Cli.INCOMPLETE);
-        assertTrue(run.out().contains("INCOMPLETE: the program reported 0 distinct IDs as stored"), run.toString());
+        assertTrue(run.out().contains("the program reported 0 distinct IDs as stored"), run.toString());
+        assertTrue(
+                run.out().endsWith("INCOMPLETE: the check of the program's output is inconclusive.\n"), run.toString());
         assertTrue(run.err().contains(NOTICE), run.toString());
         assertFalse(run.out().contains(NOTICE), run.toString());
     }

@@ -364,6 +364,7 @@
 //SOURCES ../lib/experiments/scenario/ScenarioLine.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
+//SOURCES ../lib/experiments/scenario/ScenarioTargets.java
 //SOURCES ../lib/experiments/scenario/TypedOptions.java
 //SOURCES ../lib/experiments/scenario/Typos.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java

@@ -60,6 +60,15 @@ class CrashTestExploreTest {
         assertFalse(run.text().contains("Schedule 1 (reject-write)"), run.text());
     }
 
+    /** The first schedule of this seed stops the application and rejects a write. */
+    @Test
+    void aSkippedFaultDoesNotCountAsCovered() throws Exception {
+        CrashTestOutcome run = explore("--seed 23 --schedules 1 --output-command cat\t{state}/rows", "sink");
+
+        assertEquals(Cli.OK, run.code(), run.text());
+        assertTrue(run.text().contains("Faults covered: stop-app (1).\n"), run.text());
+    }
+
     /** Records or offsets that an earlier schedule left in the cluster would make a later one fail. */
     @Test
     void aCorrectApplicationPassesSeveralSchedulesOnOneCluster() throws Exception {

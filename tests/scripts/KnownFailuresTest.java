@@ -91,6 +91,25 @@ class KnownFailuresTest {
 
     @Tag("nightly")
     @Test
+    void theReportExplainsOnlyTheStepsThatWereCompleted() throws Exception {
+        Path scenario = Files.writeString(directory.resolve("broken.txt"), """
+            set records 1000
+            transaction write 0
+            transaction commit
+            means This step was completed.
+            step Wait for a request that isn't delayed
+            await late-request
+            means This step failed.
+            """);
+
+        runLab(scenario.toString(), "", "broken", Cli.INCOMPLETE);
+
+        assertTrue(report("broken").contains(": This step was completed."));
+        assertFalse(report("broken").contains("This step failed."));
+    }
+
+    @Tag("nightly")
+    @Test
     void aScenarioThatEndsWithStartIsCheckedOnlyWhenTheNodeIsBack() throws Exception {
         Path scenario = Files.writeString(
                 directory.resolve("restart.txt"),

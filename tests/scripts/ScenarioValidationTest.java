@@ -26,6 +26,10 @@ class ScenarioValidationTest {
         cut 1-7 | line 1: The cluster has no node 7.
         cut 2-kafka02 | A link needs two different nodes.
         drop produce node 9 | The cluster has no node 9.
+        wait 1s;power-off rack:a | line 2: The cluster has no rack 'a'. Choose from rack1, rack2, rack3.
+        kill coordinator:orders | The cluster won't have a group 'orders'. Use coordinator:lab.
+        add-member;kill-member m-4;stop-member m-5 | line 3: The group won't have a member m-5 here.
+        kill-member;stop-member m-3;kill-member;kill-member | line 4: No member will be running here.
         """)
     void explainsTheMistake(String steps, String message, @TempDir Path directory) throws Exception {
         Path scenario = Files.writeString(directory.resolve("s.txt"), steps.replace(';', '\n'));

@@ -206,6 +206,7 @@ final class CheckResults {
                             : translator.translate("check.processing-skipped"));
         }
         caveats.addAll(consumerResults.caveats());
+        caveats.addAll(transactionResults.caveats());
 
         for (String topic : topicsWithOutcome("incomplete")) {
             caveats.add(translator.translate("check.topic-incomplete", topic));
@@ -269,7 +270,7 @@ final class CheckResults {
     /** Returns the record counts and topics of the delivery checks, followed by the other checks that passed. */
     List<StatusLine> statusLines() {
         List<StatusLine> lines = new ArrayList<>();
-        transactionResults.statusLine().ifPresent(lines::add);
+        transactionResults.describePass().ifPresent(text -> lines.add(new StatusLine(Severity.PASS, text)));
         if (!deliveryVerdicts.isEmpty()) {
             lines.add(recordCountLine("", deliveryVerdicts, lostProducerRecords()));
         }

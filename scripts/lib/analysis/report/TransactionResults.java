@@ -1,5 +1,6 @@
 package scripts.lib.analysis.report;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -41,16 +42,28 @@ final class TransactionResults {
                 .toList();
     }
 
-    /** Returns nothing if no transaction was checked, or if {@link #failures} has the result. */
-    Optional<StatusLine> statusLine() {
-        return verdicts.stream()
-                .findFirst()
-                .map(worst -> worst.text("verdict"))
-                .filter(outcome -> !outcome.equals("fail"))
-                .map(outcome -> outcome.equals("pass")
-                        ? new StatusLine(
-                                Severity.PASS,
-                                translator.translate("check.transactions", Verdicts.count(verdicts, "transactions")))
-                        : new StatusLine(Severity.INCOMPLETE, translator.translate("check.transactions-incomplete")));
+    /** A verdict that found an anomaly can still have left other transactions unchecked. */
+    List<String> caveats() {
+        List<Event> inconclusive = verdicts.stream()
+                .filter(verdict -> verdict.text("verdict").equals("incomplete")
+                        || !verdict.list("incomplete").isEmpty())
+                .toList();
+        if (inconclusive.isEmpty()) {
+            return List.of();
+        }
+
+        List<String> caveats = new ArrayList<>(List.of(translator.translate("check.transactions-incomplete")));
+        caveats.addAll(
+                ReportTranslator.joinReasons(inconclusive.stream().flatMap(each -> each.list("incomplete").stream())));
+        return caveats;
+    }
+
+    /** Returns nothing unless transactions were checked and all of them passed. */
+    Optional<String> describePass() {
+        boolean hasPassed = !verdicts.isEmpty()
+                && verdicts.stream().allMatch(verdict -> verdict.text("verdict").equals("pass"));
+        return hasPassed
+                ? Optional.of(translator.translate("check.transactions", Verdicts.count(verdicts, "transactions")))
+                : Optional.empty();
     }
 }

@@ -7,13 +7,15 @@ final class LastLine {
     /** Wrapping at words wastes a few of the 160 columns. */
     private static final int MAX_LENGTH = 150;
 
+    private static final String CUT_MARK = " ... (see above).";
+
     private LastLine() {}
 
     /**
      * Returns the whole sentence after the result if it fits. Otherwise, the sentence gets its own line, and the last
      * line has as many of the main clauses as fit.
      *
-     * @param mainClauses the most important first; the first one is never left out
+     * @param mainClauses the most important first; the first one is cut short if it doesn't fit on its own
      */
     static List<String> of(String result, String sentence, List<String> mainClauses) {
         String whole = result + ": " + sentence;
@@ -24,9 +26,13 @@ final class LastLine {
             }
         }
 
-        String shortened = line + ".";
-        return whole.length() <= MAX_LENGTH || whole.equals(shortened)
-                ? List.of(whole)
-                : List.of("In detail: " + sentence, shortened);
+        return whole.length() <= MAX_LENGTH ? List.of(whole) : List.of("In detail: " + sentence, fit(line + "."));
+    }
+
+    private static String fit(String line) {
+        if (line.length() <= MAX_LENGTH) {
+            return line;
+        }
+        return line.substring(0, line.lastIndexOf(' ', MAX_LENGTH - CUT_MARK.length())) + CUT_MARK;
     }
 }

@@ -9,6 +9,9 @@ import scripts.lib.core.cli.TerminalWidth;
 
 /** Combines the verdicts of a command into its last line, which scripts read instead of the exit code. */
 public final class OverallVerdict {
+    /** @param clauses the most important first */
+    private record Summary(Result result, List<String> clauses) {}
+
     private final List<Verdict<?>> verdicts = new ArrayList<>();
     private final List<String> doubts = new ArrayList<>();
     private final List<String> unchecked = new ArrayList<>();
@@ -47,47 +50,44 @@ public final class OverallVerdict {
 
     /** Returns the details, if there are any, followed by the last line. */
     List<String> lines() {
-        String[] resultAndSentence = describeResult().split(": ", 2);
-        List<String> clauses = new ArrayList<>(List.of(resultAndSentence[1].split("; ")));
+        Summary summary = summarize();
+        List<String> clauses = new ArrayList<>(summary.clauses);
         if (!unchecked.isEmpty()) {
             // The limit matters most in a PASS, so there it comes before any clause that may be left out.
-            clauses.add(
-                    resultAndSentence[0].equals(Result.PASS.name()) ? 1 : clauses.size(),
-                    "some traffic wasn't checked");
+            clauses.add(summary.result == Result.PASS ? 1 : clauses.size(), "some traffic wasn't checked");
         }
 
         List<String> lines = new ArrayList<>(unchecked);
-        lines.addAll(LastLine.of(resultAndSentence[0], String.join("; ", clauses) + ".", clauses));
+        lines.addAll(LastLine.of(summary.result.name(), String.join("; ", clauses) + ".", clauses));
         return lines;
     }
 
-    private String describeResult() {
+    private Summary summarize() {
         if (!with(Result.FAIL).isEmpty()) {
-            return "FAIL: " + describeFirstOf(Result.FAIL, "failed");
+            return summarizeFirstOf(Result.FAIL, "failed");
         }
         if (!with(Result.INCOMPLETE).isEmpty()) {
-            return "INCOMPLETE: " + describeFirstOf(Result.INCOMPLETE, "didn't reach a result");
+            return summarizeFirstOf(Result.INCOMPLETE, "didn't reach a result");
         }
         if (!doubts.isEmpty()) {
-            return "INCOMPLETE: " + String.join("; ", doubts);
+            return new Summary(Result.INCOMPLETE, doubts);
         }
 
+        String passed = verdicts.size() == 1 ? verdicts.get(0).headline() : "all " + verdicts.size() + " checks passed";
         List<String> clauses = new ArrayList<>();
-        clauses.add(verdicts.size() == 1 ? verdicts.get(0).headline() : "all " + verdicts.size() + " checks passed");
+        clauses.add(programFailure.isEmpty() ? passed : programFailure + ", although " + passed);
         verdicts.forEach(verdict -> clauses.addAll(verdict.notices()));
-        String passed = String.join("; ", clauses);
-        return programFailure.isEmpty() ? "PASS: " + passed : "FAIL: " + programFailure + ", although " + passed;
+        return new Summary(programFailure.isEmpty() ? Result.PASS : Result.FAIL, clauses);
     }
 
-    private String describeFirstOf(Result result, String whatOthersDid) {
-        Verdict<?> first = with(result).get(0);
-        List<String> clauses = new ArrayList<>(first.mainClauses());
+    private Summary summarizeFirstOf(Result result, String whatOthersDid) {
+        List<String> clauses = new ArrayList<>(with(result).get(0).mainClauses());
 
         int others = with(result).size() - 1;
         if (others > 0) {
             clauses.add(Quantity.plain(others, "other check") + " " + whatOthersDid);
         }
-        return String.join("; ", clauses);
+        return new Summary(result, clauses);
     }
 
     private List<Verdict<?>> with(Result result) {

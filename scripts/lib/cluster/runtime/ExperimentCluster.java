@@ -146,11 +146,6 @@ public abstract class ExperimentCluster {
         return words.text("node.ended", node, Instant.now().truncatedTo(ChronoUnit.SECONDS), why);
     }
 
-    /** Returns who will be broker and who will vote, where that is known before the cluster is up. */
-    public Optional<ClusterRoles> expectedRoles() throws IOException {
-        return Optional.empty();
-    }
-
     /** Returns which nodes are brokers and which vote, after askRoles(). */
     public ClusterRoles roles() {
         return roles;

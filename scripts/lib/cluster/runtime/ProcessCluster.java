@@ -111,13 +111,18 @@ public class ProcessCluster extends ExperimentCluster {
         hasLinks = true;
     }
 
-    /** A new cluster has the usual nodes. What an earlier lab has left may be deleted for one, or be kept. */
-    @Override
-    public Optional<ClusterRoles> expectedRoles() throws IOException {
-        if (!local().hasData()) {
-            return Optional.of(rolesOf(request.toOptions().make()));
-        }
-        return data().run().isPresent() ? Optional.empty() : Optional.of(rolesOf(local().shape()));
+    /** Returns true if starting the cluster will create it, so that it won't have any topics or groups. */
+    public boolean willBeNew() throws IOException {
+        return topics.isEmpty() || !local().hasData() || isLeftByEarlierRun();
+    }
+
+    /** Returns the nodes that the cluster will have once it is up. */
+    public ClusterShape expectedShape() throws IOException {
+        return willBeNew() ? request.toOptions().make() : local().shape();
+    }
+
+    private boolean isLeftByEarlierRun() throws IOException {
+        return data().run().isPresent() && local().exists() && topics.containsAll(local().topics());
     }
 
     /** Before Kafka 4.0, a broker with outdated metadata would leave out the brokers that it considers fenced. */
@@ -209,12 +214,12 @@ public class ProcessCluster extends ExperimentCluster {
      * for this one's. Data with topics of others is theirs by now.
      */
     private void deleteLeftData(Consumer<String> report) throws Exception {
-        Optional<String> run = data().run();
-        if (run.isPresent() && local().exists() && topics.containsAll(local().topics())) {
+        if (isLeftByEarlierRun()) {
+            String run = data().run().orElseThrow();
             String size = local().size();
             cluster.down(true);
             cluster.deleteData();
-            report.accept(words.text("cluster.deleted", size, run.get()));
+            report.accept(words.text("cluster.deleted", size, run));
         }
         data().keep();
     }

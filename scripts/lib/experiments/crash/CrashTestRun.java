@@ -40,6 +40,7 @@ import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
+import scripts.lib.experiments.scenario.ScenarioTargets;
 
 /** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
 public final class CrashTestRun extends RecordedRun {
@@ -162,6 +163,7 @@ public final class CrashTestRun extends RecordedRun {
                 ? joinCluster(runningCluster.get())
                 : PrivateCluster.in(clustersDirectory, timeouts, folder.absolute(), common, words);
         planned.require(request);
+        ScenarioTargets.requireRacks(scenario.parsed, planned.expectedShape());
         planned.brokerProperties = options.effectiveBrokerProperties();
         if (scenario.parsed.needsLinks(KillNode.RuntimeKind.EMBEDDED)) {
             planned.needLinks();
@@ -173,7 +175,6 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     protected void onClusterUp() throws Exception {
-        scenario.parsed.requireRacks(rig.faults());
         SetupReporter.report(journal, scenario.parsed, cluster, rate);
     }
 

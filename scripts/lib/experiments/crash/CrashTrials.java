@@ -70,6 +70,11 @@ public final class CrashTrials extends Trials {
         List<String> rows = verdict.objects("faults").stream()
                 .map(row -> row.text("result"))
                 .toList();
+        Set<Long> skippedLines = verdict.objects("faults").stream()
+                .filter(row -> row.text("result").equals("skipped"))
+                .map(row -> row.whole("line"))
+                .collect(Collectors.toSet());
+
         boolean isSkipped = rows.contains("skipped")
                 && rows.stream().filter(row -> !row.equals("skipped")).toList().equals(List.of("pass"));
         boolean hasRecovered =
@@ -81,6 +86,7 @@ public final class CrashTrials extends Trials {
                 verdict.whole("input", 0),
                 verdict.whole("lost", 0),
                 reasons,
+                skippedLines,
                 hasRecovered,
                 took);
     }

@@ -239,7 +239,7 @@ final class CrashVerdict extends RunVerdict {
         EventFields row = new EventFields().with("fault", period.title).with("result", resultOf(period));
         period.remark.ifPresent(remark -> row.with("reason", remark));
         if (period.isSkipped()) {
-            return row;
+            return row.with("line", period.line);
         }
 
         row.with("from", period.start.toString())

@@ -118,10 +118,12 @@ public final class Exploration {
                 OwnFiles.delete(runDirectory);
                 continue;
             }
-            report.addSchedule(schedule, result, runDirectory, Duration.ofNanos(deadlineNanos - System.nanoTime()));
+
+            Schedule injected = trials.withoutSkippedFaults(schedule, result);
+            report.addSchedule(injected, result, runDirectory, Duration.ofNanos(deadlineNanos - System.nanoTime()));
 
             if (result.hasFailed()) {
-                shrinkAndReplay(schedule, result);
+                shrinkAndReplay(injected, result);
                 return;
             }
             if (result.hasPassed()) {

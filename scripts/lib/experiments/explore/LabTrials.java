@@ -18,23 +18,8 @@ import scripts.lib.experiments.workload.RunningProgram;
 /** The runs of {@code lab --explore}. */
 public final class LabTrials extends Trials {
     /** The exploration passes these options on to every run, and shows them in the command that replays a failure. */
-    private static final Set<String> FORWARDED_OPTIONS = Set.of(
-            "--producer-command",
-            "--consumer-command",
-            "--stored",
-            "--id-in-value",
-            "--id-in-header",
-            "--processed",
-            "--processed-group",
-            "--guarantee",
-            "--acks",
-            "--flush",
-            "--kafka",
-            "--broker-property",
-            "--rate",
-            "--records",
-            "--lang",
-            "--student");
+    private static final Set<String> FORWARDED_OPTIONS =
+            LabOptions.workloadOptionsAnd("--flush", "--broker-property", "--records", "--lang", "--student");
 
     /** The rate is higher than the lab's default, so that a short fault still affects many records. */
     private static final List<String> SCENARIO_SETTINGS = List.of("set records 1000", "set rate 100");

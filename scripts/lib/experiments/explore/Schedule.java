@@ -16,6 +16,10 @@ public record Schedule(List<Fault> faults) {
 
     /** @param peer the other end of the link; faults that don't affect a single link ignore it */
     record Fault(FaultKind kind, String node, String peer, int startMs, int endMs) {
+        private String injectLine() {
+            return kind.injectLine(node, peer, endMs - startMs);
+        }
+
         /** Reverting one of two conflicting faults would revert the other one too. */
         boolean conflictsWith(Fault other) {
             if (!kind.affectsCluster() || !other.kind.affectsCluster()) {
@@ -72,6 +76,15 @@ public record Schedule(List<Fault> faults) {
                 faults.stream().filter(other -> !other.equals(fault)).toList());
     }
 
+    /** Leaves out the faults that are injected at these indexes of {@link #toScenario}. */
+    Schedule withoutLines(List<Integer> indexes) {
+        List<String> lines = toScenario();
+        Set<String> omitted = indexes.stream().map(lines::get).collect(Collectors.toSet());
+        return new Schedule(faults.stream()
+                .filter(fault -> !omitted.contains(fault.injectLine()))
+                .toList());
+    }
+
     List<String> kinds() {
         return faults.stream().map(fault -> fault.kind.toString()).toList();
     }
@@ -80,8 +93,7 @@ public record Schedule(List<Fault> faults) {
     List<String> toScenario() {
         List<Step> steps = new ArrayList<>();
         for (Fault fault : faults) {
-            steps.add(new Step(
-                    fault.startMs, fault.kind.injectLine(fault.node, fault.peer, fault.endMs - fault.startMs)));
+            steps.add(new Step(fault.startMs, fault.injectLine()));
             fault.kind.revertLine(fault.node, fault.peer).ifPresent(line -> steps.add(new Step(fault.endMs, line)));
         }
         steps.sort(Comparator.comparingInt(Step::atMs));

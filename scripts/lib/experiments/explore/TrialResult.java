@@ -15,6 +15,7 @@ import scripts.lib.core.events.Event;
  * @param text the run's last line
  * @param acknowledged the number of records that had to survive
  * @param reasons the checks that failed and the causes of the lost records, as verdict.json names them
+ * @param skippedLines the line numbers of the scenario's faults that didn't apply to the application
  * @param hasRecovered true if the cluster is known to be healthy again
  */
 public record TrialResult(
@@ -24,6 +25,7 @@ public record TrialResult(
         long acknowledged,
         long lost,
         Set<String> reasons,
+        Set<Long> skippedLines,
         boolean hasRecovered,
         Duration took) {
     /** None of the schedule's faults applied to the application. */
@@ -49,6 +51,7 @@ public record TrialResult(
                 json.whole("acknowledged", 0),
                 json.whole("totalLost", 0),
                 Stream.concat(failedChecks, causes).collect(Collectors.toSet()),
+                Set.of(),
                 hasRecovered,
                 took);
     }

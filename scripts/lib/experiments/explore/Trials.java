@@ -69,6 +69,13 @@ public abstract class Trials {
                 .collect(Collectors.joining("\n", "", "\n"));
     }
 
+    /** Returns the part of a schedule that a run injected. */
+    final Schedule withoutSkippedFaults(Schedule schedule, TrialResult result) {
+        return schedule.withoutLines(result.skippedLines().stream()
+                .map(line -> Math.toIntExact(line) - 1 - settings().size())
+                .toList());
+    }
+
     /** Runs a schedule, and leaves the run's files in a new directory. Throws InterruptedException after Ctrl-C. */
     final TrialResult run(Schedule schedule, Path directory, Path clusterDirectory) throws Exception {
         long startNanos = System.nanoTime();

@@ -25,6 +25,8 @@ import scripts.lib.experiments.workload.UserGroup;
 public final class LabConsumers implements Workload {
     static final String GROUP = "lab";
 
+    static final int MEMBERS = 3;
+
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final Path ledger;
@@ -88,15 +90,15 @@ public final class LabConsumers implements Workload {
 
     private void beginOwn() throws Exception {
         String session = " --command-property " + BuiltInGroup.SESSION_TIMEOUT_PROPERTY;
-        String command = "resilient-consumer --group " + name + " --members 3" + (usesProcesses ? " --processes" : "")
-                + " --ledger consumers.jsonl";
+        String command = "resilient-consumer --group " + name + " --members " + MEMBERS
+                + (usesProcesses ? " --processes" : "") + " --ledger consumers.jsonl";
         journal.begin(journal.text("consumers.title"), command + session);
         journal.ask("consumers.question");
         sayOtherName();
         GroupOptions options = new GroupOptions();
         options.topic = topic;
         options.group = name;
-        options.members = 3;
+        options.members = MEMBERS;
         options.processes = usesProcesses;
         options.ledgerFile = ledger.toFile();
         options.commandProperties = List.of(BuiltInGroup.SESSION_TIMEOUT_PROPERTY);

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -31,23 +33,8 @@ public final class LabOptions {
      * The notebook's command copies these options from the command line. The remaining options are either formatted
      * separately or don't affect the result.
      */
-    private static final Set<String> COPIED_OPTIONS = Set.of(
-            "--producer-command",
-            "--stored",
-            "--id-in-value",
-            "--id-in-header",
-            "--processed",
-            "--processed-group",
-            "--guarantee",
-            "--consumer-command",
-            "--rate",
-            "--kafka",
-            "--acks",
-            "--wait-duration",
-            "--bootstrap-server",
-            "--command-config",
-            "--kill-command",
-            "--start-command");
+    private static final Set<String> COPIED_OPTIONS = workloadOptionsAnd(
+            "--wait-duration", "--bootstrap-server", "--command-config", "--kill-command", "--start-command");
 
     @HelpLayout.Group("Experiment options")
     @Option(
@@ -265,6 +252,23 @@ public final class LabOptions {
         if (!condition) {
             throw new Cli.Exit(Cli.USAGE, errorMessage);
         }
+    }
+
+    /** Returns the options that every command that repeats a run needs, together with the given ones. */
+    public static Set<String> workloadOptionsAnd(String... others) {
+        Stream<String> workload = Stream.of(
+                "--producer-command",
+                "--consumer-command",
+                "--stored",
+                "--id-in-value",
+                "--id-in-header",
+                "--processed",
+                "--processed-group",
+                "--guarantee",
+                "--rate",
+                "--kafka",
+                "--acks");
+        return Stream.concat(workload, Stream.of(others)).collect(Collectors.toUnmodifiableSet());
     }
 
     /**

@@ -19,7 +19,7 @@ import scripts.WatchIsr;
 import scripts.lib.checks.delivery.Diagnosis;
 import scripts.lib.checks.reported.StoredOptions;
 import scripts.lib.checks.transactions.TransactionVerdict;
-import scripts.lib.cluster.embedded.LocalCluster;
+import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.logs.LogExplainer;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ContainerCluster;
@@ -185,16 +185,25 @@ public final class LabRun extends RecordedRun {
         if (planned.dataDir().isPresent()) {
             DiskSpaceCheck.require(planned.dataDir().get(), choice.records, words);
         }
-        planned.expectedRoles().ifPresent(roles -> readScenario(words, roles).requireNodes(roles));
-
-        // An existing cluster or the user's programs can have further topics and groups.
-        boolean isNew = planned.dataDir().isPresent()
-                && !new LocalCluster(planned.dataDir().get()).hasData();
-        if (isNew && choice.userProducer() == null && choice.userGroup() == null) {
-            List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
-            ScenarioTargets.requireTopics(scenario, topics, PARTITIONS);
+        ScenarioTargets.requireMembers(scenario, LabConsumers.MEMBERS);
+        if (planned instanceof ProcessCluster embedded) {
+            requireTargets(embedded, words);
         }
         return planned;
+    }
+
+    private void requireTargets(ProcessCluster planned, Messages words) throws Exception {
+        ClusterShape shape = planned.expectedShape();
+        ClusterRoles roles = ProcessCluster.rolesOf(shape);
+        readScenario(words, roles).requireNodes(roles);
+        ScenarioTargets.requireRacks(scenario, shape);
+
+        // An existing cluster or the user's programs can have further topics and groups.
+        if (planned.willBeNew() && choice.userProducer() == null && choice.userGroup() == null) {
+            List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
+            ScenarioTargets.requireTopics(scenario, topics, PARTITIONS);
+            ScenarioTargets.requireGroup(scenario, LabConsumers.GROUP);
+        }
     }
 
     private ProcessCluster embeddedCluster(Messages words) {
@@ -251,7 +260,6 @@ public final class LabRun extends RecordedRun {
     protected void onClusterUp() throws Exception {
         scenario = readScenario(journal.words, cluster.roles());
         scenario.requireNodes(cluster.roles());
-        scenario.requireRacks(rig.faults());
         expectSteps(journal.plan, scenario, choice.storedOptions);
         if (dashboard != null) {
             dashboard.watch(cluster, background);

@@ -104,7 +104,7 @@ final class ScenarioEvidence {
                 .filter(action -> action.keyword().equals("means"))
                 .map(ScenarioAction::text)
                 .distinct()
-                .map(this::withStepTitle)
+                .flatMap(explanation -> withStepTitle(explanation).stream())
                 .toList());
         expectations.stream()
                 .filter(ScenarioExpectations.Result::isMet)
@@ -120,12 +120,12 @@ final class ScenarioEvidence {
         return sentences;
     }
 
-    private String withStepTitle(String explanation) {
+    /** Returns nothing if the scenario failed before that step was complete. */
+    private Optional<String> withStepTitle(String explanation) {
         return journal.steps.stream()
                 .filter(step -> step.meaning.contains(explanation))
                 .findFirst()
-                .map(step -> step.title + ": " + explanation)
-                .orElse(explanation);
+                .map(step -> step.title + ": " + explanation);
     }
 
     private int featureLevel(String feature) throws ExecutionException, InterruptedException {

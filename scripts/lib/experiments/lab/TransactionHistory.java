@@ -59,7 +59,6 @@ final class TransactionHistory {
 
     /** Reads the topic as an application would. */
     Evidence compareWithLog(Cli.Common common) throws InterruptedException {
-        Set<String> visible = new HashSet<>();
         List<TopicPartition> partitions = operations.stream()
                 .filter(operation -> operation.key != null)
                 .map(operation -> new TopicPartition(TransactionalProducer.TOPIC, operation.partition))
@@ -70,36 +69,34 @@ final class TransactionHistory {
         }
 
         Map<TopicPartition, Long> stableOffsets;
+        Set<String> visible;
         try (var consumer = newConsumer(common, "read_committed")) {
             consumer.assign(partitions);
             stableOffsets = consumer.endOffsets(partitions);
-            boolean isRead = Await.within(common.timeout, () -> {
-                consumer.poll(POLL_TIMEOUT).forEach(record -> visible.add(record.key()));
-                return partitions.stream()
-                        .allMatch(partition -> consumer.position(partition) >= stableOffsets.get(partition));
-            });
-            if (!isRead) {
-                throw new KafkaException("The topic couldn't be read to its end.");
-            }
+            visible = readKeys(consumer, stableOffsets, common.timeout);
         }
-        return toTable(visible, readBlockedKeys(common, stableOffsets));
+
+        // An open transaction blocks every record beyond the last stable offset.
+        try (var consumer = newConsumer(common, "read_uncommitted")) {
+            consumer.assign(partitions);
+            stableOffsets.forEach(consumer::seek);
+            return toTable(visible, readKeys(consumer, consumer.endOffsets(partitions), common.timeout));
+        }
     }
 
-    /** Returns the keys beyond the last stable offsets. */
-    private static Set<String> readBlockedKeys(Cli.Common common, Map<TopicPartition, Long> stableOffsets)
+    /** Throws if the end isn't reached in time, because an unread record would look like a missing one. */
+    private static Set<String> readKeys(
+            KafkaConsumer<String, String> consumer, Map<TopicPartition, Long> ends, Duration timeout)
             throws InterruptedException {
-        Set<String> blocked = new HashSet<>();
-        try (var consumer = newConsumer(common, "read_uncommitted")) {
-            consumer.assign(stableOffsets.keySet());
-            stableOffsets.forEach(consumer::seek);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(stableOffsets.keySet());
-            Await.within(common.timeout, () -> {
-                consumer.poll(POLL_TIMEOUT).forEach(record -> blocked.add(record.key()));
-                return ends.keySet().stream()
-                        .allMatch(partition -> consumer.position(partition) >= ends.get(partition));
-            });
+        Set<String> keys = new HashSet<>();
+        boolean isRead = Await.within(timeout, () -> {
+            consumer.poll(POLL_TIMEOUT).forEach(record -> keys.add(record.key()));
+            return ends.keySet().stream().allMatch(partition -> consumer.position(partition) >= ends.get(partition));
+        });
+        if (!isRead) {
+            throw new KafkaException("The topic couldn't be read to its end.");
         }
-        return blocked;
+        return keys;
     }
 
     private static KafkaConsumer<String, String> newConsumer(Cli.Common common, String isolation) {

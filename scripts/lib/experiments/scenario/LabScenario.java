@@ -25,7 +25,6 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /**
@@ -173,13 +172,6 @@ public final class LabScenario {
 
         LinkTarget link = LinkTarget.parse(action.target());
         return List.of(link.node(), link.peer());
-    }
-
-    /** Throws an Exit if the power of a rack is cut that there is not, which would be seen only then. */
-    public void requireRacks(Faults faults) {
-        actions.stream()
-                .filter(action -> action.isFaultOn(Fault.Target.MACHINES::equals))
-                .forEach(action -> faults.requireRack(action.target()));
     }
 
     /** Creates a scenario that a command has generated. */

@@ -1,14 +1,21 @@
 package scripts.lib.experiments.scenario;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.power.PowerCut;
 
 /** Finds the targets of a scenario that can't exist, so that the error appears before the cluster starts. */
 public final class ScenarioTargets {
     private static final Pattern PARTITION_ROLE = Pattern.compile("(?:leader|follower):(.+)-(\\d+)");
+    private static final String COORDINATOR = "coordinator:";
 
     private ScenarioTargets() {}
 
@@ -34,6 +41,67 @@ public final class ScenarioTargets {
                             scenario.name,
                             action,
                             "The topic " + topic + " has only the partitions 0 to " + (partitions - 1) + ".");
+                }
+            }
+        }
+    }
+
+    /** Throws {@link Cli.Exit} if a step refers to the coordinator of another group than this one. */
+    public static void requireGroup(LabScenario scenario, String group) {
+        for (ScenarioAction action : scenario.actions) {
+            for (String target : LabScenario.nodesOf(action)) {
+                if (target.startsWith(COORDINATOR) && !target.equals(COORDINATOR + group)) {
+                    throw error(
+                            scenario.name,
+                            action,
+                            "The cluster won't have a group '" + target.substring(COORDINATOR.length()) + "'. Use "
+                                    + COORDINATOR + group + ".");
+                }
+            }
+        }
+    }
+
+    /** Throws {@link Cli.Exit} if a step cuts the power of a rack that the cluster doesn't have. */
+    public static void requireRacks(LabScenario scenario, ClusterShape cluster) {
+        for (ScenarioAction action : scenario.actions) {
+            if (action.isFaultOn(Fault.Target.MACHINES::equals)
+                    && action.target().startsWith(PowerCut.RACK)) {
+                try {
+                    PowerCut.nodesOf(action.target(), cluster);
+                } catch (Cli.Exit e) {
+                    throw error(scenario.name, action, e.getMessage());
+                }
+            }
+        }
+    }
+
+    /** Throws {@link Cli.Exit} if a step needs a group member that won't have been started, or if none will be left. */
+    public static void requireMembers(LabScenario scenario, int initialMembers) {
+        List<String> started = IntStream.rangeClosed(1, initialMembers)
+                .mapToObj(number -> "m-" + number)
+                .collect(Collectors.toCollection(ArrayList::new));
+        List<String> running = new ArrayList<>(started);
+
+        for (ScenarioAction action : scenario.actions) {
+            if (action.keyword().equals("add-member")) {
+                String added = "m-" + (started.size() + 1);
+                started.add(added);
+                running.add(added);
+            } else if (action.affectsMembers()) {
+                if (action.target() == null && running.isEmpty()) {
+                    throw error(scenario.name, action, "No member will be running here. Add one with 'add-member'.");
+                }
+
+                String member = action.target() == null ? running.get(0) : action.target();
+                if (!started.contains(member)) {
+                    throw error(
+                            scenario.name,
+                            action,
+                            "The group won't have a member " + member + " here. Its members are m-1 to m-"
+                                    + started.size() + ".");
+                }
+                if (action.isFaultOn(Fault.Target.MEMBER::equals)) {
+                    running.remove(member);
                 }
             }
         }

@@ -25,7 +25,6 @@ import org.apache.kafka.common.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.KillNode;
-import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ExperimentCluster;
@@ -210,13 +209,6 @@ public class Faults {
             case PAUSE -> "SIGSTOP";
             case DISCONNECT -> cluster.words.text("means.disconnect");
         };
-    }
-
-    /** Throws an Exit if there is no such rack, which would be seen only when its power is cut. */
-    public void requireRack(String target) {
-        if (target.startsWith(PowerCut.RACK)) {
-            PowerCut.nodesOf(target, new LocalCluster(cluster.dataDir().orElseThrow()));
-        }
     }
 
     public Injection powerOff(String target, boolean isTorn) throws Exception {

@@ -7,9 +7,11 @@ import java.util.*;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import scripts.KillNode;
+import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.embedded.DataLock;
 import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.cluster.embedded.LocalNode;
+import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
 import scripts.lib.core.os.OwnFiles;
@@ -152,7 +154,7 @@ public final class PowerCut {
         List<String> words = new ArrayList<>();
         for (String target : options.targets) {
             if (target.startsWith(RACK)) {
-                words.addAll(nodesOf(target, cluster));
+                words.addAll(nodesOf(target, cluster.shape()));
             } else {
                 words.add(target);
             }
@@ -161,15 +163,15 @@ public final class PowerCut {
     }
 
     /** Returns the nodes of what {@code rack:a} names, or throws an Exit with the racks that there are. */
-    public static List<String> nodesOf(String target, LocalCluster cluster) {
+    public static List<String> nodesOf(String target, ClusterShape cluster) {
         String rack = target.substring(RACK.length());
         List<String> nodes = cluster.nodes().stream()
-                .filter(node -> node.spec.rack().equals(rack))
-                .map(node -> node.name)
+                .filter(node -> node.rack().equals(rack))
+                .map(node -> NodeSpec.name(node.id()))
                 .toList();
         if (nodes.isEmpty()) {
-            Set<String> racks = new TreeSet<>(
-                    cluster.nodes().stream().map(node -> node.spec.rack()).toList());
+            Set<String> racks =
+                    new TreeSet<>(cluster.nodes().stream().map(NodeSpec::rack).toList());
             throw new Cli.Exit(
                     2,
                     "The cluster has no rack '" + rack + "'. Choose from " + String.join(", ", racks) + ". You can set"

@@ -62,6 +62,19 @@ class CheckResultsTest {
     }
 
     @Test
+    void anIncompleteTransactionCheckPreventsAPass() {
+        addDeliveryVerdict("pass", "a", 100, 0);
+        run.event(9, "witness", "transaction-verdict")
+                .with("verdict", "incomplete", "transactions", 3, "incomplete", List.of("partition a-0 has no leader"));
+
+        Headline headline = summarize(run.toLiveRun()).headline();
+
+        assertEquals(Severity.INCOMPLETE, headline.severity());
+        assertEquals("Some transactions couldn't be checked.", headline.sentence());
+        assertTrue(headline.explanation().toString().contains("a-0 has no leader"), "" + headline.explanation());
+    }
+
+    @Test
     void sumsRecordsOfAllTopics() {
         addDeliveryVerdict("pass", "a", 100, 0);
         addDeliveryVerdict("pass", "b", 900, 0);

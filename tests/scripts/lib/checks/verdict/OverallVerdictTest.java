@@ -59,6 +59,15 @@ class OverallVerdictTest {
                 overall.lines());
     }
 
+    @Test
+    void aLongFirstClauseIsCutShortInTheLastLine() {
+        String doubt = "the fault '" + "very ".repeat(40) + "long' never triggered";
+        overall.addDoubt(doubt);
+
+        assertEquals("In detail: " + doubt + ".", overall.lines().get(0));
+        assertTrue(lastLine().matches("INCOMPLETE: the fault '(very ){10,24}\\.\\.\\. \\(see above\\)\\."), lastLine());
+    }
+
     private String lastLine() {
         return overall.lines().get(overall.lines().size() - 1);
     }

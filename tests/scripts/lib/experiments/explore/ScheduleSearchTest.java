@@ -44,6 +44,7 @@ class ScheduleSearchTest {
                 1000,
                 lost,
                 Set.of(cause),
+                Set.of(),
                 true,
                 Duration.ZERO);
     }

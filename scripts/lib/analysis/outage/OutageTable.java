@@ -33,6 +33,8 @@ public final class OutageTable {
     private final Gaps gaps;
     private final Messages words;
 
+    private boolean hasStableHeadings = true;
+
     public OutageTable(OutageFindings findings, Gaps gaps, Messages words) {
         this.findings = findings;
         this.gaps = gaps;
@@ -41,6 +43,16 @@ public final class OutageTable {
 
     public OutageTable(OutageFindings findings, Gaps gaps) {
         this(findings, gaps, Outage.ENGLISH);
+    }
+
+    /** Names the phases as the HTML report does. Piped tables can't do so, because programs may read their headings. */
+    public OutageTable withFullPhaseNames() {
+        hasStableHeadings = false;
+        return this;
+    }
+
+    private String heading(Gap.Phase phase) {
+        return words.text((hasStableHeadings ? "column." : "phase.") + phase);
     }
 
     public String text() {
@@ -126,7 +138,10 @@ public final class OutageTable {
     private List<String> momentTitles() {
         Stream<String> names =
                 Stream.of("fault", "at", "controller", "leaders", "first-ack", "last-ack", "in-sync", "longest");
-        return Stream.concat(Stream.of("#"), names.map(name -> words.text("outages." + name)))
+        return Stream.concat(
+                        Stream.of("#"),
+                        names.map(name ->
+                                name.equals("leaders") ? heading(Gap.Phase.LEAD) : words.text("outages." + name)))
                 .toList();
     }
 
@@ -187,7 +202,7 @@ public final class OutageTable {
 
     private List<String> phaseTitles(String first, List<Gap.Phase> phases, String last) {
         List<String> titles = new ArrayList<>(List.of("#", words.text("outages." + first)));
-        phases.forEach(phase -> titles.add(words.text("column." + phase)));
+        phases.forEach(phase -> titles.add(heading(phase)));
         titles.add(words.text("outages.sum"));
         titles.add(words.text("outages." + last));
         return titles;

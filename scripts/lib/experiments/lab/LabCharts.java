@@ -124,7 +124,7 @@ final class LabCharts {
             if (ms == null) continue;
             Instant from = moment(gap, begin);
             begin += ms;
-            String name = words.text("charts.phase", words.text("column." + phase), ms / 1e3);
+            String name = words.text("charts.phase", words.text("phase." + phase), ms / 1e3);
             bars.add(new PhaseChart.Bar(kind(phase), name, from, moment(gap, begin)));
         }
         return new PhaseChart.Row(title, bars);

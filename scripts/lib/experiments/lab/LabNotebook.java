@@ -94,6 +94,7 @@ public final class LabNotebook {
         heading("##", words.text("notebook.outages"));
         parts.add(new NotebookPart.Command("outages events.jsonl", List.of()));
         markdown(new OutageTable(outages, OutageTable.Gaps.LONGEST, words)
+                .withFullPhaseNames()
                 .markdown()
                 .stripTrailing());
         markdown(words.text("notebook.gap"));

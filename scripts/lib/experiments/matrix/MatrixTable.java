@@ -4,6 +4,7 @@ import static scripts.lib.experiments.matrix.MatrixText.runsOutOf;
 import static scripts.lib.experiments.matrix.Measure.*;
 
 import java.util.*;
+import java.util.function.Function;
 import java.util.stream.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Markdown;
@@ -25,23 +26,24 @@ final class MatrixTable {
 
     /** Returns lines of at most so many columns of a terminal. */
     String text(int width) {
-        return TextTable.of(table(), columns().size(), width) + "\n"
+        List<List<String>> table = table(width == TerminalWidth.NO_LIMIT ? Measure::stableColumn : Measure::column);
+        return TextTable.of(table, table.get(0).size(), width) + "\n"
                 + sentences()
                         .map(line -> TerminalWidth.wrap(line, width) + "\n")
                         .collect(Collectors.joining());
     }
 
     String markdown() {
-        List<List<String>> lowerCase = table().stream()
+        List<List<String>> lowerCase = table(Measure::column).stream()
                 .map(row ->
                         row.stream().map(cell -> cell.toLowerCase(Locale.ROOT)).toList())
                 .toList();
-        return Markdown.table(lowerCase, columns().size()) + "\n"
+        return Markdown.table(lowerCase, lowerCase.get(0).size()) + "\n"
                 + sentences().map(line -> "- " + Markdown.sentence(line) + "\n").collect(Collectors.joining());
     }
 
-    private List<List<String>> table() {
-        return Stream.concat(Stream.of(columns()), rows().stream()).toList();
+    private List<List<String>> table(Function<Measure, String> heading) {
+        return Stream.concat(Stream.of(columns(heading)), rows().stream()).toList();
     }
 
     private Stream<String> sentences() {
@@ -56,11 +58,11 @@ final class MatrixTable {
 
     // ---- Rows ----
 
-    private List<String> columns() {
+    private List<String> columns(Function<Measure, String> heading) {
         return Stream.of(
                         kind.settings.stream().map(setting -> setting.name().replace('_', ' ')),
                         Stream.of("RUNS", "INCOMPLETE"),
-                        kind.columns.stream().map(Measure::column))
+                        kind.columns.stream().map(heading))
                 .flatMap(column -> column)
                 .toList();
     }

@@ -54,8 +54,31 @@ enum Measure {
         this.summary = summary;
     }
 
+    /** Returns the heading in a piped table, which programs may read. */
+    String stableColumn() {
+        return name().replace('_', ' ') + unit();
+    }
+
+    /** Returns the heading on a terminal and in a report. */
     String column() {
-        return name().replace('_', ' ') + (TIMES.contains(this) ? ", S" : "");
+        String label = switch (this) {
+            case ALL_SILENT -> "ALL PARTITIONS STALLED";
+            case LONGEST_GAP -> "LONGEST WRITE STALL";
+            case NOT_ALL_OWNED -> "PARTITION UNASSIGNED";
+            case SESSION -> "SESSION TIMEOUT";
+            case SAID_LOST -> "REPORTED BUT MISSING";
+            case LANDED -> "INDETERMINATE, IN LOG";
+            case ABSENT -> "INDETERMINATE, NOT IN LOG";
+            case TWICE -> "PROCESSED TWICE";
+            case OUTPUT_TWICE -> "OUTPUT DUPLICATED";
+            case OTHER -> "OTHER ANOMALIES";
+            default -> name().replace('_', ' ');
+        };
+        return label + unit();
+    }
+
+    private String unit() {
+        return TIMES.contains(this) ? ", S" : "";
     }
 
     /** Returns what the values of some runs come to. */

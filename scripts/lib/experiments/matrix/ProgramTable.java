@@ -20,8 +20,19 @@ import scripts.lib.experiments.matrix.MatrixCell.Fault;
  * complete runs of one program.
  */
 final class ProgramTable {
-    private static final List<String> COLUMNS = List.of(
+    /** Piped tables keep these headings, because programs may read them. */
+    private static final List<String> STABLE_COLUMNS = List.of(
             "PROGRAM", "RUNS", "SAID STORED", "LOST", "TWICE", "OUT OF ORDER", "LONGEST SILENCE, S", "BACK BY ITSELF");
+
+    private static final List<String> COLUMNS = List.of(
+            "PROGRAM",
+            "RUNS",
+            "REPORTED AS STORED",
+            "LOST",
+            "DUPLICATED",
+            "OUT OF ORDER",
+            "LONGEST WRITE STALL, S",
+            "RESUMED WRITING");
 
     private static final int LEFT_ALIGNED_COLUMNS = 1;
 
@@ -41,9 +52,11 @@ final class ProgramTable {
 
     /** Formats the tables for a terminal that is {@code width} columns wide. */
     String text(int width) {
+        List<String> header = width == TerminalWidth.NO_LIMIT ? STABLE_COLUMNS : COLUMNS;
+
         List<String> sections = new ArrayList<>();
         for (Fault fault : resultsByFault.keySet()) {
-            String table = TextTable.of(rows(COLUMNS, fault), LEFT_ALIGNED_COLUMNS, width);
+            String table = TextTable.of(rows(header, fault), LEFT_ALIGNED_COLUMNS, width);
             String notes = notes(fault).stream()
                     .map(note -> TerminalWidth.wrap(note, width) + "\n")
                     .collect(Collectors.joining());

@@ -476,6 +476,10 @@ class LabMessagesTest {
                                 + "|---|---|---:|")
                         && en.contains("| 1 | kill node 1 | 12:00:10.000 | 2 epoch 4, +2.00 s |"),
                 en);
+        assertTrue(new OutageTable(seen, OutageTable.Gaps.LONGEST, EN)
+                .withFullPhaseNames()
+                .markdown()
+                .contains("| gap | before the fault | election | new leaders | first acknowledgement | sum |"));
         assertTrue(
                 en.contains("| # | gap | before | election | leaders, ISR | first ack | sum | producer's |\n"),
                 "all in seconds, and no column without a value: " + en);

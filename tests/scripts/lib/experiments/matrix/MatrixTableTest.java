@@ -353,7 +353,7 @@ class MatrixTableTest {
         MatrixTable table = new MatrixTable(MatrixKind.PRODUCERS, List.of(run));
         assertEquals(
                 List.of("1", "1 of 1", "-", "3", "7"),
-                Stream.of("runs", "incomplete", "lost", "absent", "landed")
+                Stream.of("runs", "incomplete", "lost", "indeterminate, not in log", "indeterminate, in log")
                         .map(c -> cell(table, c))
                         .toList());
         assertTrue(

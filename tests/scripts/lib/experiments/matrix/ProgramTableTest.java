@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 import support.Repository;
 
@@ -53,13 +54,21 @@ class ProgramTableTest {
         String expected = """
             ## isolate-leader, for 60 s
 
-            | program | runs | said stored | lost | twice | out of order | longest silence, s | back by itself |
+            | program | runs | reported as stored | lost | duplicated | out of order | longest write stall, s | resumed writing |
             |---|---:|---:|---:|---:|---:|---:|---:|
             | hasty \\| 1 | 2 | 1000 | 245 to 277 | 0 | yes | 0.5 to 0.9 | in 1 of 2 |
             | safe | 1 | 1000 | 0 | 0 | no | 30.1 | yes |
             """;
 
         assertEquals(expected, new ProgramTable(RUNS).markdown());
+    }
+
+    @Test
+    void onlyAPipeGetsTheHeadingsOfEarlierReleases() {
+        ProgramTable table = new ProgramTable(RUNS);
+
+        assertTrue(table.text(TerminalWidth.NO_LIMIT).contains("LONGEST SILENCE, S  BACK BY ITSELF"));
+        assertTrue(table.text(200).contains("LONGEST WRITE STALL, S  RESUMED WRITING"));
     }
 
     @Test

@@ -137,6 +137,8 @@ class KnownFailuresTest {
     void otherKnownFailuresOccurUntilTheyAreFixed(String scenario, String affected, String fixed, String cause)
             throws Exception {
         assertFailsAndIsFixed(scenario, affected, fixed, cause);
+
+        assertEquals(fixed.equals("--flush"), report("fixed").contains("the topic had flush.messages=1"));
     }
 
     private String report(String run) throws Exception {

@@ -27,6 +27,10 @@ class ScenarioValidationTest {
         cut 2-kafka02 | A link needs two different nodes.
         drop produce node 9 | The cluster has no node 9.
         wait 1s;power-off rack:a | line 2: The cluster has no rack 'a'. Choose from rack1, rack2, rack3.
+        wait 5 minutes | 'minutes' isn't a unit. Write '5m'.
+        kill 1 for 200 milliseconds | Write '200ms'.
+        kill-member m2 | Did you mean 'm-2'?
+        pause-member 2 for 5s | Did you mean 'm-2'?
         kill coordinator:orders | The cluster won't have a group 'orders'. Use coordinator:lab.
         add-member;kill-member m-4;stop-member m-5 | line 3: The group won't have a member m-5 here.
         kill-member;stop-member m-3;kill-member;kill-member | line 4: No member will be running here.

@@ -77,11 +77,8 @@ class JupyterTest {
 
         String executed = execute(MYSTERY, text);
 
-        for (String expected : List.of(
-                "is dead",
-                "was fenced",
-                "FAIL: the mystery isn't solved yet, with 1 of 5 answers right",
-                "exit code 15")) {
+        for (String expected :
+                List.of("is dead", "was fenced", "FAIL: only 1 of 5 answers is correct", "exit code 15")) {
             assertTrue(executed.contains(expected), expected + " expected in " + executed);
         }
     }

@@ -82,6 +82,7 @@ public class NotebookTest {
         assertTrue(commands.toString().lines().count() > 25, "the notebook has commands: " + commands);
         String script = change.apply(commands.toString());
         Files.createSymbolicLink(folder.resolve("jbang"), Repository.ROOT.resolve("jbang"));
+        Files.createSymbolicLink(folder.resolve("docs"), Repository.ROOT.resolve("docs"));
         Files.createSymbolicLink(
                 Files.createDirectories(folder.resolve("home")).resolve("cache"),
                 TestCluster.HOME.resolve("cache").toRealPath());

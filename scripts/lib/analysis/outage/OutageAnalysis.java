@@ -204,9 +204,9 @@ public final class OutageAnalysis {
                 division.until(Gap.Phase.ELECT, time.from()); // the loss of the majority broke the election off
                 division.until(Gap.Phase.QUORUM, time.to());
             }
-            division.until(
-                    Gap.Phase.ELECT,
-                    elected() == null ? null : Event.micros(elected().at()));
+            if (elected() != null && (!noQuorum.isEmpty() || !moments.keptControllerUntilReverted(fault))) {
+                division.until(Gap.Phase.ELECT, Event.micros(elected().at()));
+            }
             division.until(Gap.Phase.LEAD, led);
             division.end(Gap.Phase.ACK);
             return division.gap(partition, waits.measuredMs(partition, wait));

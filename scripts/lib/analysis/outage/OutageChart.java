@@ -15,6 +15,7 @@ public final class OutageChart {
     public static final String BAR_SYMBOLS = StatusArea.SUPPORTS_UNICODE ? "\u2588\u2593\u2592\u2591" : "#=-.";
 
     private static final List<String> LABELED_PHASES = List.of("quorum", "elect", "lead");
+    private static final String OTHER_PHASES = "other";
     private static final String LEGEND_SEPARATOR = "  ";
     private static final String OMISSION = " ...";
 
@@ -74,8 +75,8 @@ public final class OutageChart {
                 .flatMap(bar -> bar.segments().stream())
                 .map(Segment::phase)
                 .toList();
-        return LABELED_PHASES.stream()
-                .filter(occurred::contains)
+        Stream<String> others = Stream.of(OTHER_PHASES).filter(phase -> !LABELED_PHASES.containsAll(occurred));
+        return Stream.concat(LABELED_PHASES.stream().filter(occurred::contains), others)
                 .map(phase -> symbolFor(phase) + " " + messages.text("phase." + phase))
                 .collect(Collectors.joining(LEGEND_SEPARATOR));
     }

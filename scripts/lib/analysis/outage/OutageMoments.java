@@ -186,6 +186,23 @@ final class OutageMoments {
         return new Election(null, before, vacant);
     }
 
+    /**
+     * Returns true if the same controller was active for as long as the fault lasted. A node that returns can force an
+     * election, but the writes haven't been waiting for that election.
+     */
+    boolean keptControllerUntilReverted(InjectedFault fault) {
+        Long revertedAt = restored(fault);
+        if (revertedAt == null) {
+            return false;
+        }
+
+        Election during = election(fault, revertedAt);
+        return during.elected == null
+                && !during.vacant
+                && during.before != null
+                && !fault.nodes().contains(during.before.node());
+    }
+
     private static boolean isAnother(OutageStream.Controller seen, OutageStream.Controller before) {
         if (before.epoch() != null && seen.epoch() != null)
             return !before.epoch().equals(seen.epoch());

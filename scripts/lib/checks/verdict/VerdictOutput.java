@@ -70,7 +70,7 @@ public final class VerdictOutput {
     }
 
     private void printShort(PrintWriter out, ShortVerdict verdict) {
-        out.println(hasPrintedShortForm ? "" : "--long shows every count.");
+        out.println(hasPrintedShortForm ? "" : "This is a summary. Use --long to see every count.");
         out.println(verdict.text(TerminalWidth.of(out)));
         hasPrintedShortForm = true;
     }

@@ -75,8 +75,10 @@ public final class CrashTrials extends Trials {
                 .map(row -> row.whole("line"))
                 .collect(Collectors.toSet());
 
-        boolean isSkipped = rows.contains("skipped")
-                && rows.stream().filter(row -> !row.equals("skipped")).toList().equals(List.of("pass"));
+        // Only the row of a fault that was injected has a recovery time.
+        boolean isSkipped = !skippedLines.isEmpty()
+                && Set.of("pass", "skipped").containsAll(rows)
+                && verdict.objects("faults").stream().noneMatch(row -> row.has("recoveryMs"));
         boolean hasRecovered =
                 isSkipped || (!verdict.text("verdict").equals("incomplete") && !rows.contains("incomplete"));
         return new TrialResult(

@@ -114,16 +114,16 @@ public final class Exploration {
             Schedule schedule = generator.next();
             Path runDirectory = directory.resolve("schedule-" + (report.schedules() + 1));
             TrialResult result = runTrial(schedule, runDirectory);
+            Schedule injected = trials.withoutSkippedFaults(schedule, result);
             if (result.verdict().equals(TrialResult.SKIPPED)) {
                 OwnFiles.delete(runDirectory);
                 continue;
             }
-
-            Schedule injected = trials.withoutSkippedFaults(schedule, result);
             report.addSchedule(injected, result, runDirectory, Duration.ofNanos(deadlineNanos - System.nanoTime()));
 
             if (result.hasFailed()) {
-                shrinkAndReplay(injected, result);
+                // An application can fail without a fault, but a scenario needs at least one.
+                shrinkAndReplay(injected.faults().isEmpty() ? schedule : injected, result);
                 return;
             }
             if (result.hasPassed()) {

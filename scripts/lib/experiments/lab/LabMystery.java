@@ -56,7 +56,8 @@ public final class LabMystery {
             throw new Cli.Exit(Cli.REFUSED, messages.text("mystery.shape"));
         }
 
-        LabScenario scenario = LabScenario.parse("mystery", drawn.scenario(), messages, roles);
+        String heading = messages.text("mystery.hidden-fault", messages.text("riddle." + drawn.fault()));
+        LabScenario scenario = LabScenario.parse("mystery", drawn.scenario(heading), messages, roles);
         scenario.title = messages.text("mystery.title");
         return scenario;
     }
@@ -73,6 +74,8 @@ public final class LabMystery {
         try (HiddenFaults hidden = hideFaults(cluster)) {
             runWhileShowingRates(run, out);
             askQuestions(answerInput, cluster.roles().nodes());
+            out.println();
+            printIndented(out, journal.text("mystery.revealed"));
         } finally {
             journal.reveal();
         }

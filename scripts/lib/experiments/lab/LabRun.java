@@ -202,7 +202,11 @@ public final class LabRun extends RecordedRun {
         if (planned.willBeNew() && choice.userProducer() == null && choice.userGroup() == null) {
             List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
             ScenarioTargets.requireTopics(scenario, topics, PARTITIONS);
-            ScenarioTargets.requireGroup(scenario, LabConsumers.GROUP);
+
+            // Kafka 3 names a coordinator even for a group that doesn't exist.
+            if (choice.settings.kafka == null) {
+                ScenarioTargets.requireGroup(scenario, LabConsumers.GROUP);
+            }
         }
     }
 

@@ -104,14 +104,16 @@ final class ReplicaHistory {
     }
 
     /**
-     * Shows the partition whose logs shrank the most, or else one whose leader changed.
+     * Shows the partition whose logs shrank the most. If none did, the smallest ISRs and then the most leaders decide.
      *
      * @param hasLoss true to highlight the steps in which a log shrank
      */
     Evidence replicas(boolean hasLoss) {
         int partition = states.stream()
                 .flatMap(state -> state.logEnds.keySet().stream())
-                .max(Comparator.comparingLong(this::loss).thenComparingLong(this::countLeaders))
+                .max(Comparator.comparingLong(this::loss)
+                        .thenComparingLong(this::countReplicasOutOfSync)
+                        .thenComparingLong(this::countLeaders))
                 .orElse(0);
         List<String> columns = new ArrayList<>(List.of(
                 journal.text("evidence.after"), journal.text("evidence.leader", topic + "-" + partition), "ISR"));
@@ -167,10 +169,22 @@ final class ReplicaHistory {
                 .sum();
     }
 
-    private long countLeaders(int partition) {
+    private Stream<TopicPartitionInfo> statesOf(int partition) {
         return states.stream()
                 .flatMap(state -> partitions(state.cluster).stream())
-                .filter(info -> info.partition() == partition && info.leader() != null)
+                .filter(info -> info.partition() == partition);
+    }
+
+    /** Returns the sum over all steps. */
+    private long countReplicasOutOfSync(int partition) {
+        return statesOf(partition)
+                .mapToLong(info -> info.replicas().size() - info.isr().size())
+                .sum();
+    }
+
+    private long countLeaders(int partition) {
+        return statesOf(partition)
+                .filter(info -> info.leader() != null)
                 .map(info -> info.leader().id())
                 .distinct()
                 .count();

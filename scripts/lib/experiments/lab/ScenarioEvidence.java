@@ -5,6 +5,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.cluster.embedded.LocalCluster;
@@ -28,11 +31,13 @@ final class ScenarioEvidence {
     private final LabJournal journal;
     private final LabScenario scenario;
     private final Optional<ReplicaHistory> history;
+    private final String topic;
     private volatile boolean isRecording;
 
     ScenarioEvidence(Rig rig, LabScenario scenario, String topic) {
         this.rig = rig;
         this.scenario = scenario;
+        this.topic = topic;
         journal = rig.journal();
 
         boolean isAboutCluster = has(Fault.Effect.POWER_LOSS) || has(Fault.Effect.PARTITION) || hasExpectations();
@@ -113,6 +118,8 @@ final class ScenarioEvidence {
         if (affectsEndOfTransaction()) {
             sentences.add(journal.text(
                     featureLevel("transaction.version") >= 2 ? "evidence.own-epochs" : "evidence.shared-epoch"));
+        } else if (has(Fault.Effect.POWER_LOSS) && flushesEveryRecord()) {
+            sentences.add(journal.text("evidence.flushed"));
         } else if (has(Fault.Effect.POWER_LOSS)) {
             sentences.add(journal.text(
                     featureLevel("eligible.leader.replicas.version") >= 1 ? "evidence.elr" : "evidence.no-elr"));
@@ -126,6 +133,16 @@ final class ScenarioEvidence {
                 .filter(step -> step.meaning.contains(explanation))
                 .findFirst()
                 .map(step -> step.title + ": " + explanation);
+    }
+
+    private boolean flushesEveryRecord() throws ExecutionException, InterruptedException {
+        try (Admin admin = rig.cluster().common.admin()) {
+            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+            return "1"
+                    .equals(config.get(TopicConfig.FLUSH_MESSAGES_INTERVAL_CONFIG)
+                            .value());
+        }
     }
 
     private int featureLevel(String feature) throws ExecutionException, InterruptedException {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
@@ -11,6 +12,7 @@ import scripts.lib.core.cli.InputParser;
 /** Splits one line of a scenario into a keyword and argument tokens, which the reader consumes from left to right. */
 final class ScenarioLine {
     private static final String DURATION_UNIT_REGEX = "(?i)ms|s|sec|m|min|h";
+    private static final String LONG_UNIT_REGEX = "(?i)(millisecond|milli|msec|second|sec|minute|min|hour|hr)s?";
 
     final int number;
     final String keyword;
@@ -82,6 +84,11 @@ final class ScenarioLine {
         String text = takeAfter(previous, "a duration");
         if (peek().matches(DURATION_UNIT_REGEX)) {
             text += take();
+        } else if (text.matches("[\\d.]+") && peek().matches(LONG_UNIT_REGEX)) {
+            // Advice to remove the word would turn five minutes into five seconds.
+            String unit = peek().toLowerCase(Locale.ROOT);
+            String symbol = unit.startsWith("milli") || unit.startsWith("msec") ? "ms" : unit.substring(0, 1);
+            throw error("'" + peek() + "' isn't a unit. Write '" + text + symbol + "'.");
         }
 
         try {

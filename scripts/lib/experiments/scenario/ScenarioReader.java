@@ -378,7 +378,16 @@ final class ScenarioReader {
     }
 
     private static ScenarioAction parseMember(ScenarioLine line, ScenarioAction action) {
-        return line.peek().matches(MEMBER_REGEX) ? action.withTarget(line.take()) : action;
+        if (!line.peek().matches("(?i)[a-z_-]*\\d+")) {
+            return action;
+        }
+
+        String member = line.take();
+        if (!member.matches(MEMBER_REGEX)) {
+            throw line.error("'" + member + "' isn't the name of a group member. Did you mean 'm-"
+                    + member.replaceAll("\\D", "") + "'?");
+        }
+        return action.withTarget(member);
     }
 
     private static ScenarioAction parseDuration(ScenarioLine line, ScenarioAction action) {

@@ -78,9 +78,10 @@ record FaultComparison(List<RunCost> costs) {
                 .findFirst()
                 .orElse(costs.get(0));
 
-        // All mysteries have the same title, so only the mode distinguishes their sections.
-        String mode = titled.scenario().equals("mystery") ? " (" + titled.fault.mode() + ")" : "";
-        return titled.fault.step() + mode;
+        // Different mysteries can use the same mode, so the title of one run would be wrong for the others.
+        return titled.scenario().equals("mystery")
+                ? messages.text("mystery.title") + " (" + titled.fault.mode() + ")"
+                : titled.fault.step();
     }
 
     private static List<RunCost> longestFirst(List<RunCost> costs) {

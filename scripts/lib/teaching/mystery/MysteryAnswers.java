@@ -237,7 +237,11 @@ public final class MysteryAnswers {
     private String reason(Question question, MysteryFacts facts, long lostRecords) {
         return switch (question) {
             case WHAT -> messages.text("why." + facts.fault());
-            case NODES, TIME -> "";
+            case NODES ->
+                facts.oneWayLink()
+                        .map(link -> messages.text("why.one-way-nodes", link.get(0), link.get(1)))
+                        .orElse("");
+            case TIME -> "";
             case LOST -> messages.text(lostRecords > 0 ? "why.lost" : "why.none-lost", lostRecords);
             case REMEDY -> {
                 // The built-in producer uses acks=1 only if the leader is isolated.

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -12,8 +13,8 @@ public final class MysteryFacts {
     private final MysteryFault fault;
     private final Set<Integer> faultedNodes = new TreeSet<>();
 
-    /** Each element contains the two nodes at the ends of a link. */
-    private final List<Set<Integer>> faultedLinks = new ArrayList<>();
+    /** Each element contains the node that opens the connections of a link, and the node that accepts them. */
+    private final List<List<Integer>> faultedLinks = new ArrayList<>();
 
     private Instant startTime;
 
@@ -28,7 +29,7 @@ public final class MysteryFacts {
             faultedNodes.add((Integer) event.get("node"));
             updateStartTime(event.get("at"));
         } else if ("link".equals(type) && !event.get("state").equals("up")) {
-            faultedLinks.add(Set.of((Integer) event.get("from"), (Integer) event.get("to")));
+            faultedLinks.add(List.of((Integer) event.get("from"), (Integer) event.get("to")));
             updateStartTime(event.get("ts"));
         }
     }
@@ -58,6 +59,11 @@ public final class MysteryFacts {
         Set<Integer> sharedNodes = new TreeSet<>(faultedLinks.get(0));
         faultedLinks.forEach(sharedNodes::retainAll);
         return sharedNodes;
+    }
+
+    /** Returns the node that couldn't connect and the node that it couldn't reach, if only one direction failed. */
+    synchronized Optional<List<Integer>> oneWayLink() {
+        return faultedLinks.stream().findFirst().filter(link -> fault == MysteryFault.ONE_WAY);
     }
 
     synchronized Instant startTime() {

@@ -102,10 +102,15 @@ public enum MysteryFault {
      * @param acks the producer's {@code acks} setting
      */
     public record Drawn(MysteryFault fault, int delaySeconds, String acks) {
-        /** Returns the steps of a scenario that injects the fault and leaves it in place. */
-        public List<String> scenario() {
+        /**
+         * Returns the steps of a scenario that injects the fault and leaves it in place.
+         *
+         * @param heading replaces the fault's usual title, whose partition only serves to choose the nodes
+         */
+        public List<String> scenario(String heading) {
             List<String> steps = new ArrayList<>();
             steps.add("wait " + delaySeconds + "s");
+            steps.add("step " + heading);
             steps.add(fault.kind.keyword() + " " + fault.target);
             steps.addAll(fault.steps);
             steps.add("wait " + OBSERVATION_SECONDS + "s");

@@ -55,6 +55,17 @@ class LinkFaultsTest extends OutageEvents {
                 Arrays.asList(event.get("node"), event.get("mode"), event.get("links")));
     }
 
+    /** Before Kafka 4.0, a voter that returns with a higher epoch forces the controller to step down. */
+    @Test
+    void writesDoNotWaitForAnElectionThatOnlyTheHealingCauses() throws Exception {
+        OutageEvents events = isolateNode2().controller(21_500, 1, 15);
+
+        Outage outage = events.seen().outages().get(0);
+
+        assertEquals(15L, outage.moments().elected().epoch());
+        assertEquals("50 - - 3000 20 -", phases(outage.partitions().get(0)));
+    }
+
     /** A status query repeats the state of the links, and merging the events of two scripts duplicates them. */
     @Test
     void ignoresRepeatedLinkEvents() throws Exception {

@@ -43,7 +43,7 @@ public class VerdictOutputTest {
     @Test
     void terminalShowsNoTablesAndEndsWithTheOverallVerdict() throws Exception {
         assertEquals("""
-            --long shows every count.
+            This is a summary. Use --long to see every count.
             PASS: all 5,425 acknowledged records are in orders, once and in order.
 
             1,163 records were lost.

@@ -54,7 +54,8 @@ class ProgramTableTest {
         String expected = """
             ## isolate-leader, for 60 s
 
-            | program | runs | reported as stored | lost | duplicated | out of order | longest write stall, s | resumed writing |
+            | program | runs | reported as stored | lost | duplicated | out of order | longest write stall, s \
+            | resumed writing |
             |---|---:|---:|---:|---:|---:|---:|---:|
             | hasty \\| 1 | 2 | 1000 | 245 to 277 | 0 | yes | 0.5 to 0.9 | in 1 of 2 |
             | safe | 1 | 1000 | 0 | 0 | no | 30.1 | yes |

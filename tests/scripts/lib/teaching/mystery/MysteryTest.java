@@ -99,7 +99,7 @@ class MysteryTest {
             names = {"DOCKER", "EXTERNAL"})
     void drawsNoLinkFaultsForDockerOrExternalClusters(KillNode.RuntimeKind runtime) {
         for (long seed = 0; seed < 100; seed++) {
-            List<String> scenario = MysteryFault.draw(seed, "", runtime, null).scenario();
+            List<String> scenario = MysteryFault.draw(seed, "", runtime, null).scenario("Hidden");
             assertTrue(scenario.stream().noneMatch(line -> line.matches("(cut|slow) .*")), scenario.toString());
         }
     }
@@ -163,6 +163,9 @@ class MysteryTest {
 
         MysteryFacts oneWay = facts(MysteryFault.ONE_WAY, List.of(linkEvent(3, 1, "cut")));
         assertEquals(Set.of(1, 3), oneWay.affectedNodes());
+        assertEquals(
+                "Node 3 couldn't fetch from node 1, so only the partitions that node 1 led stalled.",
+                answerAndGrade(oneWay, 0, "").get(Question.NODES.ordinal()).reason());
         assertEquals(
                 "correct correct",
                 outcomes(answerAndGrade(oneWay, 0, "6\n1->3")).substring(0, 15));

@@ -138,6 +138,8 @@ class KnownFailuresTest {
             throws Exception {
         assertFailsAndIsFixed(scenario, affected, fixed, cause);
 
+        assertTrue(report("affected").contains("<tr class=\"anomaly\">"));
+        assertFalse(report("fixed").contains("<tr class=\"anomaly\">"));
         assertEquals(fixed.equals("--flush"), report("fixed").contains("the topic had flush.messages=1"));
     }
 

@@ -77,8 +77,11 @@ class JupyterTest {
 
         String executed = execute(MYSTERY, text);
 
-        for (String expected :
-                List.of("is dead", "was fenced", "FAIL: only 1 of 5 answers is correct", "exit code 15")) {
+        for (String expected : List.of(
+                "is dead",
+                "was fenced",
+                "FAIL: the mystery wasn't solved, with 1 of 5 answers correct",
+                "exit code 15")) {
             assertTrue(executed.contains(expected), expected + " expected in " + executed);
         }
     }

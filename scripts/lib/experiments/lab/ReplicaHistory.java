@@ -86,19 +86,21 @@ final class ReplicaHistory {
         }
     }
 
-    /** Shows the controller alone, for a scenario that is about the quorum. */
-    Evidence controllers() {
+    /**
+     * Shows the controller alone, for a scenario that is about the quorum.
+     *
+     * @param hasFailed true to highlight the steps that ended a controller's epoch
+     */
+    Evidence controllers(boolean hasFailed) {
         Evidence table = new Evidence(List.of(
                 journal.text("evidence.after"), journal.text("evidence.controller"), journal.text("evidence.epoch")));
+        String previousEpoch = "";
         for (State state : states) {
             WatchIsr.Snapshot cluster = state.cluster;
-            boolean hasController = cluster.controller() >= 0;
-            table.addRow(
-                    List.of(
-                            state.step,
-                            describeNode(cluster.controller()),
-                            hasController ? "" + cluster.quorum().epoch() : ""),
-                    false);
+            String epoch = cluster.controller() >= 0 ? "" + cluster.quorum().epoch() : "";
+            boolean endsEpoch = !previousEpoch.isEmpty() && !epoch.equals(previousEpoch);
+            table.addRow(List.of(state.step, describeNode(cluster.controller()), epoch), hasFailed && endsEpoch);
+            previousEpoch = epoch;
         }
         return table;
     }

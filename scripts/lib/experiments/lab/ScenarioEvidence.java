@@ -92,7 +92,7 @@ final class ScenarioEvidence {
                 boolean hasLoss = verdict.totalLost() > 0;
                 boolean isAboutQuorum = hasExpectations() && !hasLoss && !has(Fault.Effect.POWER_LOSS);
                 Evidence table = isAboutQuorum
-                        ? history.get().controllers()
+                        ? history.get().controllers(verdict.hasFailed())
                         : history.get().replicas(hasLoss);
                 table.emit(journal, explain(expectations));
             }

@@ -41,7 +41,8 @@ final class TransactionHistory {
     }
 
     void addWrite(int partition, String key, String response) {
-        operations.add(new Operation(current(), journal.text("evidence.write", partition), response, key, partition));
+        String action = journal.text("evidence.write", partition, TransactionalProducer.TOPIC);
+        operations.add(new Operation(current(), action, response, key, partition));
     }
 
     void addProxyStep(String action) {

@@ -60,9 +60,13 @@ public final class CrashTrials extends Trials {
         return runDirectory.resolveSibling("schedule.txt");
     }
 
-    /** The reason is the worst kind of difference, because a loss often comes with harmless duplicates. */
     @Override
     protected TrialResult read(Event verdict, int exitCode, Duration took) {
+        return toResult(verdict, exitCode, took);
+    }
+
+    /** The reason is the worst kind of difference, because a loss often comes with harmless duplicates. */
+    static TrialResult toResult(Event verdict, int exitCode, Duration took) {
         Set<String> reasons = Stream.of("lost", "wrong", "duplicated")
                 .filter(kind -> verdict.whole(kind, 0) > 0)
                 .limit(1)

@@ -58,12 +58,14 @@ class LinkFaultsTest extends OutageEvents {
     /** Before Kafka 4.0, a voter that returns with a higher epoch forces the controller to step down. */
     @Test
     void writesDoNotWaitForAnElectionThatOnlyTheHealingCauses() throws Exception {
-        OutageEvents events = isolateNode2().controller(21_500, 1, 15);
+        healthy().links(1050, "cut", null, NODE_2_LINKS).led(4050, 0, 1, 3, 1, 3);
+        links(6000, "up", null, NODE_2_LINKS).controller(6200, -1, 7).controller(7000, 1, 15);
+        ack(0, 1100, 7500).flow(0, 7600, 10_000, 100);
 
-        Outage outage = events.seen().outages().get(0);
+        Outage outage = seen().outages().get(0);
 
         assertEquals(15L, outage.moments().elected().epoch());
-        assertEquals("50 - - 3000 20 -", phases(outage.partitions().get(0)));
+        assertEquals("- - - 2950 3450 -", phases(outage.partitions().get(0)));
     }
 
     /** A status query repeats the state of the links, and merging the events of two scripts duplicates them. */

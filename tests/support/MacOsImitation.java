@@ -41,7 +41,7 @@ public final class MacOsImitation implements AutoCloseable {
 
     /** The first tier needs these tools too. The labs must work without them. */
     private static final List<String> BUSYBOX_TEST_TOOLS =
-            List.of("cp", "date", "dirname", "false", "mkfifo", "seq", "touch", "tr", "true", "yes");
+            List.of("cp", "date", "dirname", "false", "mkfifo", "printf", "seq", "touch", "tr", "true", "yes");
 
     /** These tools come with macOS or its command line tools, but not with BusyBox. */
     private static final List<String> INSTALLED_TEST_TOOLS = List.of("git", "perl");

@@ -52,7 +52,7 @@ public final class OutageTable {
     }
 
     private String heading(Gap.Phase phase) {
-        return words.text((hasStableHeadings ? "column." : "phase.") + phase);
+        return words.text(hasStableHeadings ? "column." + phase : "phase." + phase);
     }
 
     public String text() {

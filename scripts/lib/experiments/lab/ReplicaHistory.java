@@ -106,7 +106,7 @@ final class ReplicaHistory {
     }
 
     /**
-     * Shows the partition whose logs shrank the most. If none did, the smallest ISRs and then the most leaders decide.
+     * Shows the partition whose logs shrank the most. If none shrank, it prefers the one with the smallest ISRs.
      *
      * @param hasLoss true to highlight the steps in which a log shrank
      */

@@ -251,6 +251,7 @@
 //SOURCES ../lib/core/events/SendErrorEvent.java
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/LocalMachine.java
+//SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
@@ -259,6 +260,7 @@
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/core/util/Secrets.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
 //SOURCES ../lib/experiments/engine/Engine.java

@@ -352,6 +352,7 @@
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/DockerCommand.java
 //SOURCES ../lib/core/os/LocalMachine.java
+//SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
@@ -360,6 +361,7 @@
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java
+//SOURCES ../lib/core/util/Secrets.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/engine/CpuSaturationMonitor.java
 //SOURCES ../lib/experiments/engine/Engine.java

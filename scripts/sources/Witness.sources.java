@@ -144,6 +144,7 @@
 //SOURCES ../lib/core/events/ProducerEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java
+//SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/util/Checksum.java

@@ -3,7 +3,10 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalMachine;
 import support.TestCluster;
 
 /** crash-test reports bad input before it starts or writes anything. */
@@ -47,6 +51,7 @@ class CrashTestUsageTest {
         --output out --instances 0 -- sh | --instances must be between
         --output out --instances 2 --listen 19092 -- sh | only with one instance
         --output out --listen 70000 -- sh | Cannot listen on port 70000
+        --output out --allow-address db -- sh | Write HOST:PORT
         --output out --input-value x -- sh | must contain {id}
         --output out --input-file absent.txt -- sh | Cannot read absent.txt
         --output out --id-in-value id -- sh | needs a capturing group
@@ -100,5 +105,15 @@ class CrashTestUsageTest {
         TestCluster.Run run =
                 TestCluster.run(Lab::run, "--scenario", scenario.toString()).exits(Cli.USAGE);
         assertTrue(run.err().contains("crash-test"), run.err());
+    }
+
+    @Test
+    void refusesAPortOnWhichAnIpv6ServerAnswers() throws Exception {
+        InetAddress ipv6 = InetAddress.getByName("::1");
+        assumeTrue(LocalMachine.hasAddress(ipv6), "this machine has no IPv6 loopback address");
+
+        try (ServerSocket server = new ServerSocket(0, 1, ipv6)) {
+            assertRefused("--output out --listen " + server.getLocalPort() + " -- sh", "already in use");
+        }
     }
 }

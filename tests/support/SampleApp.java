@@ -1,11 +1,13 @@
 package support;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class SampleApp {
     private final Set<String> traits;
     private final Path state;
+    private final List<Socket> otherServers = new ArrayList<>();
     private final KafkaConsumer<String, String> consumer;
     private final KafkaProducer<String, String> producer;
 
@@ -60,6 +63,14 @@ public final class SampleApp {
 
     private void run() throws Exception {
         boolean isRestart = !state.resolve("started").toFile().createNewFile();
+        for (String trait : traits) {
+            if (trait.startsWith("connects-to-")) {
+                otherServers.add(new Socket("127.0.0.1", Integer.parseInt(trait.replaceFirst(".*:", ""))));
+            }
+        }
+        if (traits.contains("prints-password")) {
+            System.out.println("The password is " + System.getenv("DB_PASSWORD"));
+        }
         if (traits.contains("transactional")) {
             producer.initTransactions();
         }

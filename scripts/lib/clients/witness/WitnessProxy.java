@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalPorts;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaults;
@@ -37,6 +38,7 @@ public final class WitnessProxy implements AutoCloseable {
     private final Upstream upstream;
     private final TrafficObserver observer;
     private final WireFaults faults;
+    private final boolean hasFixedPort;
     private final ServerSocket bootstrapListener;
     private final Map<String, ServerSocket> listenersByBrokerAddress = new HashMap<>();
     private final Set<ProxyConnection> connections = new HashSet<>();
@@ -55,6 +57,7 @@ public final class WitnessProxy implements AutoCloseable {
         this.upstream = upstream;
         this.observer = observer;
         this.faults = faults;
+        hasFixedPort = address.getPort() != 0;
 
         try {
             this.bootstrapListener = listen(address, upstream::connectToBootstrap);
@@ -70,6 +73,12 @@ public final class WitnessProxy implements AutoCloseable {
         return bootstrapListener.getLocalPort();
     }
 
+    /** Returns true for the bootstrap port, and for the port of each broker that the proxy has advertised. */
+    public synchronized boolean listensOn(int number) {
+        return number == port()
+                || listenersByBrokerAddress.values().stream().anyMatch(listener -> listener.getLocalPort() == number);
+    }
+
     /** Explains why the proxy saw neither records nor commits. The text is meaningful only if the ledger is empty. */
     public String explainEmptyLedger() {
         String address = bootstrapListener.getInetAddress().getHostName() + ":" + port();
@@ -82,6 +91,11 @@ public final class WitnessProxy implements AutoCloseable {
     }
 
     private ServerSocket listen(InetSocketAddress address, BrokerConnector connector) throws IOException {
+        // The ports near a fixed one, such as 9092, are those that the user's own brokers are likely to have.
+        if (hasFixedPort) {
+            LocalPorts.requireUnanswered(address.getPort());
+        }
+
         ServerSocket listener = new ServerSocket();
         listener.setReuseAddress(true);
         try {

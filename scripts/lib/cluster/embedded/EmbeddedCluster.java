@@ -127,7 +127,8 @@ public final class EmbeddedCluster {
                         : NodePorts.chooseAlternativeBase(asked.nodes(), common).orElse(null);
             }
             ClusterShape shape = options.portBase == null ? asked : options.make();
-            Optional<ServerSocket> claim = NodePorts.claim(shape.portBase());
+            Optional<ServerSocket> claim =
+                    NodePorts.isKept(shape.portBase()) ? Optional.empty() : NodePorts.claim(shape.portBase());
             if (claim.isEmpty() && mayChoose) {
                 Thread.sleep(50); // another start has claimed these ports: choose again
                 continue;
@@ -145,8 +146,8 @@ public final class EmbeddedCluster {
     private static Cli.Exit claimed(ClusterShape shape) {
         return new Cli.Exit(
                 Cli.FAILED,
-                "Another cluster is starting with the same port base (" + shape.portBase() + "). Try again, or choose"
-                        + " other ports with --port-base.");
+                "Another cluster is starting or running with the same port base (" + shape.portBase()
+                        + "). Try again, or choose" + " other ports with --port-base.");
     }
 
     private int startOld() throws Exception {

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.cluster.network.LinkRouting;
+import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.PortOwner;
 
@@ -38,7 +40,30 @@ public final class NodePorts {
     /** The claim port is the first port after the ports of kafka01. */
     private static final int CLAIM_PORT_OFFSET = PORTS_PER_NODE;
 
+    /** A run listens on this port for as long as it uses its cluster. */
+    private static final int RUN_PORT_OFFSET = CLAIM_PORT_OFFSET + 1;
+
+    /** Another process binds a port for a moment when it checks whether the port is free. */
+    private static final Duration RUN_PORT_PATIENCE = Duration.ofMillis(100);
+
     private NodePorts() {}
+
+    /**
+     * Keeps new clusters off a cluster's ports until the socket is closed. Without this, the ports look free while a
+     * fault has killed the nodes.
+     *
+     * @return empty if another run already keeps them
+     */
+    public static Optional<ServerSocket> keep(ClusterShape shape) throws IOException, InterruptedException {
+        int port = shape.portBase() + RUN_PORT_OFFSET;
+        Await.within(RUN_PORT_PATIENCE, () -> isFree(port));
+        return bind(port);
+    }
+
+    /** Returns true if a run uses the ports at this base, even if its nodes are dead. */
+    static boolean isKept(int portBase) {
+        return !isFree(portBase + RUN_PORT_OFFSET);
+    }
 
     /**
      * Reserves a port base by binding its claim port. Nodes take seconds to bind their ports, so keep the socket open
@@ -47,9 +72,13 @@ public final class NodePorts {
      * @return empty if another cluster has claimed this port base
      */
     static Optional<ServerSocket> claim(int portBase) throws IOException {
+        return bind(portBase + CLAIM_PORT_OFFSET);
+    }
+
+    private static Optional<ServerSocket> bind(int port) throws IOException {
         ServerSocket socket = new ServerSocket();
         try {
-            socket.bind(loopback(portBase + CLAIM_PORT_OFFSET));
+            socket.bind(loopback(port));
             return Optional.of(socket);
         } catch (BindException inUse) {
             socket.close();
@@ -118,6 +147,9 @@ public final class NodePorts {
         boolean isClaimed = !isFree(NodeSpec.PORT_BASE + CLAIM_PORT_OFFSET);
         Optional<String> conflict =
                 isClaimed ? Optional.of("Another cluster is starting on the default ports") : describeConflict(nodes);
+        if (conflict.isEmpty() && isKept(NodeSpec.PORT_BASE)) {
+            conflict = Optional.of("A run is using the default ports");
+        }
         int portBase = findFreeBase(ids(nodes));
         if (conflict.isEmpty() || portBase == NodeSpec.PORT_BASE) {
             return Optional.empty();
@@ -153,7 +185,7 @@ public final class NodePorts {
 
     private static int findFreeBase(Collection<Integer> nodeIds, int highestBase) {
         return IntStream.iterate(highestBase, base -> base > MIN_PORT_BASE, base -> base - PORT_BASE_STEP)
-                .filter(base -> isFree(base + CLAIM_PORT_OFFSET))
+                .filter(base -> isFree(base + CLAIM_PORT_OFFSET) && !isKept(base))
                 .filter(base -> nodeIds.stream().allMatch(id -> areNodePortsFree(id, NodeSpec.firstPort(base, id))))
                 .findFirst()
                 .orElse(NodeSpec.PORT_BASE);

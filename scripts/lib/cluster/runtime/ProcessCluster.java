@@ -4,6 +4,7 @@ import java.io.*;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.ServerSocket;
 import java.nio.file.*;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,7 @@ public class ProcessCluster extends ExperimentCluster {
     private boolean hasLinks;
     private boolean batchesReplication;
     private ClusterRequest request = ClusterRequest.ANY;
+    private Optional<ServerSocket> keptPorts = Optional.empty();
 
     /**
      * @param topics that experiments of this kind create, by which what they have left is known; none if the folder is
@@ -141,6 +143,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     @Override
     public void up(Consumer<String> report) throws Exception {
+        releasePorts();
         ClusterOptions options = prepare(report);
         if (options.fresh || !local().hasData()) choosePorts(options, report);
         EmbeddedCluster.Up done;
@@ -151,12 +154,20 @@ public class ProcessCluster extends ExperimentCluster {
             throw e;
         }
         up = true;
+        keptPorts = NodePorts.keep(cluster.local().shape());
         found = done.ranBefore();
         newData = done.newData();
         common.useOnly(cluster.local().shape().bootstrap(), cluster.local().clientProperties());
         report.accept(describe(done));
         if (batchesReplication) {
             cluster.warnIfBatchingDiffers();
+        }
+    }
+
+    private void releasePorts() throws IOException {
+        if (keptPorts.isPresent()) {
+            keptPorts.get().close();
+            keptPorts = Optional.empty();
         }
     }
 
@@ -277,6 +288,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     @Override
     public void leave() throws Exception {
+        releasePorts();
         data().keep();
         ClusterLinks links = local().links();
         if (links.isEnabled()) links.change(rules -> rules.heal(rules.faultedLinks()), ofCluster);
@@ -305,6 +317,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     @Override
     protected void endAndDelete() throws Exception {
+        releasePorts();
         cluster.down(newData);
         up = false;
         if (newData) {
@@ -317,6 +330,7 @@ public class ProcessCluster extends ExperimentCluster {
 
     @Override
     protected void endAndKeep() throws Exception {
+        releasePorts();
         cluster.down(false);
         up = false;
         sayKept();

@@ -18,17 +18,6 @@ public record AppCommand(List<String> words) {
     private static final Pattern SHELL = Pattern.compile("(.*/)?(a|ba|da|k|z)?sh");
     private static final Pattern SCRIPT_OPTION = Pattern.compile("-[a-z]*c");
 
-    /** kraft-lab, Spring Boot, Quarkus and Micronaut read the bootstrap address from these variables. */
-    private static final List<String> BOOTSTRAP_VARIABLES = List.of(
-            "KAFKA_BOOTSTRAP",
-            "KAFKA_BOOTSTRAP_SERVERS",
-            "SPRING_KAFKA_BOOTSTRAP_SERVERS",
-            "QUARKUS_KAFKA_STREAMS_BOOTSTRAP_SERVERS");
-
-    /** Without these, the instances and the reference runs would share one directory for their state stores. */
-    private static final List<String> STATE_VARIABLES =
-            List.of("SPRING_KAFKA_STREAMS_STATE_DIR", "KAFKA_STREAMS_STATE_DIR");
-
     /** Throws {@link Cli.Exit} if the program doesn't exist, so that a typo is reported before the cluster starts. */
     public void requireProgram() throws IOException, InterruptedException {
         List<String> command = withoutAssignments();
@@ -57,11 +46,11 @@ public record AppCommand(List<String> words) {
         return words.size() == 1 && words.get(0).contains(" ") && !new File(words.get(0)).isFile();
     }
 
-    ProcessBuilder toProcess(Map<String, String> placeholders) {
+    /** @param variables the command's own assignments take precedence over these */
+    ProcessBuilder toProcess(Map<String, String> placeholders, Map<String, String> variables) {
         ProcessBuilder process = new ProcessBuilder(expand(placeholders));
         Map<String, String> environment = process.environment();
-        BOOTSTRAP_VARIABLES.forEach(name -> environment.put(name, placeholders.get("bootstrap")));
-        STATE_VARIABLES.forEach(name -> environment.put(name, placeholders.get("state")));
+        environment.putAll(variables);
 
         // A Python program would otherwise lose its buffered output when it is killed.
         environment.putIfAbsent("PYTHONUNBUFFERED", "1");

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.faults.model.AppChange;
 
 /** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
@@ -33,7 +35,13 @@ public final class AppInstance {
      *
      * @param events receives the fields of each app-instance event
      */
-    record Context(AppSetup setup, Path directory, TimeoutShortcut shortcut, Consumer<EventFields> events) {}
+    record Context(
+            AppSetup setup,
+            AppSession.Directories directories,
+            AppEnvironment environment,
+            ConnectionGuard guard,
+            TimeoutShortcut shortcut,
+            Consumer<EventFields> events) {}
 
     public final int number;
 
@@ -56,8 +64,8 @@ public final class AppInstance {
         this.context = context;
         this.traffic = traffic;
         this.proxy = proxy;
-        state = context.directory.resolve("state-" + number).toAbsolutePath();
-        log = context.directory.resolve("app-" + number + ".log");
+        state = context.directories.run().resolve("state-" + number).toAbsolutePath();
+        log = context.directories.run().resolve("app-" + number + ".log");
     }
 
     /** Clients that resolve "localhost" would try IPv6 first, and log an error. */
@@ -73,13 +81,15 @@ public final class AppInstance {
         Files.createDirectories(state);
         ProcessBuilder builder = context.setup
                 .command()
-                .toProcess(context.setup.placeholders(bootstrap(), number, state))
+                .toProcess(
+                        context.setup.placeholders(bootstrap(), number, state),
+                        context.environment.variables(bootstrap(), state, context.guard.isSinkASecondCluster()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         traffic.isReady = false;
         isWanted = true;
         try {
-            process = new ProcessTree(builder);
+            process = new ProcessTree(builder, context.directories.cluster());
         } catch (IOException e) {
             throw new Cli.Exit(Cli.INCOMPLETE, "The application couldn't be started: " + Cli.reason(e) + ".");
         }
@@ -97,9 +107,43 @@ public final class AppInstance {
 
     /** Returns the process if the supervisor may judge it. It isn't paused, and no crash is aimed at it. */
     Optional<ProcessTree> undisturbedProcess() {
-        boolean isDisturbed =
-                isPaused || traffic.trigger.filter(CrashTrigger::hasFired).isPresent();
+        boolean isDisturbed = isPaused
+                || isClosed
+                || traffic.trigger.filter(CrashTrigger::hasFired).isPresent();
         return isDisturbed ? Optional.empty() : Optional.ofNullable(process);
+    }
+
+    /** @param findsOrphans true for a slower search, which also finds the processes whose parents have exited */
+    List<ProcessHandle> processes(boolean findsOrphans) {
+        ProcessTree current = process;
+        if (current == null) {
+            return List.of();
+        }
+
+        if (findsOrphans) {
+            current.refreshFully();
+        } else if (!traffic.isReady) {
+            // A launcher may start the actual program at any moment.
+            current.refresh();
+        }
+        return current.members();
+    }
+
+    boolean isProxy(InetSocketAddress address) {
+        return address.getAddress().isLoopbackAddress() && proxy.listensOn(address.getPort());
+    }
+
+    boolean usesProxy() {
+        return traffic.isReady || proxy.hasConnectedClients();
+    }
+
+    /** Kills the instance without waiting for its lock, and prevents any restart. */
+    void killForGood() {
+        isClosed = true;
+        Optional.ofNullable(process).ifPresent(tree -> {
+            tree.killKnown();
+            tree.kill();
+        });
     }
 
     /** The trigger stays in place until {@link #disarm} or {@link #crash}. */
@@ -214,16 +258,18 @@ public final class AppInstance {
 
     /** Returns the last lines that the instance printed. They aren't escaped. */
     List<String> tail() {
-        return tail(log);
+        return tail(log, context.setup.secrets());
     }
 
-    static List<String> tail(Path file) {
+    static List<String> tail(Path file, Secrets secrets) {
         try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-            byte[] bytes = new byte[(int) Math.min(in.length(), TAIL_BYTES)];
+            byte[] bytes = new byte[(int) Math.min(in.length(), 2 * TAIL_BYTES)];
             in.seek(in.length() - bytes.length);
             in.readFully(bytes);
 
-            List<String> lines = new String(bytes, UTF_8)
+            // The text is cut after it has been masked, because a part of a secret wouldn't be recognized.
+            String text = secrets.hide(new String(bytes, UTF_8));
+            List<String> lines = text.substring(Math.max(0, text.length() - TAIL_BYTES))
                     .replace("\t", "    ")
                     .strip()
                     .lines()
@@ -240,5 +286,6 @@ public final class AppInstance {
         Optional.ofNullable(process).ifPresent(ProcessTree::kill);
         process = null;
         proxy.close();
+        context.setup.secrets().hideIn(log);
     }
 }

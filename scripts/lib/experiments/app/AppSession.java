@@ -40,7 +40,14 @@ public final class AppSession {
     private static final int POLLS_PER_EVENT = 3;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
+    /**
+     * @param run receives the instances' logs and state directories
+     * @param cluster the data directory of the cluster, which only one run at a time can have
+     */
+    public record Directories(Path run, Path cluster) {}
+
     public final AppSetup setup;
+    public final ConnectionGuard guard;
     public final AppTraffic traffic = new AppTraffic();
     public final WireFaults wireFaults;
     public final InputFeeder feeder;
@@ -76,15 +83,17 @@ public final class AppSession {
      * Creates the topics, but doesn't start the application yet.
      *
      * @param connection reaches the cluster, and receives the events
-     * @param directory receives the instances' logs and state directories
      */
-    public AppSession(AppSetup setup, Cli.Common connection, Path directory, OutputTally tally) throws Exception {
+    public AppSession(AppSetup setup, Cli.Common connection, Directories directories, OutputTally tally)
+            throws Exception {
         this.setup = setup;
         this.connection = connection;
         this.tally = tally;
         admin = connection.admin();
         int partitionCount = createTopics();
 
+        ProcessTree.killLeftOver(directories.cluster);
+        guard = new ConnectionGuard(setup, connection.bootstrapServer);
         wireFaults = new WireFaults(connection);
         offsets = new AppOffsets(admin, traffic);
         feeder = new InputFeeder(setup, partitionCount, connection);
@@ -95,10 +104,12 @@ public final class AppSession {
                 .toList();
         outputTopics = new OutputTopics(connection, outputPartitions, tally);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
-        sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directory, tally));
+        sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directories, guard, tally));
         context = new AppInstance.Context(
                 setup,
-                directory,
+                directories,
+                new AppEnvironment(setup.command()),
+                guard,
                 new TimeoutShortcut(admin, connection.client(), traffic),
                 fields -> connection.emit("app-instance", fields.asMap()));
     }
@@ -122,6 +133,7 @@ public final class AppSession {
         createInstance();
         requireUnusedSink();
 
+        run(() -> guard.watch(instances), Optional.empty());
         instances.get(0).start();
         run(feeder::run, Optional.empty());
         run(this::followProgress, Optional.empty());
@@ -130,7 +142,10 @@ public final class AppSession {
         }
     }
 
-    /** The command may fail here, because the application may still have to create its tables. */
+    /**
+     * The command may fail here, because the application may still have to create its tables. If it reads {state}, it
+     * doesn't run, because it could create a file that the application doesn't expect.
+     */
     private void requireUnusedSink() throws IOException, InterruptedException {
         boolean isOwnDirectory =
                 setup.outputCommand().filter(line -> line.contains("{state}")).isPresent();
@@ -260,6 +275,9 @@ public final class AppSession {
         }
 
         background.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        if (sink.isPresent()) {
+            sink.get().hideSecrets(instances);
+        }
         feeder.close();
         intermediateTopics.close();
         admin.close(Duration.ZERO);

@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.reported.RecordId;
+import scripts.lib.core.util.Secrets;
 
 /**
  * Describes the application under test.
@@ -17,6 +18,7 @@ import scripts.lib.checks.reported.RecordId;
  * @param idLocation where an output record carries the ID of its input record
  * @param listenPort the bootstrap port of the first instance, or 0 for any free port
  * @param shortensTimeouts whether to end the sessions and transactions of a dead instance instead of awaiting that
+ * @param allowedAddresses servers that the application may use although they look like Kafka brokers
  */
 public record AppSetup(
         AppCommand command,
@@ -28,7 +30,9 @@ public record AppSetup(
         int instances,
         int listenPort,
         Duration startupTimeout,
-        boolean shortensTimeouts) {
+        boolean shortensTimeouts,
+        List<ServerAddress> allowedAddresses,
+        Secrets secrets) {
     /** Returns the input topic, followed by the output topics. */
     public List<String> topics() {
         return Stream.concat(Stream.of(inputTopic), outputTopics.stream()).toList();

@@ -12,7 +12,6 @@ import scripts.lib.core.cli.Cli;
 /** Restarts an instance that exits or stops consuming, as Kubernetes or systemd would. */
 final class AppSupervisor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-    private static final int POLLS_PER_REFRESH = 10;
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
     private static final int MAX_RESTARTS_WITHOUT_PROGRESS = 5;
 
@@ -41,14 +40,11 @@ final class AppSupervisor {
 
     /** Runs until it is interrupted. Throws {@link Cli.Exit} if the instance fails to start or is in a crash loop. */
     Void supervise() throws IOException, InterruptedException {
-        for (int poll = 0; ; poll++) {
+        while (true) {
             Thread.sleep(POLL_INTERVAL.toMillis());
             hasEverBeenReady |= instance.traffic.isReady;
 
             Optional<ProcessTree> process = instance.undisturbedProcess();
-            if (process.isPresent() && poll % POLLS_PER_REFRESH == 0) {
-                process.get().refresh();
-            }
             if (process.isPresent()) {
                 restartIfEnded(process.get());
             }

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.app;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,6 +25,9 @@ public final class ProcessTree {
     /** Every process in the tree inherits this variable, which identifies an orphan on Linux. */
     private static final String MARK_VARIABLE = "KRAFT_LAB_PROCESS_TREE";
 
+    /** Names the cluster of the run that started the tree, so that the next run there can find what is left. */
+    private static final String OWNER_VARIABLE = "KRAFT_LAB_PROCESS_OWNER";
+
     private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
@@ -31,7 +35,9 @@ public final class ProcessTree {
     private final Process root;
     private final Set<ProcessHandle> members = new CopyOnWriteArraySet<>();
 
-    ProcessTree(ProcessBuilder builder) throws IOException {
+    /** @param owner a directory that only one run at a time can have */
+    ProcessTree(ProcessBuilder builder, Path owner) throws IOException {
+        builder.environment().put(OWNER_VARIABLE, fingerprint(owner));
         builder.environment().put(MARK_VARIABLE, mark);
         root = builder.redirectInput(OperatingSystem.NULL_DEVICE).start();
         members.add(root.toHandle());
@@ -41,6 +47,23 @@ public final class ProcessTree {
     /** Kills every tree. Use this if the command must exit without its normal cleanup. */
     public static void killAll() {
         RUNNING.forEach(ProcessTree::kill);
+    }
+
+    /** Kills the processes of an earlier run that got SIGKILL. The caller must have reserved the directory. */
+    public static void killLeftOver(Path owner) {
+        ProcessHandle.allProcesses()
+                .filter(process -> hasVariable(process, OWNER_VARIABLE, fingerprint(owner)))
+                .forEach(ProcessHandle::destroyForcibly);
+    }
+
+    private static String fingerprint(Path directory) {
+        String name = directory.toAbsolutePath().normalize().toString();
+        return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString();
+    }
+
+    /** Returns the processes that the latest refresh found. */
+    List<ProcessHandle> members() {
+        return List.copyOf(members);
     }
 
     /** Remembers the current descendants. Without /proc, that is the only way to find them once they are orphans. */
@@ -56,13 +79,15 @@ public final class ProcessTree {
     /** Also finds the processes that were orphaned before a refresh saw them. This takes several milliseconds. */
     void refreshFully() {
         refresh();
-        ProcessHandle.allProcesses().filter(this::hasMark).forEach(members::add);
+        ProcessHandle.allProcesses()
+                .filter(process -> hasVariable(process, MARK_VARIABLE, mark))
+                .forEach(members::add);
     }
 
-    private boolean hasMark(ProcessHandle process) {
+    private static boolean hasVariable(ProcessHandle process, String name, String value) {
         try {
             return Files.readString(Path.of("/proc", String.valueOf(process.pid()), "environ"), ISO_8859_1)
-                    .contains(MARK_VARIABLE + "=" + mark);
+                    .contains(name + "=" + value);
         } catch (IOException e) {
             // The process has exited, it belongs to another user, or the system has no /proc.
             return false;

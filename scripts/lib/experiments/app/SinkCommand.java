@@ -3,6 +3,7 @@ package scripts.lib.experiments.app;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,17 +21,25 @@ import scripts.lib.core.cli.TextFile;
 final class SinkCommand {
     private static final int ATTEMPTS = 3;
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+    private static final Duration WATCH_INTERVAL = Duration.ofMillis(1);
 
     private final AppSetup setup;
     private final String line;
     private final Cli.Common connection;
-    private final Path directory;
+    private final AppSession.Directories directories;
+    private final ConnectionGuard guard;
     private final OutputTally tally;
 
-    SinkCommand(AppSetup setup, Cli.Common connection, Path directory, OutputTally tally) {
+    SinkCommand(
+            AppSetup setup,
+            Cli.Common connection,
+            AppSession.Directories directories,
+            ConnectionGuard guard,
+            OutputTally tally) {
         this.setup = setup;
         this.connection = connection;
-        this.directory = directory;
+        this.directories = directories;
+        this.guard = guard;
         this.tally = tally;
         line = setup.outputCommand().orElseThrow();
     }
@@ -52,7 +61,7 @@ final class SinkCommand {
         boolean isPerInstance = line.contains("{state}") || line.contains("{instance}");
         List<Path> results = new ArrayList<>();
         for (AppInstance instance : isPerInstance ? instances : instances.subList(0, 1)) {
-            Path result = directory.resolve("sink-" + instance.number + ".txt");
+            Path result = resultFile(instance);
             Optional<String> problem = run(instance, result);
             if (problem.isPresent()) {
                 return problem;
@@ -68,7 +77,7 @@ final class SinkCommand {
     }
 
     private Optional<String> run(AppInstance instance, Path result) throws IOException, InterruptedException {
-        Path errors = directory.resolve("sink-errors.log");
+        Path errors = directories.run().resolve("sink-errors.log");
         String command = Placeholders.inShellLine(
                 line, setup.placeholders(connection.bootstrapServer, instance.number, instance.state));
         ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(command))
@@ -76,15 +85,16 @@ final class SinkCommand {
                 .redirectError(errors.toFile());
         builder.environment().put("KAFKA_BOOTSTRAP", connection.bootstrapServer);
 
-        ProcessTree process = new ProcessTree(builder);
+        ProcessTree process = new ProcessTree(builder, directories.cluster());
         try {
-            OptionalInt exitCode = process.awaitRoot(connection.timeout);
+            OptionalInt exitCode =
+                    instance.isWanted() ? process.awaitRoot(connection.timeout) : awaitWhileWatching(process);
             if (exitCode.isEmpty()) {
                 return Optional.of(
                         "didn't finish within " + connection.timeout.toSeconds() + " s. Increase --timeout.");
             }
 
-            String lastError = AppInstance.tail(errors).stream()
+            String lastError = AppInstance.tail(errors, setup.secrets()).stream()
                     .reduce((first, second) -> second)
                     .map(text -> ": " + text)
                     .orElse(".");
@@ -93,7 +103,35 @@ final class SinkCommand {
                     : Optional.of("failed with exit code " + exitCode.getAsInt() + lastError);
         } finally {
             process.kill();
+            setup.secrets().hideIn(errors);
         }
+    }
+
+    /** The command's connections show whether the sink is a second Kafka cluster. They may last only a moment. */
+    private OptionalInt awaitWhileWatching(ProcessTree process) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + connection.timeout.toNanos();
+        Destinations destinations = new Destinations();
+        List<InetSocketAddress> used = new ArrayList<>();
+        OptionalInt exitCode = OptionalInt.empty();
+        while (exitCode.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+            process.refresh();
+            used.addAll(destinations.pollNew(process.members()));
+            exitCode = process.awaitRoot(WATCH_INTERVAL);
+        }
+
+        used.forEach(guard::onSinkConnection);
+        return exitCode;
+    }
+
+    /** Call this after the last read. */
+    void hideSecrets(List<AppInstance> instances) throws IOException {
+        for (AppInstance instance : instances) {
+            setup.secrets().hideIn(resultFile(instance));
+        }
+    }
+
+    private Path resultFile(AppInstance instance) {
+        return directories.run().resolve("sink-" + instance.number + ".txt");
     }
 
     private static Stream<String> lines(Path file) {

@@ -13,7 +13,9 @@ import scripts.lib.checks.output.Differences;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.ConnectionGuard;
 import scripts.lib.experiments.app.InputFeeder;
 import scripts.lib.experiments.engine.LabFolder;
 
@@ -75,7 +77,7 @@ record CrashFindings(
     private void saveFailure(String steps) {
         if (tryWrite(FAILURE_FILE, steps)) {
             List<String> arguments = options.argumentsWith(folder.file(FAILURE_FILE), common);
-            verdict.repeatCommand = Optional.of(Invocation.command("crash-test", arguments));
+            verdict.repeatCommand = Optional.of(Invocation.command("crash-test", Secrets.mask(arguments)));
         }
     }
 
@@ -89,6 +91,14 @@ record CrashFindings(
         new LinkedHashMap<>(session.notes)
                 .forEach((note, count) ->
                         verdict.notes.add(count == 1 ? note : note + " This happened " + count + " times."));
+        verdict.foreignCluster = session.guard.foreignBroker();
+        if (!session.guard.otherAddresses().isEmpty()) {
+            verdict.notes.add(
+                    "The application also connected to " + String.join(", ", session.guard.otherAddresses()) + ".");
+        }
+        if (!ConnectionGuard.isAvailable()) {
+            verdict.notes.add("This system doesn't show which other servers the application connected to.");
+        }
         if (verdict.hasFailed()) {
             verdict.doubt().ifPresent(verdict.notes::add);
         }

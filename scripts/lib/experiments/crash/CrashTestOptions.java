@@ -30,9 +30,11 @@ import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
+import scripts.lib.core.os.LocalPorts;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.ServerAddress;
 import scripts.lib.experiments.scenario.TypedOptions;
 
 /** The options of crash-test that describe the application, its records and the experiment. */
@@ -150,6 +152,13 @@ public final class CrashTestOptions {
     int listenPort;
 
     @Option(
+            names = "--allow-address",
+            paramLabel = "HOST:PORT",
+            description = "Let the application connect to this address, although it looks like another Kafka cluster."
+                    + " Otherwise, the application is killed. You can repeat this option.")
+    List<String> allowedAddresses = new ArrayList<>();
+
+    @Option(
             names = "--startup-timeout",
             paramLabel = "DURATION",
             description = "How long the application may take to start reading its input (default: 60s).")
@@ -191,6 +200,7 @@ public final class CrashTestOptions {
         require(!startupTimeout.isZero(), "--startup-timeout must be greater than 0.");
         require(inputValue == null || inputFile == null, "Use either --input-value or --input-file, not both.");
         validateListenPort();
+        allowedAddresses();
         brokerProperties.validate();
         kafka = kafka == null ? null : BrokerJars.fullVersion(kafka);
 
@@ -213,6 +223,12 @@ public final class CrashTestOptions {
     List<String> argumentsWith(Path scenarioFile, Cli.Common common) {
         List<String> typed = TypedOptions.withScenario(scenarioFile, common, name -> !NOT_REPEATED.contains(name));
         return Stream.of(typed, List.of("--"), command).flatMap(List::stream).toList();
+    }
+
+    List<ServerAddress> allowedAddresses() {
+        return allowedAddresses.stream()
+                .map(text -> ServerAddress.parse(text, "--allow-address"))
+                .toList();
     }
 
     RecordId idLocation() {
@@ -254,6 +270,7 @@ public final class CrashTestOptions {
 
         require(instances == 1, "--listen works only with one instance, because each instance needs its own port.");
         try (ServerSocket socket = new ServerSocket()) {
+            LocalPorts.requireUnanswered(listenPort);
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), listenPort));
         } catch (IOException | IllegalArgumentException e) {

@@ -25,6 +25,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
@@ -117,7 +118,9 @@ public final class CrashTestRun extends RecordedRun {
                 options.instances,
                 options.listenPort,
                 options.startupTimeout,
-                timeouts == Timeouts.FAST);
+                timeouts == Timeouts.FAST,
+                options.allowedAddresses(),
+                Secrets.in(common.spec.commandLine().getParseResult().expandedArgs(), System.getenv()));
 
         scenario = own.orElseGet(() -> CrashScenario.standard(setup, new AppTraffic(), words));
         scenario.requireInstances(setup);
@@ -189,7 +192,11 @@ public final class CrashTestRun extends RecordedRun {
 
         Cli.Common connection = cluster.connection("crash-test", common.err, journal::record);
         connection.timeout = common.timeout;
-        AppSession session = new AppSession(setup, connection, folder.file(""), tally);
+        AppSession session = new AppSession(
+                setup,
+                connection,
+                new AppSession.Directories(folder.file(""), cluster.dataDir().orElseThrow()),
+                tally);
         workload = new CrashWorkload(rig, session, tally, new InputPacing(session, rate, scenario.faultCount()));
         verdict.periods = workload.periods;
         verdict.destination = setup.describeOutput();

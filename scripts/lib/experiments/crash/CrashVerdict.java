@@ -42,6 +42,8 @@ final class CrashVerdict extends RunVerdict {
 
     Optional<String> repeatCommand = Optional.empty();
 
+    Optional<String> foreignCluster = Optional.empty();
+
     private final CrashTestOptions options;
 
     CrashVerdict(CrashTestOptions options) {
@@ -232,6 +234,7 @@ final class CrashVerdict extends RunVerdict {
         if (exitCode() == Cli.INCOMPLETE) {
             json.with("log", log);
         }
+        foreignCluster.ifPresent(address -> json.with("foreignCluster", address));
         repeatCommand.ifPresent(command -> json.with("repeat", command));
     }
 

@@ -81,7 +81,11 @@ final class ReferenceRuns {
             Cli.Common connection = cluster.connection("crash-test", ExperimentCluster.quiet(), event -> {});
             connection.timeout = common.timeout;
 
-            AppSession session = new AppSession(original.session.setup, connection, directory, tally);
+            AppSession session = new AppSession(
+                    original.session.setup,
+                    connection,
+                    new AppSession.Directories(directory, cluster.dataDir().orElseThrow()),
+                    tally);
             try (AutoCloseable application = session::close) {
                 replay(session, tally, periodEnds);
             } catch (Cli.Exit e) {

@@ -12,6 +12,7 @@ import scripts.lib.cluster.embedded.ClusterOptions;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.util.Secrets;
 
 /** Runs a command with one schedule at a time. The subclasses adapt an exploration to lab and to crash-test. */
 public abstract class Trials {
@@ -61,7 +62,7 @@ public abstract class Trials {
     }
 
     final String replayCommand(Path scenarioFile) {
-        return Invocation.command(common.spec.name(), arguments(scenarioFile));
+        return Invocation.command(common.spec.name(), Secrets.mask(arguments(scenarioFile)));
     }
 
     final String scenario(Schedule schedule) {

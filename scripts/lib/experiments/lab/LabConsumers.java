@@ -113,7 +113,7 @@ public final class LabConsumers implements Workload {
     }
 
     private void beginProgram() throws Exception {
-        journal.begin(journal.text("program-group.title"), program.line());
+        journal.begin(journal.text("program-group.title"), program.shown());
         journal.ask("program-group.question");
         sayOtherName();
         watched = new UserGroup(cluster, program, topic, name, ledger, ledger.resolveSibling("consumers.log"));

@@ -18,6 +18,7 @@ import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -280,7 +281,7 @@ public final class LabOptions {
         StringBuilder command = new StringBuilder("lab");
         for (OptionSpec option : commandLine.matchedOptions()) {
             if (COPIED_OPTIONS.contains(option.longestName())) {
-                String value = shellQuote(option.stringValues().get(0));
+                String value = shellQuote(Secrets.mask(option.stringValues().get(0)));
                 command.append(' ').append(option.longestName()).append(' ').append(value);
             }
         }
@@ -293,7 +294,7 @@ public final class LabOptions {
         }
         settings.brokerProperties
                 .toArguments()
-                .forEach(argument -> command.append(' ').append(shellQuote(argument)));
+                .forEach(argument -> command.append(' ').append(shellQuote(Secrets.mask(argument))));
         if (mystery.isEnabled) {
             command.append(mystery.reproductionArguments());
         } else if (!scenario.name.equals("classic")) {

@@ -91,7 +91,7 @@ public final class LabProducer implements Workload {
     }
 
     private void beginProgram() throws Exception {
-        journal.begin(journal.text("program.title"), program.line());
+        journal.begin(journal.text("program.title"), program.shown());
         journal.ask("program.question");
         client = new UserProducer(cluster, program, topic, ledger, ledger.resolveSibling("producer.log"));
         client.start(background);

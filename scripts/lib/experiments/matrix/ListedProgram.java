@@ -9,11 +9,26 @@ import java.util.List;
 import java.util.Map;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.workload.ProgramCommand;
 
 /** An entry in the file that {@code --programs} specifies. */
 record ListedProgram(String name, String command) {
     private static final String SEPARATOR = ": ";
+
+    /** Stored results lack the secrets of a command, and must still match the program when a matrix resumes. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ListedProgram program
+                && name.equals(program.name)
+                && Secrets.mask(command).equals(Secrets.mask(program.command));
+    }
+
+    /** The names of stored files contain this number. */
+    @Override
+    public int hashCode() {
+        return 31 * name.hashCode() + Secrets.mask(command).hashCode();
+    }
 
     /** Reads one {@code NAME: COMMAND} entry per line. Skips blank lines and lines that start with {@code #}. */
     static List<ListedProgram> read(File file) throws Exception {

@@ -12,6 +12,7 @@ import java.util.stream.*;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.workload.ProgramCommand;
 
 /**
@@ -119,10 +120,11 @@ public final class MatrixFolder implements MatrixResults {
     /** Refuses to continue with another program. */
     public void requireProgram(Optional<ProgramCommand> program) {
         for (MatrixRun run : runs) {
-            String before = run.program() == null ? null : run.program().command();
+            String before =
+                    run.program() == null ? null : Secrets.mask(run.program().command());
             String of = before == null ? "the built-in clients" : "the command '" + Cli.printable(before) + "'";
             MatrixChoice.require(
-                    Objects.equals(before, program.map(ProgramCommand::line).orElse(null)),
+                    Objects.equals(before, program.map(ProgramCommand::shown).orElse(null)),
                     "The runs in " + path + " used " + of
                             + ". Test the same clients, or choose another directory with --out.");
         }

@@ -78,7 +78,7 @@ final class MatrixUserGroup implements Workload, AutoCloseable {
 
     private MatrixRun check() throws Exception {
         boolean isCaughtUp = group.awaitCaughtUp();
-        ProgramReport report = new ProgramReport(command.line(), List.of(), group.unexpectedExit());
+        ProgramReport report = new ProgramReport(command.shown(), List.of(), group.unexpectedExit());
         long lag = isCaughtUp ? 0 : group.lag();
         Duration longestStall = group.stop();
 

@@ -8,6 +8,7 @@ import java.util.Objects;
 import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.core.events.EventFields;
+import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 
 /**
@@ -79,7 +80,7 @@ record ProgramResult(
     EventFields fields() {
         EventFields fields = new EventFields()
                 .with("name", plan.program.name())
-                .with("command", plan.program.command())
+                .with("command", Secrets.mask(plan.program.command()))
                 .with("fault", plan.fault.toString())
                 .with("run", plan.runNumber)
                 .with("holdMs", plan.faultDurationMs);

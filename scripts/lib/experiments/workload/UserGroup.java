@@ -112,7 +112,7 @@ public final class UserGroup implements ConsumingGroup {
             return cluster.words.text("program.share-group", Cli.printable(String.join(", ", program.shareGroups())));
         }
 
-        String command = config.command().line();
+        String command = config.command().shown();
         Optional<ProgramExit> exit = program.unexpectedExit();
         if (exit.isPresent()) {
             return exit.get().describeStartupFailure(command, cluster.words);

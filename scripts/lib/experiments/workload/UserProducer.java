@@ -89,7 +89,7 @@ public final class UserProducer implements ProducingClient {
     }
 
     private String describeStartupFailure() {
-        String command = config.command().line();
+        String command = config.command().shown();
         Optional<ProgramExit> exit = program.unexpectedExit();
         if (exit.isPresent()) {
             return exit.get().describeStartupFailure(command, cluster.words);
@@ -137,7 +137,7 @@ public final class UserProducer implements ProducingClient {
 
     @Override
     public Optional<ProgramReport> report() {
-        return Optional.of(new ProgramReport(config.command().line(), writes.settings(), program.unexpectedExit()));
+        return Optional.of(new ProgramReport(config.command().shown(), writes.settings(), program.unexpectedExit()));
     }
 
     /** The summary counts only acknowledgements and errors. The outcome of retried records is in the ledger. */

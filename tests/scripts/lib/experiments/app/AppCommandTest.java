@@ -22,7 +22,9 @@ class AppCommandTest {
     private static final Map<String, String> VALUES = Map.of("state", STATE, "bootstrap", "127.0.0.1:1", "input", "in");
 
     private static String outputOf(String... words) throws Exception {
-        Process process = new AppCommand(List.of(words)).toProcess(VALUES).start();
+        AppCommand command = new AppCommand(List.of(words));
+        Map<String, String> variables = new AppEnvironment(command).variables("127.0.0.1:1", Path.of(STATE), false);
+        Process process = command.toProcess(VALUES, variables).start();
         return new String(process.getInputStream().readAllBytes(), UTF_8);
     }
 
@@ -51,12 +53,30 @@ class AppCommandTest {
     void aKillReachesAnOrphanThatIgnoresSigterm(@TempDir Path directory) throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/environ")), "there is no /proc");
         Path ready = directory.resolve("ready");
-        ProcessTree tree = new ProcessTree(new ProcessBuilder(
-                "sh", "-c", "(trap '' TERM; touch \"$0\"; exec sleep 999999971) &", ready.toString()));
+        ProcessTree tree = new ProcessTree(
+                new ProcessBuilder(
+                        "sh", "-c", "(trap '' TERM; touch \"$0\"; exec sleep 999999971) &", ready.toString()),
+                directory);
         TestCluster.await("the orphan", () -> Files.exists(ready) && TestCluster.isRunning("999999971"));
 
         assertTrue(tree.exitCode().isEmpty());
         assertFalse(tree.stop(Duration.ofMillis(50)));
         assertFalse(TestCluster.isRunning("999999971"));
+    }
+
+    @Test
+    void theNextRunKillsOnlyWhatItsOwnClusterLeftBehind(@TempDir Path directory) throws Exception {
+        assumeTrue(Files.exists(Path.of("/proc/self/environ")), "there is no /proc");
+        ProcessTree left = new ProcessTree(new ProcessBuilder("sleep", "999999972"), directory.resolve("cluster-1"));
+        ProcessTree other = new ProcessTree(new ProcessBuilder("sleep", "999999973"), directory.resolve("cluster-10"));
+        try {
+            ProcessTree.killLeftOver(directory.resolve("cluster-1"));
+
+            assertTrue(left.awaitRoot(Duration.ofMinutes(1)).isPresent());
+            assertTrue(other.exitCode().isEmpty());
+        } finally {
+            left.kill();
+            other.kill();
+        }
     }
 }

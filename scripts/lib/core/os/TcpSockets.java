@@ -1,0 +1,122 @@
+package scripts.lib.core.os;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Reads the TCP sockets of local processes from /proc. It only observes, and never opens a connection. */
+public final class TcpSockets {
+    private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+    private static final Pattern SOCKET_LINK = Pattern.compile("socket:\\[(\\d+)]");
+    private static final Pattern SPACES = Pattern.compile(" +");
+
+    private static final int LOCAL_COLUMN = 1;
+    private static final int REMOTE_COLUMN = 2;
+    private static final int STATE_COLUMN = 3;
+    private static final int INODE_COLUMN = 9;
+    private static final String LISTENING_STATE = "0A";
+
+    /** A socket that listens, is connecting or is connected. */
+    public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, boolean isListening) {}
+
+    private TcpSockets() {}
+
+    /** Returns false on macOS and Windows. */
+    public static boolean areVisible() {
+        return Files.isReadable(TABLES.get(0));
+    }
+
+    /** Returns the inodes of a process's sockets of all kinds. This is much faster than {@link #find}. */
+    public static Set<String> inodesOf(ProcessHandle process) {
+        Set<String> inodes = new HashSet<>();
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(Path.of("/proc", String.valueOf(process.pid()), "fd"))) {
+            files.forEach(file -> inodeOf(file).ifPresent(inodes::add));
+        } catch (IOException | DirectoryIteratorException e) {
+            // The process has exited, or it belongs to another user.
+        }
+        return inodes;
+    }
+
+    private static Optional<String> inodeOf(Path descriptor) {
+        try {
+            Matcher link =
+                    SOCKET_LINK.matcher(Files.readSymbolicLink(descriptor).toString());
+            return link.matches() ? Optional.of(link.group(1)) : Optional.empty();
+        } catch (IOException closed) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns the TCP sockets that have one of these inodes. */
+    public static List<TcpSocket> find(Set<String> inodes) {
+        List<TcpSocket> sockets = new ArrayList<>();
+        for (Path table : TABLES) {
+            try {
+                for (String line : Files.readAllLines(table)) {
+                    String[] columns = SPACES.split(line.strip(), INODE_COLUMN + 2);
+                    if (inodes.contains(columns[INODE_COLUMN])) {
+                        sockets.add(new TcpSocket(
+                                parseAddress(columns[LOCAL_COLUMN]),
+                                parseAddress(columns[REMOTE_COLUMN]),
+                                columns[STATE_COLUMN].equals(LISTENING_STATE)));
+                    }
+                }
+            } catch (IOException e) {
+                // A kernel without IPv6 has only the first table.
+            }
+        }
+        return sockets;
+    }
+
+    /** The kernel prints an address as 32-bit words in its own byte order. */
+    private static InetSocketAddress parseAddress(String text) throws UnknownHostException {
+        String[] parts = text.split(":", 2);
+        ByteBuffer words = ByteBuffer.wrap(HexFormat.of().parseHex(parts[0]));
+        ByteBuffer address = ByteBuffer.allocate(words.remaining()).order(ByteOrder.nativeOrder());
+        while (words.hasRemaining()) {
+            address.putInt(words.getInt());
+        }
+        return new InetSocketAddress(InetAddress.getByAddress(address.array()), Integer.parseInt(parts[1], 16));
+    }
+
+    /** Returns the ports on which the processes with a matching command line listen. */
+    public static Set<Integer> portsOfCommands(Pattern commandLine) {
+        Set<String> inodes = new HashSet<>();
+        ProcessHandle.allProcesses()
+                .filter(process -> commandLine.matcher(commandLineOf(process)).find())
+                .forEach(process -> inodes.addAll(inodesOf(process)));
+        return find(inodes).stream()
+                .filter(TcpSocket::isListening)
+                .map(socket -> socket.local.getPort())
+                .collect(Collectors.toSet());
+    }
+
+    /** The JDK cuts a command line short, and a broker's main class comes after a long class path. */
+    private static String commandLineOf(ProcessHandle process) {
+        try {
+            return Files.readString(Path.of("/proc", String.valueOf(process.pid()), "cmdline"), ISO_8859_1)
+                    .replace('\0', ' ');
+        } catch (IOException exited) {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package scripts.lib.experiments.app;
+
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.TcpSockets;
+
+/**
+ * Watches which servers the application connects to. An application with a fixed address would otherwise consume and
+ * commit the records of a real cluster. This class is thread-safe.
+ */
+public final class ConnectionGuard {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final int POLLS_PER_ORPHAN_SEARCH = 25;
+    private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
+
+    private final List<ServerAddress> allowed;
+    private final List<ServerAddress> ownBrokers;
+    private final KafkaAddresses kafka = new KafkaAddresses();
+
+    /** The brokers of another cluster that the output command reads. */
+    private final Set<ServerAddress> sinkBrokers = ConcurrentHashMap.newKeySet();
+
+    private final Set<String> otherAddresses = new ConcurrentSkipListSet<>();
+    private volatile Optional<String> foreignBroker = Optional.empty();
+
+    ConnectionGuard(AppSetup setup, String ownBootstrap) {
+        allowed = setup.allowedAddresses();
+        ownBrokers = ServerAddress.findIn(ownBootstrap);
+        for (ServerAddress named :
+                ServerAddress.findIn(expandVariables(setup.outputCommand().orElse("")))) {
+            if (kafka.looksLikeKafka(new InetSocketAddress(named.host(), named.port()))) {
+                sinkBrokers.add(named);
+            }
+        }
+    }
+
+    private static String expandVariables(String command) {
+        return SHELL_VARIABLE
+                .matcher(command)
+                .replaceAll(name -> Matcher.quoteReplacement(
+                        name.group(1).equals("KAFKA_BOOTSTRAP")
+                                ? ""
+                                : System.getenv().getOrDefault(name.group(1), "")));
+    }
+
+    /** Returns false if the system doesn't show the connections of a process. */
+    public static boolean isAvailable() {
+        return TcpSockets.areVisible();
+    }
+
+    /** Learns from a connection of the output command whether the sink is a second cluster. */
+    void onSinkConnection(InetSocketAddress destination) {
+        if (!isAmong(ownBrokers, destination) && kafka.looksLikeKafka(destination)) {
+            sinkBrokers.add(ServerAddress.of(destination));
+        }
+    }
+
+    boolean isSinkASecondCluster() {
+        return !sinkBrokers.isEmpty();
+    }
+
+    /** Runs until it is interrupted. Kills all instances and throws {@link Cli.Exit} if one uses another cluster. */
+    Void watch(List<AppInstance> instances) throws InterruptedException {
+        Destinations destinations = new Destinations();
+        for (int poll = 0; ; poll++) {
+            List<ProcessHandle> processes = new ArrayList<>();
+            for (AppInstance instance : instances) {
+                processes.addAll(instance.processes(poll % POLLS_PER_ORPHAN_SEARCH == 0));
+            }
+
+            for (InetSocketAddress destination : destinations.pollNew(processes)) {
+                if (instances.stream().noneMatch(instance -> instance.isProxy(destination))) {
+                    judge(destination, instances);
+                }
+            }
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
+    private void judge(InetSocketAddress destination, List<AppInstance> instances) {
+        if (isAmong(ownBrokers, destination)) {
+            return;
+        }
+
+        // The output command needn't connect to every broker of its cluster.
+        boolean mayBeSink = isAmong(sinkBrokers, destination)
+                || (isSinkASecondCluster() && instances.stream().anyMatch(AppInstance::usesProxy));
+        if (mayBeSink || isAmong(allowed, destination) || !kafka.looksLikeKafka(destination)) {
+            otherAddresses.add(ServerAddress.of(destination).toString());
+            return;
+        }
+
+        instances.forEach(AppInstance::killForGood);
+        String address = ServerAddress.of(destination).toString();
+        foreignBroker = Optional.of(address);
+        throw new Cli.Exit(
+                Cli.INCOMPLETE,
+                "The application was killed, because it connected to " + address + ", which looks like another Kafka"
+                        + " cluster. Make all of its clients connect to $KAFKA_BOOTSTRAP. If the connection is"
+                        + " intended, add --allow-address " + address + ".");
+    }
+
+    private static boolean isAmong(Collection<ServerAddress> addresses, InetSocketAddress destination) {
+        return addresses.stream().anyMatch(address -> address.matches(destination));
+    }
+
+    /** Returns the servers that the application has used besides the proxy, such as its database. */
+    public List<String> otherAddresses() {
+        return List.copyOf(otherAddresses);
+    }
+
+    /** Returns the address for which the application was killed. */
+    public Optional<String> foreignBroker() {
+        return foreignBroker;
+    }
+}

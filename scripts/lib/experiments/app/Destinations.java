@@ -1,0 +1,49 @@
+package scripts.lib.experiments.app;
+
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import scripts.lib.core.os.TcpSockets;
+
+/** Follows the outgoing TCP connections of some processes. One thread must make all calls. */
+final class Destinations {
+    /** A new socket may connect only a moment after it was created. */
+    private static final int POLLS_AFTER_CHANGE = 3;
+
+    private static final int POLLS_PER_FULL_READ = 20;
+
+    private final Set<InetSocketAddress> known = new HashSet<>();
+    private Set<String> previousInodes = Set.of();
+    private int pollsSinceChange;
+
+    /** Returns the addresses that no earlier call has returned, except for those of the processes themselves. */
+    List<InetSocketAddress> pollNew(Collection<ProcessHandle> processes) {
+        Set<String> inodes = new HashSet<>();
+        processes.forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
+        pollsSinceChange = previousInodes.containsAll(inodes) ? pollsSinceChange + 1 : 0;
+        previousInodes = inodes;
+
+        // Reading the kernel's table of all sockets takes milliseconds.
+        if (inodes.isEmpty()
+                || (pollsSinceChange > POLLS_AFTER_CHANGE && pollsSinceChange % POLLS_PER_FULL_READ != 0)) {
+            return List.of();
+        }
+
+        List<TcpSockets.TcpSocket> sockets = TcpSockets.find(inodes);
+        Set<Integer> ownPorts = sockets.stream()
+                .filter(TcpSockets.TcpSocket::isListening)
+                .map(socket -> socket.local().getPort())
+                .collect(Collectors.toSet());
+        Set<InetSocketAddress> ownEnds =
+                sockets.stream().map(TcpSockets.TcpSocket::local).collect(Collectors.toSet());
+        return sockets.stream()
+                .filter(socket -> !ownPorts.contains(socket.local().getPort()))
+                .map(TcpSockets.TcpSocket::remote)
+                .filter(remote -> remote.getPort() != 0 && !ownEnds.contains(remote))
+                .filter(known::add)
+                .toList();
+    }
+}

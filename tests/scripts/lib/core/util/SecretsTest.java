@@ -1,0 +1,71 @@
+package scripts.lib.core.util;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SecretsTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "DB_PASSWORD=hunter2 app",
+                "PGPASSWORD='hunter2' psql -At",
+                "app --db.password=hunter2 --port 1",
+                "app --api-key hunter2 --port 1",
+                "java -Dspring.datasource.password=\"hunter2\" -jar app.jar",
+                "SECRET_KEY_BASE=hunter2 app",
+                "MYSQL_PWD=hunter2 app",
+                "app postgres://shop:hunter2@localhost:5432/shop",
+                "app 'jdbc:postgresql://localhost/shop?user=shop&password=hunter2&ssl=false'",
+                "app 'Server=db;Pwd=hunter2;Database=shop'",
+                "app '{\"clientSecret\": \"hunter2\"}'",
+                "mysql -h db -phunter2 -e 'SELECT id FROM orders'",
+                "redis-cli -a hunter2 keys '*'",
+                "curl -s -u elastic:hunter2 localhost:9200",
+                "curl -H 'Authorization: Bearer hunter2' localhost"
+            })
+    void masksOnlyTheSecret(String line) {
+        String masked = line.replace("hunter2", "***");
+
+        assertEquals(masked, Secrets.mask(line));
+        assertEquals(masked, Secrets.mask(masked));
+        assertEquals(List.of("--", masked), Secrets.mask(List.of("--", line)));
+        assertEquals("denied: ***", Secrets.in(List.of("--", line), Map.of()).hide("denied: hunter2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "app --password-file /run/db --token-url=http://localhost:1/t --bypass=1 max_tokens=5",
+                "PGPASSWORD=$PASSWORD psql -p 5432",
+                "kcat -K: -X message.timeout.ms=1 http://localhost:80/a@b"
+            })
+    void leavesOtherTextAlone(String line) {
+        assertEquals(line, Secrets.mask(line));
+    }
+
+    @Test
+    void anArgumentIsSecretUpToItsEnd() {
+        List<String> arguments = List.of("--", "DB_PASS=a b;c&d", "app", "--password", "e f g", "--port", "1");
+
+        assertEquals(List.of("--", "DB_PASS=***", "app", "--password", "***", "--port", "1"), Secrets.mask(arguments));
+        assertEquals("*** ***", Secrets.in(arguments, Map.of()).hide("a b;c&d e f g"));
+    }
+
+    @Test
+    void aLogLosesOnlyItsSecrets(@TempDir Path directory) throws Exception {
+        Path log = Files.writeString(directory.resolve("log"), "in /home\r\n\u00ff hunter2\nend", ISO_8859_1);
+
+        Secrets.in(List.of(), Map.of("PGPASSWORD", "hunter2", "PWD", "/home")).hideIn(log);
+
+        assertEquals("in /home\r\n\u00ff ***\nend", Files.readString(log, ISO_8859_1));
+    }
+}

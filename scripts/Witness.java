@@ -212,12 +212,13 @@ public class Witness implements Callable<Integer> {
             overall.setProgramFailure("the program exited with code " + programExitCode);
         }
 
-        int exitCode;
         try {
-            exitCode = witnessLedger.isEmpty()
-                    ? reportEmptyLedger(emptyLedgerReason, programExitCode)
-                    : checkLedger(ledgerFile, programExitCode);
-            exitCode = combineExitCodes(exitCode, checkReported(ledgerFile));
+            if (witnessLedger.isEmpty()) {
+                reportEmptyLedger(emptyLedgerReason);
+            } else {
+                checkLedger(ledgerFile);
+            }
+            checkReported(ledgerFile);
         } catch (Exception e) {
             overall.addDoubt("a check couldn't be completed");
             throw e;
@@ -230,8 +231,9 @@ public class Witness implements Callable<Integer> {
             Files.delete(ledgerFile);
         }
 
-        boolean areFaultsTested = activeFaults.stream().allMatch(ActiveWireFault::hasTakenEffect);
-        return exitCode == Cli.OK && !areFaultsTested ? Cli.INCOMPLETE : exitCode;
+        // A program that failed is the likely reason for an empty ledger or an untested fault, and keeps its own code.
+        boolean explainsDoubts = programExitCode != Cli.OK && overall.hasOnlyPassedChecks();
+        return explainsDoubts ? programExitCode : overall.exitCode(programExitCode);
     }
 
     /** Returns the address from --listen. By default, the proxy accepts only local connections. */
@@ -387,19 +389,17 @@ public class Witness implements Callable<Integer> {
         }
     }
 
-    /** Reports the run as inconclusive. Returns the program's exit code instead if the program failed. */
-    private int reportEmptyLedger(String reason, int programExitCode) throws IOException {
+    private void reportEmptyLedger(String reason) throws IOException {
         common.say("%s", reason);
         overall.addDoubt("the proxy saw no writes and no commits that it could check");
         junit.addError(LEDGER_NOT_EMPTY, reason);
         junit.write("witness");
 
         isLedgerDisposable = true;
-        return programExitCode == Cli.OK ? Cli.INCOMPLETE : programExitCode;
     }
 
-    /** Compares the ledger with the log. Returns the check's exit code, or the program's if the check passes. */
-    private int checkLedger(Path ledgerFile, int programExitCode) throws Exception {
+    /** Compares the ledger with the log. */
+    private void checkLedger(Path ledgerFile) throws Exception {
         List<File> ledgers = List.of(ledgerFile.toFile());
         junit.addResult(LEDGER_NOT_EMPTY, null);
         junit.expect(() -> DeliveryTestCases.forLedgers("witness", ledgers, topics));
@@ -413,9 +413,8 @@ public class Witness implements Callable<Integer> {
                 }
             }
 
-            int checkExitCode = printVerdicts(verdicts);
-            isLedgerDisposable = checkExitCode == Cli.OK;
-            return checkExitCode == Cli.OK ? programExitCode : checkExitCode;
+            printVerdicts(verdicts);
+            isLedgerDisposable = Verdict.worst(verdicts) == Verdict.Result.PASS;
         } finally {
             String arguments = connectionArguments() + topics.toArguments() + shellQuote(ledgerFile);
             if (!isLedgerDisposable) {
@@ -425,13 +424,13 @@ public class Witness implements Callable<Integer> {
     }
 
     /** Compares the records that the program itself reported with the log, if the user requested that check. */
-    private int checkReported(Path ledgerFile) throws Exception {
+    private void checkReported(Path ledgerFile) throws Exception {
         if (guarantee.value.forbidsDuplicates() && producedTopics.isEmpty() && !reported.isRequested()) {
-            return printVerdicts(
+            printVerdicts(
                     junit.run("witness", () -> List.of(ReportedProcessedCheck.reportNoEvidenceOfDuplicates(common))));
         }
         if (!reported.isRequested()) {
-            return Cli.OK;
+            return;
         }
         List<? extends Verdict<?>> verdicts =
                 junit.run("witness", () -> reported.check(common, producedTopics, ledgerFile.toFile(), topics));
@@ -440,24 +439,15 @@ public class Witness implements Callable<Integer> {
                     + " output instead of its Kafka traffic.");
         }
 
-        return printVerdicts(verdicts);
+        printVerdicts(verdicts);
     }
 
-    /** Prints the verdicts unless --json is set, and returns their exit code. */
-    private int printVerdicts(List<? extends Verdict<?>> verdicts) {
+    /** Prints the verdicts unless --json is set. */
+    private void printVerdicts(List<? extends Verdict<?>> verdicts) {
         verdicts.forEach(overall::add);
         if (!common.json) {
             verdicts.forEach(verdict -> verdict.print(common.out, TerminalWidth.of(common.out)));
         }
-        return verdicts.isEmpty() ? Cli.OK : Verdict.exitCode(verdicts);
-    }
-
-    /** An anomaly in the ledger takes precedence. Otherwise, a nonzero result for the reported records does. */
-    private static int combineExitCodes(int ledgerExitCode, int reportedExitCode) {
-        if (ledgerExitCode == Cli.ANOMALY || reportedExitCode == Cli.OK) {
-            return ledgerExitCode;
-        }
-        return reportedExitCode;
     }
 
     /** Returns the options that connect another script to the same cluster, each followed by a space. */

@@ -26,6 +26,10 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - name: Run the nightly tier as root, in a clone that root owns
         run: |
+          sudo rm -rf "$RUNNER_TEMP/kraft-lab"
           sudo cp -R . "$RUNNER_TEMP/kraft-lab"
           sudo env CI=true "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" "$RUNNER_TEMP/kraft-lab/.ci/run" \
             --nightly --all -v ${{ !vars.NIGHTLY_RUNNER && '--without=kubernetes' || '' }}
+      - name: Remove the clone, which the runner itself can't delete
+        if: always()
+        run: sudo rm -rf "$RUNNER_TEMP/kraft-lab"

@@ -1,15 +1,16 @@
 name: Release
 
+# The files of a published release may be immutable, so they are attached to a draft, which is published afterwards.
 on:
-  release:
-    types: [published]
+  push:
+    tags: ['v*']
 
 permissions:
   contents: write
 
 jobs:
   attach:
-    name: Attach the JAR and its catalog to the release
+    name: Publish a release with the JAR and its catalog
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
@@ -23,7 +24,11 @@ jobs:
       - run: mvn --batch-mode package
       - name: Run a short lab with the JAR
         run: java -jar target/release/kraft-lab.jar lab --timeouts fast --records 10000
-      - run: gh release upload "$TAG" target/release/kraft-lab.jar target/release/jbang-catalog.json --clobber
+      - name: Attach the files to a draft, and publish it
+        run: |
+          gh release view "$TAG" > /dev/null || gh release create "$TAG" --draft --verify-tag --generate-notes
+          gh release upload "$TAG" target/release/kraft-lab.jar target/release/jbang-catalog.json --clobber
+          gh release edit "$TAG" --draft=false
         env:
           GH_TOKEN: ${{ github.token }}
-          TAG: ${{ github.event.release.tag_name }}
+          TAG: ${{ github.ref_name }}

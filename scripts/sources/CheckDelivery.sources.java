@@ -74,6 +74,7 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/checks/verdict/VerdictOutput.java
+//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/network/Link.java
 //SOURCES ../lib/core/cli/Cli.java

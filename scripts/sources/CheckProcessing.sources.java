@@ -27,6 +27,7 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/checks/verdict/VerdictOutput.java
+//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/GroupOffsets.java
 //SOURCES ../lib/clients/group/MemberLedger.java
 //SOURCES ../lib/clients/group/ProcessingMode.java

@@ -24,6 +24,7 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/checks/verdict/VerdictOutput.java
+//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/embedded/BrokerProperties.java
 //SOURCES ../lib/cluster/embedded/Certificates.java

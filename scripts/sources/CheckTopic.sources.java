@@ -19,6 +19,7 @@
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
 //SOURCES ../lib/checks/verdict/VerdictOutput.java
+//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java

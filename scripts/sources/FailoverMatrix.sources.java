@@ -94,6 +94,7 @@
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
+//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/group/GroupEvent.java
 //SOURCES ../lib/clients/group/GroupHistory.java
 //SOURCES ../lib/clients/group/GroupMember.java

@@ -82,6 +82,7 @@
 //SOURCES ../lib/checks/verdict/Quantity.java
 //SOURCES ../lib/checks/verdict/ShortVerdict.java
 //SOURCES ../lib/checks/verdict/Verdict.java
+//SOURCES ../lib/checks/verdict/VerdictRule.java
 //SOURCES ../lib/clients/witness/AddressRewriter.java
 //SOURCES ../lib/clients/witness/Batch.java
 //SOURCES ../lib/clients/witness/Client.java

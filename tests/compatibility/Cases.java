@@ -72,6 +72,9 @@ final class Cases {
                 stored("outages {in}/damaged.jsonl").exits(INCOMPLETE),
                 stored("merge-latency {in}/829ca37/perf.hlog {in}/dab7af2/perf.hlog"),
                 stored("grade {in}/829ca37 {in}/dab7af2 --out {out}/grades.html"),
+                stored("report {in}/crash-test --out {out}/report.html"),
+                measured("crash-test --input in --output out --scenario {in}/crash.txt --out {out} -- sh {in}/app.sh")
+                        .exits(ANOMALY),
                 stored("guess {in}/guessed.jsonl"),
                 Case.of(EXACT, "guess wait=4s --events {out}/events.jsonl"),
                 Case.of(EXACT, "failover-matrix --list"),

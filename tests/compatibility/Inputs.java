@@ -12,6 +12,7 @@ import scripts.ResilientProducer;
 import support.ChildArchive;
 import support.PlantedRun;
 import support.Repository;
+import support.SampleApp;
 import support.TestCluster;
 
 /** Creates the files and topics that both releases read. */
@@ -60,7 +61,18 @@ final class Inputs {
             """;
         Files.writeString(directory.resolve("guessed.jsonl"), guess + events);
         Files.writeString(directory.resolve("damaged.jsonl"), events + "not JSON\n");
+        createCrashTestFiles();
         return runs;
+    }
+
+    /** The application commits before it writes, so the crash loses records. */
+    private void createCrashTestFiles() throws Exception {
+        copyFiles(Repository.ROOT.resolve("tests/released/a52463e/crash-test"), directory.resolve("crash-test"));
+        Files.writeString(directory.resolve("crash.txt"), "set nodes 1\ncrash app with writes held for 1s\n");
+        Files.writeString(
+                directory.resolve("app.sh"),
+                "exec " + javaCommand() + " " + SampleApp.class.getName()
+                        + " \"$KAFKA_STREAMS_STATE_DIR\" commits-first\n");
     }
 
     /** Creates the topics, and the ledgers that describe them. The cluster must be healthy. */
@@ -87,10 +99,14 @@ final class Inputs {
 
     /** Returns a program for the witness to observe. It finds the witness through {@code KAFKA_BOOTSTRAP}. */
     private static String clientScript() {
-        String java = ChildArchive.java().stream()
+        return javaCommand() + " " + ResilientProducer.class.getName()
+                + " --topic compared-writes --count 1 > /dev/null 2>&1\n";
+    }
+
+    private static String javaCommand() {
+        return ChildArchive.java().stream()
                 .map(word -> "'" + word.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" "));
-        return java + " " + ResilientProducer.class.getName() + " --topic compared-writes --count 1 > /dev/null 2>&1\n";
     }
 
     private static void copyFiles(Path from, Path to) throws IOException {

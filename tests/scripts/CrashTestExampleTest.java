@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -85,6 +86,7 @@ class CrashTestExampleTest {
                 run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
         assertEquals("crash app with writes held\n", Files.readString(run.out().resolve("failure.txt")));
         assertTrue(run.report().contains(run.verdict().list("firstLost").get(0).toString()));
+        assertReportFollowsTheHistory(run);
     }
 
     @Test
@@ -97,12 +99,32 @@ class CrashTestExampleTest {
         assertEquals(
                 List.of("pass"),
                 faults.stream().map(row -> row.text("result")).distinct().toList());
-        assertEquals(12, faults.size());
+        assertEquals(13, faults.size());
         assertTrue(run.fault("Crash before a commit").whole("duplicated") > 0, run.text());
         assertTrue(run.lastLine().startsWith("PASS: "), run.text());
         assertTrue(run.report().contains("Instance 2: started"));
-        assertTrue(Files.readString(junit).contains("tests=\"13\" failures=\"0\" errors=\"0\""));
+        assertTrue(Files.readString(junit).contains("tests=\"14\" failures=\"0\" errors=\"0\""));
         assertFalse(TestCluster.isRunning("Invoicer"));
+    }
+
+    private static void assertReportFollowsTheHistory(CrashTestOutcome run) throws Exception {
+        String original = run.report();
+        TestCluster.run(Report::run, run.out().toString()).exits(Cli.OK);
+        assertEquals(original, run.report());
+
+        Path history = run.out().resolve("history.jsonl");
+        String firstId = "\"reread\":true,.*\"input\":0,";
+        Files.write(
+                history,
+                Files.readAllLines(history).stream()
+                        .filter(Pattern.compile(firstId).asPredicate().negate())
+                        .toList());
+        String messages =
+                TestCluster.run(Report::run, run.out().toString()).exits(Cli.OK).err();
+        assertTrue(messages.contains("another result than the stored one"), messages);
+        assertTrue(run.report()
+                .contains(
+                        String.format(Locale.ROOT, "FAIL: %,d of", run.verdict().whole("lost") + 1)));
     }
 
     private static List<String> readKeys(String bootstrap, String topic) {

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,9 +97,10 @@ class CrashTestVerdictsTest {
     void lateOutputIsNotCalledLostWhenALaterFaultEndsTheRun() throws Exception {
         String steps = "drop commit after it is written once;crash app";
         CrashTestOutcome run = run(steps, topicAnd("--timeout 8s"), "delays-output stalls-after-restart")
-                .exits(Cli.INCOMPLETE);
+                .exits(Cli.ANOMALY);
 
         assertEquals(0, run.verdict().whole("lost"));
+        assertTrue(run.lastLine().matches("FAIL: .* is stuck at offset \\d+ of in-\\d \\(ID \\d+\\)\\."), run.text());
     }
 
     @Test
@@ -157,7 +160,7 @@ class CrashTestVerdictsTest {
         crash app | --rate 200 | count | Add --compare final-values.
         crash app | --compare records | random | Two runs without faults produced different output
         crash app | --output-command false | plain | The output command failed with exit code 1
-        crash app | --timeout 5s | stalls-after-restart | The input never drained.
+        delay fetch by 1ms;crash app | --timeout 5s | stalls-after-restart | A fault was still active
         drop produce topic other once | --timeout 5s | plain | never fired
         """)
     void missingEvidenceIsIncomplete(String steps, String options, String traits, String reason) throws Exception {
@@ -168,11 +171,77 @@ class CrashTestVerdictsTest {
 
     @Test
     void aCrashLoopEndsTheRunAndShowsTheEscapedOutput() throws Exception {
-        CrashTestOutcome run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.INCOMPLETE);
+        CrashTestOutcome run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.ANOMALY);
 
-        assertTrue(run.lastLine().contains("crash loop"), run.text());
+        assertTrue(run.lastLine().contains("crash loop at offset"), run.text());
         assertTrue(run.text().contains("poisoned \\u001b[31m<b>"), run.text());
         assertTrue(run.report().contains("[31m&lt;b&gt;"));
+    }
+
+    @Test
+    void aDeadConsumerIsRestartedAndThePassSaysSo() throws Exception {
+        CrashTestOutcome run = run("refuse produce with INVALID_RECORD once", TOPIC, "outlives-consumer")
+                .exits(Cli.OK);
+
+        assertTrue(run.lastLine().endsWith("needed a restart."), run.text());
+        assertEquals("needed a restart", run.verdict().objects("faults").get(1).text("note"));
+    }
+
+    @Test
+    void aDeadConsumerFailsWithMaxStall() throws Exception {
+        CrashTestOutcome run = run(
+                        "refuse produce with INVALID_RECORD once", topicAnd("--max-stall 5s"), "outlives-consumer")
+                .exits(Cli.ANOMALY);
+
+        assertTrue(run.text().contains("longer than --max-stall allows"), run.text());
+    }
+
+    @Test
+    void aPowerCutIsBlamedOnKafka() throws Exception {
+        CrashTestOutcome run =
+                run("power-off all;start all;await caught-up", TOPIC, "plain").exits(Cli.ANOMALY);
+
+        assertTrue(run.text().contains("and later lost it"), run.text());
+    }
+
+    @Test
+    void wireFaultsWithACountShareARowAndAnUnmetExpectationFails() throws Exception {
+        String steps = "delay commit by 10ms 5 times;delay produce by 10ms 5 times;expect epoch changed";
+        CrashTestOutcome run = run(steps, TOPIC, "plain").exits(Cli.ANOMALY);
+
+        assertEquals(
+                2,
+                run.fault("delay commit by 10ms 5 times + delay produce by 10ms 5 times")
+                        .list("at")
+                        .size());
+        assertTrue(run.lastLine().contains("expectation"), run.text());
+        assertTrue(run.text().contains("auto.offset.reset=latest"), run.text());
+    }
+
+    @Test
+    void aRecordThatIsMarkedBeforeItIsStoredIsLostWhileBusy() throws Exception {
+        List<String> options = List.of("--output-command", "cat {state}/rows");
+        CrashTestOutcome run =
+                run("crash app while busy", options, "sink marks-first").exits(Cli.ANOMALY);
+
+        Set<String> marked = new HashSet<>(Files.readAllLines(out().resolve("state-1/marks")));
+        Files.readAllLines(out().resolve("state-1/rows")).forEach(marked::remove);
+        assertEquals(marked, Set.copyOf(run.verdict().list("firstLost")));
+    }
+
+    @Test
+    void anApplicationThatPollsEndOffsetsGetsItsInput() throws Exception {
+        run("crash app", TOPIC, "fetches-lazily").exits(Cli.OK);
+    }
+
+    @Test
+    void theDefaultScenarioIsolatesTheLeaderOfAnApplicationWithOneAck() throws Exception {
+        List<String> all = arguments("", TOPIC, "one-ack");
+        CrashTestOutcome run =
+                CrashTestOutcome.run(out(), all.subList(2, all.size())).exits(Cli.ANOMALY);
+
+        assertTrue(run.fault("Isolation of the output's leader").whole("lost") > 0, run.text());
+        assertTrue(run.text().contains("Use acks=all."), run.text());
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,17 @@ class PublishedBugsTest {
                         + " || true");
 
         assertTrue(output.strip().endsWith("The first record was processed.\n" + expected), output);
+    }
+
+    @Test
+    void theStallOfSpringsAsynchronousListenerFailsTheRun() throws Exception {
+        TestCluster.down();
+        List<String> arguments = DocumentsTest.crashTestArguments("docs/results/published-bugs.md", "SpringAsync.java");
+
+        CrashTestOutcome run =
+                CrashTestOutcome.run(directory.resolve("run"), arguments).exits(Cli.ANOMALY);
+
+        assertTrue(run.lastLine().contains("is stuck at offset"), run.text());
     }
 
     private CrashTestOutcome run(Examples.PublishedBug bug, String version) throws Exception {

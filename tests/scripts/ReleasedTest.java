@@ -2,6 +2,7 @@ package scripts;
 
 import static org.junit.jupiter.api.Assertions.*;
 
+import com.fasterxml.jackson.jr.ob.JSON;
 import java.io.*;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import scripts.lib.checks.delivery.LedgerReader;
 import scripts.lib.checks.delivery.ProducerLedger;
 import scripts.lib.cluster.runtime.ClusterRoles;
+import scripts.lib.core.events.Event;
 import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.matrix.MatrixFolder;
 import scripts.lib.experiments.matrix.MatrixKind;
@@ -161,6 +163,17 @@ class ReleasedTest {
                 LedgerReader.read(run.resolve("ledger.jsonl").toFile());
         assertEquals(1, ledgers.size());
         assertFalse(ledgers.get(0).open, "its last line is not known");
+    }
+
+    @Test
+    void aCrashTestWithoutAHistoryKeepsItsVerdict() throws Exception {
+        Path run = copy(Repository.ROOT.resolve("tests/released/a52463e/crash-test"), temp.resolve("run"), "");
+        Event verdict = new Event(JSON.std.mapFrom(run.resolve("verdict.json").toFile()));
+
+        TestCluster.run(Report::run, run.toString()).exits(0);
+
+        String page = Files.readString(run.resolve("report.html"));
+        assertTrue(page.contains(verdict.text("text")) && page.contains("Rejected write"), page);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -44,7 +44,10 @@ public record CrashTestOutcome(Path out, int code, String text) {
     /** Also checks the events against their documented schema. */
     public CrashTestOutcome exits(int expected) throws Exception {
         assertEquals(expected, code, text);
-        TestCluster.events(Files.readAllLines(out.resolve("events.jsonl")));
+        var events = TestCluster.events(Files.readAllLines(out.resolve("events.jsonl")));
+        assertEquals(
+                "crash-test",
+                TestCluster.ofType(events, "crash-test-verdict").get(0).get("source"));
         return this;
     }
 

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -21,6 +22,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -29,6 +31,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
  * directory, and the others select its behavior.
  */
 public final class SampleApp {
+    private static final TopicPartition FIRST_INPUT = new TopicPartition("in", 0);
+
     private final Set<String> traits;
     private final Path state;
     private final List<Socket> otherServers = new ArrayList<>();
@@ -43,11 +47,17 @@ public final class SampleApp {
         Map<String, Object> reading = new HashMap<>(shared);
         reading.putAll(Map.of("group.id", "sample", "enable.auto.commit", false));
         reading.put("group.protocol", traits.contains("new-protocol") ? "consumer" : "classic");
+        if (traits.contains("fetches-lazily") || traits.contains("marks-first")) {
+            reading.put("auto.offset.reset", "earliest");
+        }
         consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
 
         Map<String, Object> writing = new HashMap<>(shared);
         if (traits.contains("transactional")) {
             writing.put("transactional.id", "sample-" + ProcessHandle.current().pid());
+        }
+        if (traits.contains("one-ack")) {
+            writing.put("acks", "1");
         }
         producer = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
     }
@@ -86,6 +96,23 @@ public final class SampleApp {
             producer.send(new ProducerRecord<>("status", "started")).get();
         }
 
+        while (traits.contains("fetches-lazily")
+                && consumer.endOffsets(List.of(FIRST_INPUT)).get(FIRST_INPUT) == 0) {
+            Thread.sleep(200);
+        }
+
+        try {
+            consume(isRestart);
+        } catch (ExecutionException rejectedWrite) {
+            if (traits.contains("outlives-consumer")) {
+                consumer.close();
+                Thread.sleep(Long.MAX_VALUE);
+            }
+            throw rejectedWrite;
+        }
+    }
+
+    private void consume(boolean isRestart) throws Exception {
         consumer.subscribe(List.of("in"));
         while (true) {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
@@ -118,11 +145,22 @@ public final class SampleApp {
 
     private void process(ConsumerRecords<String, String> records) throws Exception {
         for (ConsumerRecord<String, String> record : records) {
-            if (traits.contains("sink")) {
+            if (traits.contains("marks-first")) {
+                storeUnlessMarked(record.key());
+            } else if (traits.contains("sink")) {
                 append("rows", record.key());
             } else if (!traits.contains("filter") || record.value().hashCode() % 2 == 0) {
                 write(outputFor(record));
             }
+        }
+    }
+
+    private void storeUnlessMarked(String id) throws Exception {
+        Path marks = state.resolve("marks");
+        if (!Files.exists(marks) || !Files.readString(marks).contains(id)) {
+            append("marks", id);
+            Thread.sleep(3);
+            append("rows", id);
         }
     }
 

@@ -1,11 +1,15 @@
 package scripts.lib.analysis.report;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import scripts.lib.checks.app.Judgement;
+import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.core.events.Event;
+import scripts.lib.core.events.EventFields;
 
 /** Collects the events of a crash test for its report. Times are in microseconds. */
 final class CrashTestModel {
@@ -48,5 +52,19 @@ final class CrashTestModel {
         candidate.table();
         candidate.examples(0);
         result = Optional.of(candidate);
+    }
+
+    /**
+     * Replaces the stored verdict with the one that follows from the run's history. Returns the stored last line if it
+     * differs.
+     */
+    Optional<String> recompute(Path directory) {
+        EventFields fields = new Judgement(HistoryFile.read(directory)).fields();
+        Optional<CrashTestResult> stored = result;
+        stored.flatMap(CrashTestResult::repeatCommand).ifPresent(command -> fields.with("repeat", command));
+
+        CrashTestResult recomputed = new CrashTestResult(new Event(fields.asMap()));
+        result = Optional.of(recomputed);
+        return stored.map(CrashTestResult::sentence).filter(sentence -> !sentence.equals(recomputed.sentence()));
     }
 }

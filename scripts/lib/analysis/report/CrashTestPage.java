@@ -62,15 +62,23 @@ final class CrashTestPage {
                             .with("class", "note"));
         }
 
+        result.describeOutputs().ifPresent(counts -> main.add(Html.of("p", counts)));
+        if (!result.untested().isEmpty()) {
+            main.add(Html.of("h2", "Not tested"))
+                    .add(Html.of("ul")
+                            .addAll(result.untested().stream()
+                                    .map(text -> Html.of("li", text))
+                                    .toList()));
+        }
+
         result.examples(SHOWN_EXAMPLES)
                 .forEach((heading, examples) -> main.add(Html.of("h2", heading)).add(preformatted(examples)));
         if (!result.log().isEmpty()) {
             main.add(Html.of("h2", "The application's output")).add(preformatted(result.log()));
         }
-        if (result.event().has("repeat")) {
-            main.add(Html.of("h2", "Repeat the failure"))
-                    .add(preformatted(List.of(result.event().value("repeat").toString())));
-        }
+        result.repeatCommand()
+                .ifPresent(
+                        command -> main.add(Html.of("h2", "Repeat the failure")).add(preformatted(List.of(command))));
         result.notes().forEach(note -> main.add(Html.of("p", note).with("class", "note")));
 
         return HEAD + Html.of("title", "kraft-lab: " + runName) + "\n<style>" + style + "</style>\n</head>\n<body>"

@@ -5,11 +5,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.events.Event;
 
 /** Reads the verdict event of a crash test, for the terminal and for the HTML report. No text is escaped. */
 public record CrashTestResult(Event event) {
+    public static final String NOTE_HEADING = "NOTE";
+
     String verdict() {
         return event.text("verdict");
     }
@@ -29,6 +34,23 @@ public record CrashTestResult(Event event) {
 
     public List<String> notes() {
         return texts("notes");
+    }
+
+    /** Returns what a PASS doesn't cover. */
+    public List<String> untested() {
+        return texts("untested");
+    }
+
+    public Optional<String> repeatCommand() {
+        return Optional.ofNullable(event.value("repeat")).map(String::valueOf);
+    }
+
+    /** Returns a sentence with the number of records in each output. */
+    public Optional<String> describeOutputs() {
+        return event.object("outputs")
+                .map(outputs -> outputs.fields().keySet().stream()
+                        .map(name -> Quantity.of(outputs.whole(name), "record") + " in " + name)
+                        .collect(Collectors.joining(", ", "Output: ", ".")));
     }
 
     /** Returns the end of the application's output, under a heading. */
@@ -72,17 +94,20 @@ public record CrashTestResult(Event event) {
             columns.put("wrong", "UNEXPECTED");
         }
 
+        boolean hasNotes = faults().stream().anyMatch(fault -> fault.has("note"));
         List<List<String>> rows = new ArrayList<>();
-        rows.add(row("FAULT", columns.values().stream(), "RECOVERY"));
+        rows.add(row("FAULT", columns.values().stream(), "RECOVERY", NOTE_HEADING));
         for (Event fault : faults()) {
-            rows.add(row(
-                    fault.text("fault"), columns.keySet().stream().map(field -> count(fault, field)), outcome(fault)));
+            Stream<String> counts = columns.keySet().stream().map(field -> count(fault, field));
+            rows.add(row(fault.text("fault"), counts, outcome(fault), fault.text("note", "")));
         }
-        return rows;
+        return rows.stream()
+                .map(row -> hasNotes ? row : row.subList(0, row.size() - 1))
+                .toList();
     }
 
-    private static List<String> row(String first, Stream<String> counts, String last) {
-        return Stream.of(Stream.of(first), counts, Stream.of(last))
+    private static List<String> row(String title, Stream<String> counts, String outcome, String note) {
+        return Stream.of(Stream.of(title), counts, Stream.of(outcome, note))
                 .flatMap(cells -> cells)
                 .toList();
     }

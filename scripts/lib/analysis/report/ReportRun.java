@@ -22,6 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import scripts.lib.analysis.outage.OutageFindings;
+import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.core.events.Event;
@@ -148,6 +149,11 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
         return model.acks.rate();
     }
 
+    /** Judges a crash test again if its history was stored. Returns the stored last line if the new one differs. */
+    public synchronized Optional<String> recomputeVerdict() {
+        return folder != null && HistoryFile.existsIn(folder) ? model.crashTest.recompute(folder) : Optional.empty();
+    }
+
     /** Returns the page of a crash test that has ended, and nothing for any other run. */
     synchronized Optional<CrashTestPage> crashTestPage() {
         return model.crashTest.result.map(result -> new CrashTestPage(name, model.crashTest));
@@ -200,7 +206,7 @@ public final class ReportRun implements Consumer<Map<String, Object>> {
 
     private static boolean isEventsOrLatency(Path file) {
         String name = file.getFileName().toString();
-        return name.matches(".*\\.(jsonl|hlog)(\\.gz)?") && !name.contains("ledger");
+        return name.matches(".*\\.(jsonl|hlog)(\\.gz)?") && !name.contains("ledger") && !name.equals(HistoryFile.NAME);
     }
 
     private static boolean isLatencyFile(Path file) {

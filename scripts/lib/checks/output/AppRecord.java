@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import scripts.lib.core.util.Checksum;
@@ -20,11 +21,16 @@ public record AppRecord(byte[] key, byte[] value, Headers headers) {
 
     /** Returns a short text that differs whenever the bytes differ. It isn't escaped. */
     static String summarize(byte[] bytes) {
+        return summarize(bytes, text -> text);
+    }
+
+    /** @param mask hides secrets before the text is shortened */
+    static String summarize(byte[] bytes, UnaryOperator<String> mask) {
         if (bytes == null) {
             return "(null)";
         }
 
-        String text = new String(bytes, UTF_8);
+        String text = mask.apply(new String(bytes, UTF_8));
         if (text.length() <= MAX_SHOWN_CHARACTERS && Arrays.equals(bytes, text.getBytes(UTF_8))) {
             return text;
         }

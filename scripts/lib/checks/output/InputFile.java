@@ -107,11 +107,12 @@ public final class InputFile {
         }
     }
 
-    /** As with kcat, a line without a colon is a value without a key. */
+    /** As with kcat -Z, an empty key or value is null, and a line without a colon is a value without a key. */
     private static AppRecord parseKeyAndValue(String line) {
         int colon = line.indexOf(':');
         byte[] key = colon <= 0 ? null : line.substring(0, colon).getBytes(UTF_8);
-        return new AppRecord(key, line.substring(colon + 1).getBytes(UTF_8), new RecordHeaders());
+        String value = line.substring(colon + 1);
+        return new AppRecord(key, value.isEmpty() ? null : value.getBytes(UTF_8), new RecordHeaders());
     }
 
     private AppRecord parseJson(String line) {

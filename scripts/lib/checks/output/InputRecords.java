@@ -1,11 +1,13 @@
 package scripts.lib.checks.output;
 
 import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.reported.RecordId;
 
 /** The records that an application gets, in order. A record's index is its position in that order. */
 public interface InputRecords {
-    int NOT_FOUND = -1;
+    int NOT_FOUND = Entry.NO_INPUT;
     int UNLIMITED = Integer.MAX_VALUE;
 
     /** Returns the number of records, or {@link #UNLIMITED}. */
@@ -24,6 +26,17 @@ public interface InputRecords {
         return Optional.empty();
     }
 
+    /** Returns true if two records have the same key and the same value. */
+    default boolean hasEqualRecords() {
+        return false;
+    }
+
+    /**
+     * Makes sure that no record has an ID that is already in these lines, if the IDs can be chosen. Call this before the
+     * first record is fed.
+     */
+    default void avoidIdsIn(Stream<String> lines) {}
+
     /** Returns the index of the input record whose ID an output record carries, or {@link #NOT_FOUND}. */
     default int sourceOf(AppRecord output, RecordId location) {
         for (String id : location.candidates(output.key(), output.value(), output.headers())) {
@@ -33,5 +46,11 @@ public interface InputRecords {
             }
         }
         return NOT_FOUND;
+    }
+
+    /** Does the same for a line of --output-command. It may be the ID alone, even if the topics carry IDs elsewhere. */
+    default int sourceOfLine(String line, RecordId location) {
+        int index = indexOf(line);
+        return index == NOT_FOUND ? sourceOf(AppRecord.ofLine(line), location) : index;
     }
 }

@@ -1,10 +1,12 @@
 package scripts.lib.checks.output;
 
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 import scripts.lib.checks.reported.RecordId;
 
 /** A fixed list of the user's own records. Each one is fed once. */
@@ -25,6 +27,13 @@ final class ListedInput implements InputRecords {
                 repeatedId = id;
             }
         }
+
+        // A sink prints a binary key in another form, such as the number 7 for four bytes.
+        for (int index = 0; index < records.size(); index++) {
+            for (String spelling : spellings(index)) {
+                indexesById.putIfAbsent(spelling, index);
+            }
+        }
     }
 
     @Override
@@ -39,11 +48,21 @@ final class ListedInput implements InputRecords {
 
     @Override
     public String id(int index) {
+        return spellings(index).stream().findFirst().orElse("");
+    }
+
+    private Collection<String> spellings(int index) {
         AppRecord record = records.get(index);
-        return Stream.of(location, RecordId.KEY)
-                .flatMap(place -> place.candidates(record.key(), record.value(), record.headers()).stream())
-                .findFirst()
-                .orElse("");
+        Collection<String> located = location.candidates(record.key(), record.value(), record.headers());
+        return located.isEmpty() ? RecordId.KEY.candidates(record.key(), record.value(), record.headers()) : located;
+    }
+
+    @Override
+    public boolean hasEqualRecords() {
+        Set<String> known = new HashSet<>();
+        return !records.stream()
+                .allMatch(record ->
+                        known.add(AppRecord.summarize(record.key()) + " " + AppRecord.summarize(record.value())));
     }
 
     @Override

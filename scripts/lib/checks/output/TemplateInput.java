@@ -3,8 +3,10 @@ package scripts.lib.checks.output;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -19,17 +21,38 @@ public final class TemplateInput implements InputRecords {
     private static final int LOWEST_ID = 1_000_000_000;
 
     private static final int ID_DIGITS = 10;
-    private static final int IDS_PER_SECOND = 100_000;
-    private static final int SECONDS_PER_CYCLE = 10_000;
+    private static final Pattern POSSIBLE_ID = Pattern.compile("(?<!\\d)[12]\\d{9}(?!\\d)");
+
+    /** Even the longest run at the highest rate stays within 32 bits. */
+    private static final int ID_LIMIT = 2_000_000_000;
 
     private final List<AppRecord> templates;
-    private final int firstId;
+    private volatile long firstId = ThreadLocalRandom.current().nextLong(LOWEST_ID, ID_LIMIT);
     private volatile int issued;
 
-    /** The first ID depends on the time, so that the rows that earlier runs have left in a database don't count. */
     TemplateInput(List<AppRecord> templates) {
         this.templates = templates;
-        firstId = LOWEST_ID + (int) (Instant.now().getEpochSecond() % SECONDS_PER_CYCLE) * IDS_PER_SECOND;
+    }
+
+    /** The rows of earlier runs would hide a loss, so the IDs move to the first half of the widest unused range. */
+    @Override
+    public void avoidIdsIn(Stream<String> lines) {
+        LongStream used = lines.flatMap(line -> POSSIBLE_ID.matcher(line).results())
+                .mapToLong(match -> Long.parseLong(match.group()))
+                .filter(id -> id < ID_LIMIT);
+        long[] bounds = LongStream.concat(used, LongStream.of(LOWEST_ID - 1, ID_LIMIT))
+                .sorted()
+                .toArray();
+
+        int widest = 1;
+        for (int i = 2; i < bounds.length; i++) {
+            if (bounds[i] - bounds[i - 1] > bounds[widest] - bounds[widest - 1]) {
+                widest = i;
+            }
+        }
+        firstId = bounds[widest - 1]
+                + 1
+                + ThreadLocalRandom.current().nextLong((bounds[widest] - bounds[widest - 1]) / 2);
     }
 
     /** Returns records whose key is their ID. */
@@ -72,7 +95,7 @@ public final class TemplateInput implements InputRecords {
 
     @Override
     public String id(int index) {
-        return String.valueOf((long) firstId + index);
+        return String.valueOf(firstId + index);
     }
 
     @Override

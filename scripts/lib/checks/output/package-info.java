@@ -1,2 +1,2 @@
-/** Provides the input of an application under test, and compares the application's output with what it should be. */
+/** Provides the input of an application under test, and records the application's output. */
 package scripts.lib.checks.output;

@@ -39,9 +39,9 @@ enum IdEncoding {
 
     private static final int MAX_HEXADECIMAL_BYTES = 64;
 
-    // These are the index of the schema's first message type, followed by the tag of field 1.
-    private static final short PROTOBUF_STRING_PREFIX = 0x000a;
-    private static final short PROTOBUF_NUMBER_PREFIX = 0x0008;
+    // These are the tags of field 1.
+    private static final byte PROTOBUF_STRING_TAG = 0x0a;
+    private static final byte PROTOBUF_NUMBER_TAG = 0x08;
 
     static boolean isFramed(byte[] bytes) {
         return bytes.length > FRAME_BYTES && bytes[0] == 0;
@@ -99,8 +99,8 @@ enum IdEncoding {
         }
 
         boolean isProtobuf = this == PROTOBUF_STRING || this == PROTOBUF_NUMBER;
-        short prefix = this == PROTOBUF_STRING ? PROTOBUF_STRING_PREFIX : PROTOBUF_NUMBER_PREFIX;
-        if (isProtobuf && (payload.remaining() <= Short.BYTES || payload.getShort() != prefix)) {
+        byte tag = this == PROTOBUF_STRING ? PROTOBUF_STRING_TAG : PROTOBUF_NUMBER_TAG;
+        if (isProtobuf && !(skipMessageIndexes(payload) && payload.remaining() > 1 && payload.get() == tag)) {
             return null;
         }
         if (!startsWithVarint(payload)) {
@@ -114,6 +114,17 @@ enum IdEncoding {
             return payload.hasRemaining() ? null : String.valueOf(number);
         }
         return number == payload.remaining() ? remainingText(payload) : null;
+    }
+
+    /** Skips the list that selects a message type in a Protobuf file. Returns false if there is no such list. */
+    private static boolean skipMessageIndexes(ByteBuffer payload) {
+        long count = startsWithVarint(payload) ? ByteUtils.readVarlong(payload) : -1;
+        for (long i = 0; i < count; i++) {
+            if (!startsWithVarint(payload) || ByteUtils.readVarlong(payload) < 0) {
+                return false;
+            }
+        }
+        return count >= 0;
     }
 
     private static boolean startsWithVarint(ByteBuffer bytes) {

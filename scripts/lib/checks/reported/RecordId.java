@@ -2,6 +2,7 @@ package scripts.lib.checks.reported;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.Map;
@@ -23,6 +24,9 @@ public record RecordId(Pattern valuePattern, String header) {
 
     /** A larger length takes more than one byte in Avro and Protobuf. */
     private static final int MAX_LENGTH_BYTE = 127;
+
+    /** A schema's header starts with a version byte and a UUID. */
+    private static final int SCHEMA_GUID_BYTES = 17;
 
     /** Validates the values of --id-in-value and --id-in-header, of which either or both may be null. */
     public static RecordId of(Pattern valuePattern, String header) {
@@ -67,7 +71,28 @@ public record RecordId(Pattern valuePattern, String header) {
             Header found = record.headers.lastHeader(header);
             return found == null ? null : found.value();
         }
-        return valuePattern != null || record.key == null ? record.value : record.key;
+        if (valuePattern != null) {
+            return record.value;
+        }
+        return record.key == null
+                ? withFrame(record.value, record.headers, "__value_schema_id")
+                : withFrame(record.key, record.headers, "__key_schema_id");
+    }
+
+    /** Confluent's serializers can put the schema's ID into a header. This gives such a payload its usual frame. */
+    private static byte[] withFrame(byte[] payload, Headers headers, String schemaHeader) {
+        Header schema = headers.lastHeader(schemaHeader);
+        if (payload == null || schema == null || schema.value() == null || schema.value().length < SCHEMA_GUID_BYTES) {
+            return payload;
+        }
+
+        // For Protobuf, the header ends with the indexes of the message type.
+        int indexBytes = schema.value().length - SCHEMA_GUID_BYTES;
+        return ByteBuffer.allocate(IdEncoding.FRAME_BYTES + indexBytes + payload.length)
+                .position(IdEncoding.FRAME_BYTES)
+                .put(schema.value(), SCHEMA_GUID_BYTES, indexBytes)
+                .put(payload)
+                .array();
     }
 
     private void findInValue(byte[] value, Map<IdEncoding, String> ids) {

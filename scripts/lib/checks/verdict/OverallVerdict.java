@@ -62,15 +62,28 @@ public final class OverallVerdict {
         return lines;
     }
 
+    /** @param programExitCode is returned if every check has passed */
+    public int exitCode(int programExitCode) {
+        return checks().otherwiseExitWith(programExitCode).exitCode();
+    }
+
+    public boolean hasOnlyPassedChecks() {
+        return Verdict.worst(verdicts) == Result.PASS;
+    }
+
+    private VerdictRule checks() {
+        return new VerdictRule().addAll(verdicts).doubtIf(!doubts.isEmpty());
+    }
+
     private Summary summarize() {
-        if (!with(Result.FAIL).isEmpty()) {
-            return summarizeFirstOf(Result.FAIL, "failed");
+        Result result = checks().result();
+        if (result == Result.FAIL) {
+            return summarizeFirstOf(result, "failed");
         }
-        if (!with(Result.INCOMPLETE).isEmpty()) {
-            return summarizeFirstOf(Result.INCOMPLETE, "didn't reach a result");
-        }
-        if (!doubts.isEmpty()) {
-            return new Summary(Result.INCOMPLETE, doubts);
+        if (result == Result.INCOMPLETE) {
+            return with(result).isEmpty()
+                    ? new Summary(result, doubts)
+                    : summarizeFirstOf(result, "didn't reach a result");
         }
 
         String passed = verdicts.size() == 1 ? verdicts.get(0).headline() : "all " + verdicts.size() + " checks passed";

@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.util.*;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +31,11 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
         public static Result of(boolean fails, boolean complete) {
             if (fails) return FAIL;
             return complete ? PASS : INCOMPLETE;
+        }
+
+        /** Returns the result that a stored file names. */
+        public static Result ofWord(String word) {
+            return valueOf(word.toUpperCase(Locale.ROOT));
         }
 
         /** Returns the word for it in JSON. */
@@ -126,8 +130,7 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
     }
 
     static Result worst(Collection<? extends Verdict<?>> verdicts) {
-        return Collections.max(
-                verdicts.stream().map(verdict -> verdict.outcome().result).toList());
+        return new VerdictRule().addAll(verdicts).result();
     }
 
     /** Returns the exit code of several checks: that of the worst. */

@@ -5,10 +5,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -82,6 +84,7 @@ final class ProxyConnection {
     /** Blocks a client that keeps sending requests without reading the responses. */
     private final Semaphore pendingPermits = new Semaphore(MAX_PENDING_REQUESTS);
 
+    private final Set<ApiKeys> usedApis = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Client client = new Client("", "");
     private volatile boolean isClientConnected = true;
@@ -135,6 +138,10 @@ final class ProxyConnection {
 
     boolean isClientConnected() {
         return isClientConnected;
+    }
+
+    boolean hasUsedAny(Set<ApiKeys> apis) {
+        return !Collections.disjoint(usedApis, apis);
     }
 
     void close() {
@@ -292,6 +299,7 @@ final class ProxyConnection {
         Supplier<Readable> body = () -> new ByteBufferAccessor(bodyBytes.duplicate());
 
         identifyClient(header, body);
+        usedApis.add(api);
         ResponseHandler handler = observer.dispatch(client, api, version, body.get());
         errorResponses.onRequest(api, version, body.get());
         requestTopics.onRequest(api, version, body.get());

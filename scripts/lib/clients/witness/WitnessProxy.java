@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalPorts;
 import scripts.lib.faults.wire.ActiveWireFault;
@@ -226,6 +227,15 @@ public final class WitnessProxy implements AutoCloseable {
     public boolean hasConnectedClients() {
         synchronized (connections) {
             return connections.stream().anyMatch(ProxyConnection::isClientConnected);
+        }
+    }
+
+    /** Returns true if one of these clients still has a connection open on which it has used one of these APIs. */
+    public boolean hasConnection(Set<String> clientIds, Set<ApiKeys> apis) {
+        synchronized (connections) {
+            return connections.stream()
+                    .filter(connection -> clientIds.contains(connection.client().id()))
+                    .anyMatch(connection -> connection.isClientConnected() && connection.hasUsedAny(apis));
         }
     }
 }

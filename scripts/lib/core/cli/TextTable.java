@@ -51,7 +51,8 @@ public final class TextTable {
                 column -> rows.stream().skip(1).anyMatch(row -> !row.get(column).matches("[\\d-]+")));
     }
 
-    private static String of(List<List<String>> rows, IntPredicate isLeft) {
+    /** @param isLeft selects the columns that are aligned to the left */
+    public static String of(List<List<String>> rows, IntPredicate isLeft) {
         StringBuilder text = new StringBuilder();
         for (List<String> row : rows) {
             StringBuilder line = new StringBuilder();

@@ -9,14 +9,17 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.apache.kafka.common.protocol.ApiKeys;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.events.EventFields;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.faults.model.AppChange;
 
@@ -30,18 +33,22 @@ public final class AppInstance {
     private static final int TAIL_BYTES = 4_000;
     private static final int TAIL_LINES = 10;
 
-    /**
-     * What the instances share.
-     *
-     * @param events receives the fields of each app-instance event
-     */
+    private static final Set<ApiKeys> CONSUMER_APIS = Set.of(
+            ApiKeys.FETCH,
+            ApiKeys.SHARE_FETCH,
+            ApiKeys.HEARTBEAT,
+            ApiKeys.CONSUMER_GROUP_HEARTBEAT,
+            ApiKeys.STREAMS_GROUP_HEARTBEAT,
+            ApiKeys.SHARE_GROUP_HEARTBEAT);
+
+    /** What the instances share. */
     record Context(
             AppSetup setup,
             AppSession.Directories directories,
             AppEnvironment environment,
             ConnectionGuard guard,
             TimeoutShortcut shortcut,
-            Consumer<EventFields> events) {}
+            Consumer<Entry.Instance> changes) {}
 
     public final int number;
 
@@ -86,14 +93,14 @@ public final class AppInstance {
                         context.environment.variables(bootstrap(), state, context.guard.isSinkASecondCluster()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-        traffic.isReady = false;
+        traffic.onStart();
         isWanted = true;
         try {
             process = new ProcessTree(builder, context.directories.cluster());
         } catch (IOException e) {
             throw new Cli.Exit(Cli.INCOMPLETE, "The application couldn't be started: " + Cli.reason(e) + ".");
         }
-        report("started", new EventFields());
+        report("started", OptionalInt.empty());
     }
 
     /** Returns false once the instance has been removed. It stays true during a restart. */
@@ -133,6 +140,15 @@ public final class AppInstance {
         return address.getAddress().isLoopbackAddress() && proxy.listensOn(address.getPort());
     }
 
+    /** Returns false once the instance has closed the consumer of its input. */
+    boolean hasOpenConsumer() {
+        return proxy.hasConnection(traffic.consumerIds, CONSUMER_APIS);
+    }
+
+    public CommitGaps commitGaps() {
+        return traffic.commitGaps;
+    }
+
     boolean usesProxy() {
         return traffic.isReady || proxy.hasConnectedClients();
     }
@@ -161,7 +177,7 @@ public final class AppInstance {
 
     /** Kills the instance. Its held requests are discarded, and its other requests still reach the brokers. */
     public synchronized void crash(AppChange.Kind kind) throws InterruptedException {
-        endProcess("crashed", new EventFields());
+        endProcess("crashed", OptionalInt.empty());
         if (kind == AppChange.Kind.CRASH_AFTER_COMMIT) {
             proxy.awaitClients(DELIVERY_TIMEOUT);
         }
@@ -171,7 +187,7 @@ public final class AppInstance {
     /** Returns false if the instance didn't exit in time after SIGTERM, and was killed. */
     public synchronized boolean stop() throws InterruptedException {
         boolean hasExited = process == null || process.stop(STOP_TIMEOUT);
-        endProcess(hasExited ? "stopped" : "killed", new EventFields());
+        endProcess(hasExited ? "stopped" : "killed", OptionalInt.empty());
         return hasExited;
     }
 
@@ -189,21 +205,21 @@ public final class AppInstance {
             return false;
         }
 
-        EventFields details = new EventFields();
-        exitCode.ifPresent(code -> details.with("exitCode", code));
-        endProcess(exitCode.isPresent() ? "exited" : "unresponsive", details);
+        endProcess(exitCode.isPresent() ? Entry.Instance.EXITED : Entry.Instance.UNRESPONSIVE, exitCode);
         return true;
     }
 
-    private void endProcess(String newState, EventFields details) throws InterruptedException {
+    private void endProcess(String newState, OptionalInt exitCode) throws InterruptedException {
         if (process == null) {
             return;
         }
 
+        // The search for further processes takes time, which would move an aimed crash.
+        process.killKnown();
         process.kill();
         process = null;
         isPaused = false;
-        report(newState, details);
+        report(newState, exitCode);
         if (!Await.within(DISCONNECT_TIMEOUT, () -> !proxy.hasConnectedClients())) {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
@@ -227,7 +243,7 @@ public final class AppInstance {
         if (process != null) {
             isPaused = true;
             process.signal("STOP");
-            report("paused", new EventFields());
+            report("paused", OptionalInt.empty());
         }
     }
 
@@ -238,17 +254,16 @@ public final class AppInstance {
 
     public synchronized void resume() throws IOException {
         if (isPaused) {
+            traffic.onResume();
             process.signal("CONT");
-            traffic.activeAtNanos = System.nanoTime();
             isPaused = false;
-            report("resumed", new EventFields());
+            report("resumed", OptionalInt.empty());
         }
     }
 
-    private void report(String newState, EventFields details) {
-        EventFields fields = new EventFields().with("instance", number).with("state", newState);
-        details.asMap().forEach(fields::with);
-        context.events.accept(fields);
+    private void report(String newState, OptionalInt exitCode) {
+        context.changes.accept(
+                new Entry.Instance(number, newState, exitCode.stream().boxed().findFirst(), Instant.now()));
     }
 
     /** Returns why no client has reached Kafka through the proxy, or an empty string if one has. */

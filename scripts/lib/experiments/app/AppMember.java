@@ -31,7 +31,7 @@ record AppMember(Protocol protocol, String group, String memberId, String static
 
     private static final int LEAVING_EPOCH = -1;
 
-    /** Returns the sender of a heartbeat or a SyncGroup request, and nothing for any other request. */
+    /** Returns the sender of a SyncGroup request or of a heartbeat, other than one of the consumer protocol. */
     static Optional<AppMember> of(ApiKeys api, short version, Readable body) {
         return Optional.ofNullable(
                 switch (api) {
@@ -44,11 +44,6 @@ record AppMember(Protocol protocol, String group, String memberId, String static
                         var request = new HeartbeatRequestData(body, version);
                         yield new AppMember(
                                 Protocol.CLASSIC, request.groupId(), request.memberId(), request.groupInstanceId());
-                    }
-                    case CONSUMER_GROUP_HEARTBEAT -> {
-                        var request = new ConsumerGroupHeartbeatRequestData(body, version);
-                        yield new AppMember(
-                                Protocol.CONSUMER, request.groupId(), request.memberId(), request.instanceId());
                     }
                     case STREAMS_GROUP_HEARTBEAT -> {
                         var request = new StreamsGroupHeartbeatRequestData(body, version);

@@ -5,13 +5,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
+import java.time.Instant;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,15 +20,22 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
-import scripts.lib.checks.output.OutputTally;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.EventFields;
+import scripts.lib.experiments.drain.AppWaits;
+import scripts.lib.experiments.drain.InputProgress;
+import scripts.lib.experiments.drain.StallWatch;
 import scripts.lib.faults.wire.WireFaults;
 
 /** The application on one cluster, together with the threads that feed it, supervise it and read its output. */
@@ -53,16 +59,24 @@ public final class AppSession {
     public final InputFeeder feeder;
     public final InputProgress progress;
 
-    /** Counts each remark about the run, such as an unplanned restart. */
-    public final Map<String, Integer> notes = Collections.synchronizedMap(new LinkedHashMap<>());
+    public final OutputRecorder output;
+    public final HistoryFile history;
+    public final AppTimeouts timeouts;
+    public final LiveApp app = new LiveApp(this);
+    public final AppWaits waits;
 
     /** Returns true during a fault that may legitimately stall the application or make it exit. */
     public volatile BooleanSupplier isKafkaImpaired = () -> false;
 
+    /** Returns true while a wire fault without a limit is active. A stall then proves nothing about the application. */
+    public volatile BooleanSupplier hasEndlessFault = () -> false;
+
+    /** Is false before the first fault, and while a fault acts on the application itself. */
+    public volatile boolean isStallMeasured;
+
     final Cli.Common connection;
     final Admin admin;
     final AppOffsets offsets;
-    final OutputTally tally;
     final OutputTopics outputTopics;
     final IntermediateTopics intermediateTopics;
     final Optional<SinkCommand> sink;
@@ -84,11 +98,14 @@ public final class AppSession {
      *
      * @param connection reaches the cluster, and receives the events
      */
-    public AppSession(AppSetup setup, Cli.Common connection, Directories directories, OutputTally tally)
+    public AppSession(AppSetup setup, Cli.Common connection, Directories directories, HistoryFile history)
             throws Exception {
         this.setup = setup;
         this.connection = connection;
-        this.tally = tally;
+        this.history = history;
+        timeouts = new AppTimeouts(this);
+        output = new OutputRecorder(
+                setup.input(), setup.idLocation(), setup.header().compare(), setup.secrets(), history);
         admin = connection.admin();
         int partitionCount = createTopics();
 
@@ -96,22 +113,31 @@ public final class AppSession {
         guard = new ConnectionGuard(setup, connection.bootstrapServer);
         wireFaults = new WireFaults(connection);
         offsets = new AppOffsets(admin, traffic);
-        feeder = new InputFeeder(setup, partitionCount, connection);
-        progress = new InputProgress(feeder, offsets, tally);
+        feeder = new InputFeeder(setup, partitionCount, connection, history);
+        progress = new InputProgress(feeder.inputs, offsets::ofInput, output);
+        waits = new AppWaits(app);
         List<TopicPartition> outputPartitions = setup.outputTopics().stream()
                 .flatMap(topic ->
                         IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
                 .toList();
-        outputTopics = new OutputTopics(connection, outputPartitions, tally);
+        outputTopics = new OutputTopics(connection, outputPartitions, output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
-        sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directories, guard, tally));
+        sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directories, guard, output));
         context = new AppInstance.Context(
                 setup,
                 directories,
                 new AppEnvironment(setup.command()),
                 guard,
                 new TimeoutShortcut(admin, connection.client(), traffic),
-                fields -> connection.emit("app-instance", fields.asMap()));
+                this::report);
+    }
+
+    private void report(Entry.Instance change) {
+        history.accept(change);
+        EventFields fields =
+                new EventFields().with("instance", change.instance()).with("state", change.state());
+        change.exitCode().ifPresent(code -> fields.with("exitCode", code));
+        connection.emit("app-instance", fields.asMap());
     }
 
     /** Uses the brokers' defaults, and returns the number of partitions of each topic. */
@@ -131,35 +157,23 @@ public final class AppSession {
     /** Starts the first instance and the background threads. No input is fed yet. */
     void start() throws IOException, InterruptedException {
         createInstance();
-        requireUnusedSink();
+        if (sink.isPresent()) {
+            sink.get().requireUnused(instances);
+        }
 
         run(() -> guard.watch(instances), Optional.empty());
         instances.get(0).start();
         run(feeder::run, Optional.empty());
         run(this::followProgress, Optional.empty());
+        setup.maxStall().ifPresent(limit -> run(() -> watchForStall(new StallWatch(app, limit)), Optional.empty()));
         if (!setup.outputTopics().isEmpty()) {
             run(outputTopics::run, Optional.empty());
         }
     }
 
-    /**
-     * The command may fail here, because the application may still have to create its tables. If it reads {state}, it
-     * doesn't run, because it could create a file that the application doesn't expect.
-     */
-    private void requireUnusedSink() throws IOException, InterruptedException {
-        boolean isOwnDirectory =
-                setup.outputCommand().filter(line -> line.contains("{state}")).isPresent();
-        if (sink.isPresent() && !isOwnDirectory && sink.get().tryRead(instances).isEmpty() && tally.size() > 0) {
-            throw new Cli.Exit(
-                    Cli.INCOMPLETE,
-                    "The sink already contains output, which would hide a loss. Empty it before the run, or keep it in"
-                            + " {state}.");
-        }
-    }
-
     private AppInstance createInstance() {
         int number = instances.size() + 1;
-        InstanceTraffic observer = new InstanceTraffic(number, setup, traffic, wireFaults, offsets);
+        InstanceTraffic observer = new InstanceTraffic(number, this);
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
         WitnessProxy proxy = new WitnessProxy(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), setup.listenPort()),
@@ -169,12 +183,7 @@ public final class AppSession {
 
         AppInstance instance = new AppInstance(number, context, observer, proxy);
         instances.add(instance);
-        AppSupervisor supervisor = new AppSupervisor(
-                instance,
-                () -> progress.handledBefore(feeder.count()),
-                () -> isKafkaImpaired.getAsBoolean(),
-                this::note);
-        run(supervisor::supervise, Optional.of(instance));
+        run(new AppSupervisor(instance, this)::supervise, Optional.of(instance));
         return instance;
     }
 
@@ -194,23 +203,51 @@ public final class AppSession {
     private Void followProgress() throws InterruptedException {
         for (int poll = 0; ; poll++) {
             offsets.refresh();
-            progress.update();
+            progress.update(System.currentTimeMillis());
             if (poll % POLLS_PER_EVENT == 0) {
                 connection.emit(
-                        "app-progress", "input", feeder.count(), "output", tally.size(), "lag", progress.backlog());
+                        "app-progress", "input", feeder.count(), "output", output.size(), "lag", progress.backlog());
+                history.flush();
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
+    private Void watchForStall(StallWatch watch) throws Exception {
+        while (true) {
+            watch.poll(!isStallMeasured || isKafkaImpaired.getAsBoolean() || hasEndlessFault.getAsBoolean());
+            Thread.sleep(POLL_INTERVAL.toMillis());
+        }
+    }
+
     /** Asks the coordinators for the committed offset of each input partition. */
-    public Map<TopicPartition, Long> currentInputOffsets() throws InterruptedException {
+    public Map<String, Long> currentInputOffsets() throws InterruptedException {
         offsets.refresh();
-        return progress.committedOffsets();
+        return new TreeMap<>(
+                feeder.allPartitions().stream().collect(Collectors.toMap(TopicPartition::toString, offsets::ofInput)));
     }
 
     public void note(String sentence) {
-        notes.merge(sentence, 1, Integer::sum);
+        history.accept(new Entry.Note(sentence));
+    }
+
+    public void startPeriod(String title) {
+        progress.takeLongestWait();
+        history.accept(new Entry.PeriodStart(title, Instant.now()));
+    }
+
+    /** @param isSettled true if no late output of this period can follow */
+    public void endPeriod(boolean isSettled) throws InterruptedException {
+        history.accept(new Entry.PeriodEnd(
+                feeder.count(),
+                progress.takeLongestWait().toMillis(),
+                isSettled,
+                currentInputOffsets(),
+                Instant.now()));
+    }
+
+    Optional<AppInstance> startingInstance() {
+        return instances.stream().filter(AppInstance::isStarting).findFirst();
     }
 
     /** Returns every instance that has ever run. */
@@ -250,7 +287,8 @@ public final class AppSession {
             return List.of();
         }
 
-        AppInstance instance = Objects.requireNonNullElse(suspect, instances.get(0));
+        AppInstance instance =
+                Optional.ofNullable(suspect).or(this::startingInstance).orElse(instances.get(0));
         List<String> lines = instance.tail();
         return lines.isEmpty()
                 ? lines
@@ -261,14 +299,27 @@ public final class AppSession {
     }
 
     /** Stops all instances with SIGTERM, which lets them flush their output. */
-    public void stopApplication() throws InterruptedException {
+    void stopApplication() throws InterruptedException {
         for (AppInstance instance : instances) {
             instance.retire();
         }
     }
 
+    /** Reads the output topics again after an early end, if Kafka still responds. */
+    public void tryReread() throws InterruptedException {
+        try {
+            outputTopics.reread(admin, CLOSE_TIMEOUT);
+        } catch (Cli.Exit unreadable) {
+            // The checks fall back on the records that were seen during the run.
+        }
+    }
+
     /** Kills whatever still runs. This may be called more than once. */
     public void close() throws IOException, InterruptedException {
+        if (background.isShutdown()) {
+            return;
+        }
+
         background.shutdownNow();
         for (AppInstance instance : instances) {
             instance.close();

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.util.Secrets;
@@ -17,7 +17,7 @@ import scripts.lib.core.util.Secrets;
  * @param outputCommand prints the contents of a sink such as a database
  * @param idLocation where an output record carries the ID of its input record
  * @param listenPort the bootstrap port of the first instance, or 0 for any free port
- * @param shortensTimeouts whether to end the sessions and transactions of a dead instance instead of awaiting that
+ * @param header what the checks need to know, which starts each history
  * @param allowedAddresses servers that the application may use although they look like Kafka brokers
  */
 public record AppSetup(
@@ -27,10 +27,11 @@ public record AppSetup(
         Optional<String> outputCommand,
         InputRecords input,
         RecordId idLocation,
+        Entry.Header header,
         int instances,
         int listenPort,
         Duration startupTimeout,
-        boolean shortensTimeouts,
+        Optional<Duration> maxStall,
         List<ServerAddress> allowedAddresses,
         Secrets secrets) {
     /** Returns the input topic, followed by the output topics. */
@@ -38,10 +39,9 @@ public record AppSetup(
         return Stream.concat(Stream.of(inputTopic), outputTopics.stream()).toList();
     }
 
-    /** Names the application's destinations in a sentence. */
-    public String describeOutput() {
-        Stream<String> sink = outputCommand.map(command -> "the sink").stream();
-        return Stream.concat(sink, outputTopics.stream()).collect(Collectors.joining(" or "));
+    /** Returns true to end the sessions and transactions of a dead instance instead of awaiting their timeouts. */
+    public boolean shortensTimeouts() {
+        return header.shortTimeouts();
     }
 
     Map<String, String> placeholders(String bootstrap, int instance, Path state) {

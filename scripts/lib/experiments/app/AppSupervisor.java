@@ -4,38 +4,31 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.drain.AppWaits;
+import scripts.lib.experiments.drain.IdleTimer;
+import scripts.lib.experiments.drain.Stalled;
 
-/** Restarts an instance that exits or stops consuming, as Kubernetes or systemd would. */
+/** Restarts an instance that exits, as systemd would, or that stops working, as a liveness probe would. */
 final class AppSupervisor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
     private static final int MAX_RESTARTS_WITHOUT_PROGRESS = 5;
 
-    /** A working consumer fetches or sends a heartbeat every few seconds. */
-    private static final Duration MAX_SILENCE = Duration.ofSeconds(12);
+    /** A port or a lock of the previous process may block a few quick restarts. */
+    private static final Duration MIN_CRASH_LOOP_TIME = Duration.ofSeconds(10);
 
     private final AppInstance instance;
-    private final LongSupplier progress;
-    private final BooleanSupplier isKafkaImpaired;
-    private final Consumer<String> notes;
+    private final AppSession session;
+    private final IdleTimer withoutProgress = new IdleTimer(System::nanoTime);
     private boolean hasEverBeenReady;
-    private long progressAtLastRestart;
+    private long handledAtLastRestart;
     private int restartsWithoutProgress;
 
-    /**
-     * @param progress returns a number that changes whenever the application gets through more of its input
-     * @param isKafkaImpaired returns true during a fault that may legitimately make the application exit repeatedly
-     */
-    AppSupervisor(
-            AppInstance instance, LongSupplier progress, BooleanSupplier isKafkaImpaired, Consumer<String> notes) {
+    AppSupervisor(AppInstance instance, AppSession session) {
         this.instance = instance;
-        this.progress = progress;
-        this.isKafkaImpaired = isKafkaImpaired;
-        this.notes = notes;
+        this.session = session;
     }
 
     /** Runs until it is interrupted. Throws {@link Cli.Exit} if the instance fails to start or is in a crash loop. */
@@ -45,15 +38,25 @@ final class AppSupervisor {
             hasEverBeenReady |= instance.traffic.isReady;
 
             Optional<ProcessTree> process = instance.undisturbedProcess();
+            if (isExcused() || process.isEmpty()) {
+                withoutProgress.reset();
+            }
+            Duration idle = withoutProgress.sinceChange(session.progress.handled());
             if (process.isPresent()) {
-                restartIfEnded(process.get());
+                restartIfEnded(process.get(), idle);
             }
         }
     }
 
-    private void restartIfEnded(ProcessTree process) throws IOException, InterruptedException {
+    /** An application may exit while a fault lasts, and a batch job exits when it has nothing to do. */
+    private boolean isExcused() {
+        boolean isIdle = session.progress.fed() > 0 && session.progress.backlog() == 0;
+        return session.isKafkaImpaired.getAsBoolean() || isIdle;
+    }
+
+    private void restartIfEnded(ProcessTree process, Duration idle) throws IOException, InterruptedException {
         OptionalInt exitCode = process.exitCode();
-        if (exitCode.isEmpty() && !hasStoppedConsuming()) {
+        if (exitCode.isEmpty() && !hasStoppedWorking(idle)) {
             return;
         }
 
@@ -66,40 +69,58 @@ final class AppSupervisor {
             String what = exitCode.isPresent()
                     ? "exited with code " + exitCode.getAsInt()
                     : "stopped consuming without exiting";
-            requireNoCrashLoop(what);
-            notes.accept("Instance " + instance.number + " " + what + ", and was restarted.");
+            requireNoCrashLoop(what, idle);
+            session.note("Instance " + instance.number + " " + what + ", and was restarted.");
             instance.shortenTimeouts(true);
-            Thread.sleep(FIRST_BACKOFF.toMillis() << restartsWithoutProgress);
+            Thread.sleep(FIRST_BACKOFF.toMillis() << Math.min(restartsWithoutProgress, MAX_RESTARTS_WITHOUT_PROGRESS));
             instance.start();
         }
     }
 
-    /** After a fatal error, Kafka Streams and Spring's containers close their consumers, but the JVM may live on. */
-    private boolean hasStoppedConsuming() {
+    /**
+     * After a fatal error, Kafka Streams, Spring's containers and Connect's tasks close their consumers, but the process
+     * lives on. A consumer that is open but silent may only be inside a slow handler, so it gets much more time.
+     */
+    private boolean hasStoppedWorking(Duration idle) {
         InstanceTraffic traffic = instance.traffic;
-        if (isKafkaImpaired.getAsBoolean() || traffic.pendingJoins.get() > 0) {
+        if (session.isKafkaImpaired.getAsBoolean() || traffic.pendingJoins.get() > 0) {
             traffic.activeAtNanos = System.nanoTime();
         }
-        long silentNanos = System.nanoTime() - Math.max(traffic.activeAtNanos, traffic.productiveAtNanos);
-        return traffic.isReady && !traffic.members.isEmpty() && silentNanos > MAX_SILENCE.toNanos();
+        if (session.setup.maxStall().isPresent() || !traffic.isReady) {
+            return false;
+        }
+
+        Duration silence = traffic.silence();
+        if (traffic.isConsumerGroupMember() && !instance.hasOpenConsumer()) {
+            return silence.compareTo(AppTimeouts.MAX_SILENCE) > 0;
+        }
+
+        Duration limit = instance.hasOpenConsumer()
+                ? session.timeouts.slowHandlerTimeout()
+                : AppWaits.max(
+                        AppTimeouts.MAX_SILENCE,
+                        session.timeouts
+                                .usualDelay
+                                .orElse(AppTimeouts.FIRST_COMMIT_TIMEOUT)
+                                .multipliedBy(2));
+        return session.progress.fed() > 0 && silence.compareTo(limit) > 0 && idle.compareTo(limit) > 0;
     }
 
-    private void requireNoCrashLoop(String what) {
+    private void requireNoCrashLoop(String what, Duration idle) throws InterruptedException {
         if (!hasEverBeenReady && !instance.traffic.isReady) {
             String subject =
                     instance.number == 1 ? "The application" : "Instance " + instance.number + " of the application";
             throw new Cli.Exit(Cli.INCOMPLETE, subject + " failed to start: it " + what + " before it read any input.");
         }
 
-        long now = progress.getAsLong();
-        boolean isExcused = now != progressAtLastRestart || isKafkaImpaired.getAsBoolean();
-        restartsWithoutProgress = isExcused ? 0 : restartsWithoutProgress + 1;
-        progressAtLastRestart = now;
-        if (restartsWithoutProgress >= MAX_RESTARTS_WITHOUT_PROGRESS) {
-            throw new Cli.Exit(
-                    Cli.INCOMPLETE,
-                    "The application is in a crash loop: it " + what + " after each of " + MAX_RESTARTS_WITHOUT_PROGRESS
-                            + " restarts, without making any progress.");
+        long handled = session.progress.handled();
+        restartsWithoutProgress = handled != handledAtLastRestart || isExcused() ? 0 : restartsWithoutProgress + 1;
+        handledAtLastRestart = handled;
+
+        // A static member can't join until the session of its previous process has expired.
+        Duration minTime = MIN_CRASH_LOOP_TIME.plus(session.timeouts.takeoverDelay());
+        if (restartsWithoutProgress >= MAX_RESTARTS_WITHOUT_PROGRESS && idle.compareTo(minTime) > 0) {
+            throw Stalled.record(session.app, Entry.StallKind.CRASH_LOOP, idle);
         }
     }
 }

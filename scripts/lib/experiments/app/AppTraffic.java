@@ -2,6 +2,7 @@ package scripts.lib.experiments.app;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -10,6 +11,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
@@ -18,7 +20,15 @@ public final class AppTraffic {
     /** This is the default of both group protocols. Only the classic protocol reveals the actual value. */
     private static final Duration DEFAULT_SESSION_TIMEOUT = Duration.ofSeconds(45);
 
-    public final OutputWrites writes = new OutputWrites();
+    /** Commits that are closer together may be the parts of one, with a request for each partition. */
+    private static final Duration MIN_COMMIT_SPAN = Duration.ofSeconds(1);
+
+    /** The input partitions whose first or last offset the application has looked up. */
+    final Set<TopicPartition> askedForEarliest = ConcurrentHashMap.newKeySet();
+
+    final Set<TopicPartition> askedForLatest = ConcurrentHashMap.newKeySet();
+
+    final AtomicInteger evictions = new AtomicInteger();
 
     final Set<TopicPartition> fetchedPartitions = ConcurrentHashMap.newKeySet();
 
@@ -39,6 +49,14 @@ public final class AppTraffic {
 
     /** True once the session of a dead or paused instance couldn't be ended early. */
     volatile boolean hasLingeringSession;
+
+    /** True if the application keeps asking for the input's end offsets, and fetches only once there are records. */
+    volatile boolean pollsEndOffsets;
+
+    volatile Optional<TopicPartition> writtenPartition = Optional.empty();
+    volatile boolean writesWithoutAllAcks;
+
+    private final LongSummaryStatistics commitNanos = new LongSummaryStatistics();
 
     volatile long lastWriteAtNanos = System.nanoTime();
     volatile boolean commitsInTransactions;
@@ -81,5 +99,34 @@ public final class AppTraffic {
 
     public boolean hasJoinedGroup() {
         return !joinedGroups.isEmpty();
+    }
+
+    public boolean usesShareGroup() {
+        return !shareGroups.isEmpty();
+    }
+
+    /** Returns the partition of an output topic that was written last. */
+    public Optional<TopicPartition> writtenPartition() {
+        return writtenPartition;
+    }
+
+    public boolean writesWithoutAllAcks() {
+        return writesWithoutAllAcks;
+    }
+
+    synchronized void onCommit() {
+        commitNanos.accept(System.nanoTime());
+    }
+
+    synchronized boolean hasCommittedRepeatedly() {
+        return commitNanos.getCount() > 1 && commitNanos.getMax() - commitNanos.getMin() > MIN_COMMIT_SPAN.toNanos();
+    }
+
+    /** Call this before the first record is fed. A consumer without a committed offset then looks up where to start. */
+    boolean startsAtLatest() {
+        return !pollsEndOffsets
+                && !partitionsByGroup.isEmpty()
+                && !askedForLatest.isEmpty()
+                && askedForEarliest.isEmpty();
     }
 }

@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.TcpSockets;
 
@@ -51,11 +52,6 @@ public final class ConnectionGuard {
                         name.group(1).equals("KAFKA_BOOTSTRAP")
                                 ? ""
                                 : System.getenv().getOrDefault(name.group(1), "")));
-    }
-
-    /** Returns false if the system doesn't show the connections of a process. */
-    public static boolean isAvailable() {
-        return TcpSockets.areVisible();
     }
 
     /** Learns from a connection of the output command whether the sink is a second cluster. */
@@ -114,13 +110,8 @@ public final class ConnectionGuard {
         return addresses.stream().anyMatch(address -> address.matches(destination));
     }
 
-    /** Returns the servers that the application has used besides the proxy, such as its database. */
-    public List<String> otherAddresses() {
-        return List.copyOf(otherAddresses);
-    }
-
-    /** Returns the address for which the application was killed. */
-    public Optional<String> foreignBroker() {
-        return foreignBroker;
+    /** Lists the servers that the application has used besides the proxy, such as its database. */
+    public Entry.Connections toEntry() {
+        return new Entry.Connections(TcpSockets.areVisible(), List.copyOf(otherAddresses), foreignBroker);
     }
 }

@@ -1,6 +1,6 @@
 package scripts.lib.experiments.app;
 
-import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -12,6 +12,7 @@ public final class CrashTrigger {
     private final Runnable kill;
     private final Set<Integer> heldInputs = ConcurrentHashMap.newKeySet();
     private volatile boolean hasFired;
+    private volatile boolean hasCommittedDuringHold;
 
     /** @param kill kills the instance without any delay */
     CrashTrigger(AppChange.Kind kind, Runnable kill) {
@@ -20,12 +21,12 @@ public final class CrashTrigger {
     }
 
     /** Returns true if the Produce request must be held. */
-    boolean onWrite(int[] inputIndexes) {
+    boolean onWrite(List<Integer> inputIndexes) {
         if (kind != AppChange.Kind.CRASH_WITH_WRITES_HELD) {
             return false;
         }
 
-        Arrays.stream(inputIndexes).forEach(heldInputs::add);
+        heldInputs.addAll(inputIndexes);
         hasFired = true;
         return true;
     }
@@ -36,6 +37,7 @@ public final class CrashTrigger {
      */
     boolean onCommit() {
         if (kind == AppChange.Kind.CRASH_WITH_WRITES_HELD) {
+            hasCommittedDuringHold |= hasFired;
             return false;
         }
 
@@ -52,5 +54,9 @@ public final class CrashTrigger {
     /** Returns the indexes of the input records whose output is being held. */
     public Stream<Integer> heldInputs() {
         return heldInputs.stream();
+    }
+
+    public boolean hasCommittedDuringHold() {
+        return hasCommittedDuringHold;
     }
 }

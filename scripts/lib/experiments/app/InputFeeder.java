@@ -1,18 +1,22 @@
 package scripts.lib.experiments.app;
 
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.utils.Utils;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.InputTable;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -24,7 +28,7 @@ public final class InputFeeder {
     /** After a delay, the feeder catches up on at most this much time. */
     private static final double MAX_BURST_SECONDS = 0.25;
 
-    private static final int UNACKNOWLEDGED = Integer.MAX_VALUE;
+    private static final long NO_OFFSET = -1;
 
     /**
      * Feeds at the full rate until the input has {@code budget} records, and then at the trickle rate until it has
@@ -41,14 +45,15 @@ public final class InputFeeder {
     private Pace pace = Pace.PAUSED;
     private volatile Exception failure;
 
-    // These arrays are indexed by the input record's index. They have their own lock, which the callbacks take.
-    private final Object positionsLock = new Object();
-    private int[] partitions = new int[0];
-    private int[] offsets = new int[0];
-    private long[] timestampsMs = new long[0];
-    private volatile int count;
+    /** Interrupts the input without changing its pace. */
+    volatile boolean isSuspended;
 
-    InputFeeder(AppSetup setup, int partitionCount, Cli.Common connection) {
+    final InputTable inputs = new InputTable();
+
+    private final Consumer<Entry> history;
+
+    InputFeeder(AppSetup setup, int partitionCount, Cli.Common connection, Consumer<Entry> history) {
+        this.history = history;
         this.setup = setup;
         this.partitionCount = partitionCount;
 
@@ -80,10 +85,19 @@ public final class InputFeeder {
 
     /** Returns the fraction of a record that is still due. */
     private synchronized double feedDueRecords(double credit, double elapsedSeconds) {
-        boolean isWithinBudget = count < pace.budget;
+        if (isSuspended) {
+            return 0;
+        }
+
+        boolean isWithinBudget = count() < pace.budget;
         double due = credit + elapsedSeconds * (isWithinBudget ? pace.rate : pace.trickleRate);
-        feedUpTo(Math.min(count + (int) due, isWithinBudget ? Math.min(pace.budget, pace.limit) : pace.limit));
+        feedUpTo(Math.min(count() + (int) due, isWithinBudget ? Math.min(pace.budget, pace.limit) : pace.limit));
         return due % 1;
+    }
+
+    /** Feeds records at once, as far as the current pace's limit allows. */
+    public synchronized void feedBurst(int records) {
+        feedUpTo(Math.min(count() + records, pace.limit));
     }
 
     public synchronized void setPace(Pace newPace) {
@@ -96,40 +110,53 @@ public final class InputFeeder {
 
     /** Returns true if the current pace allows another record. */
     public synchronized boolean willFeedMore() {
-        return count < pace.limit;
+        return count() < pace.limit;
     }
 
     /** Feeds records at once, until the input has the given number of them or there are no more. */
     public synchronized void feedUpTo(int end) {
-        while (count < Math.min(end, setup.input().limit())) {
+        while (count() < Math.min(end, setup.input().limit())) {
             send(System.currentTimeMillis());
         }
     }
 
     /** Feeds the records of an earlier run with their original timestamps, so that they fall into the same windows. */
-    public synchronized void replayUpTo(int end, InputFeeder original) {
-        while (count < end) {
-            send(original.timestampMs(count));
+    public synchronized void replayUpTo(int end, InputTable original) {
+        while (count() < end) {
+            send(original.timestampMs(count()));
         }
     }
 
     private void send(long timestampMs) {
-        int index = count;
+        int index = count();
         AppRecord record = setup.input().get(index);
-        int partition = choosePartition(index, record);
-        remember(index, partition, timestampMs);
+        TopicPartition partition = new TopicPartition(setup.inputTopic(), choosePartition(index, record));
+        inputs.put(describe(index, partition, timestampMs, NO_OFFSET, Entry.Outcome.INDETERMINATE));
 
         var message = new ProducerRecord<>(
-                setup.inputTopic(), partition, timestampMs, record.key(), record.value(), record.headers());
+                partition.topic(), partition.partition(), timestampMs, record.key(), record.value(), record.headers());
         var unused = producer.send(message, (stored, error) -> {
+            Entry.Input input = error == null
+                    ? describe(index, partition, timestampMs, stored.offset(), Entry.Outcome.ACKNOWLEDGED)
+                    : describe(index, partition, timestampMs, NO_OFFSET, outcomeOf(error));
+            history.accept(input);
+            inputs.put(input);
             if (error != null) {
                 failure = error;
-                return;
-            }
-            synchronized (positionsLock) {
-                offsets[index] = Math.toIntExact(stored.offset());
             }
         });
+    }
+
+    private Entry.Input describe(
+            int index, TopicPartition partition, long timestampMs, long offset, Entry.Outcome outcome) {
+        return new Entry.Input(
+                index, setup.input().id(index), partition.topic(), partition.partition(), offset, timestampMs, outcome);
+    }
+
+    /** After a timeout or a close, the record may or may not be in the log. */
+    private static Entry.Outcome outcomeOf(Exception error) {
+        boolean isRejected = error instanceof ApiException && !(error instanceof RetriableException);
+        return isRejected ? Entry.Outcome.FAILED : Entry.Outcome.INDETERMINATE;
     }
 
     private int choosePartition(int index, AppRecord record) {
@@ -149,42 +176,9 @@ public final class InputFeeder {
         return needed;
     }
 
-    private void remember(int index, int partition, long timestampMs) {
-        synchronized (positionsLock) {
-            if (index == offsets.length) {
-                partitions = Arrays.copyOf(partitions, 2 * index + 1);
-                offsets = Arrays.copyOf(offsets, partitions.length);
-                timestampsMs = Arrays.copyOf(timestampsMs, partitions.length);
-            }
-            partitions[index] = partition;
-            offsets[index] = UNACKNOWLEDGED;
-            timestampsMs[index] = timestampMs;
-            count = index + 1;
-        }
-    }
-
     /** Returns the number of records that have been sent. */
     public int count() {
-        return count;
-    }
-
-    public TopicPartition partition(int index) {
-        synchronized (positionsLock) {
-            return new TopicPartition(setup.inputTopic(), partitions[index]);
-        }
-    }
-
-    /** Returns a number above every real offset until Kafka has acknowledged the record. */
-    public int offset(int index) {
-        synchronized (positionsLock) {
-            return offsets[index];
-        }
-    }
-
-    long timestampMs(int index) {
-        synchronized (positionsLock) {
-            return timestampsMs[index];
-        }
+        return inputs.count();
     }
 
     List<TopicPartition> allPartitions() {
@@ -194,6 +188,7 @@ public final class InputFeeder {
     }
 
     void close() {
-        producer.close(Duration.ZERO);
+        // The callbacks of the pending records must still reach the history.
+        producer.close(Duration.ofMillis(1));
     }
 }

@@ -1,19 +1,27 @@
 package scripts.lib.experiments.app;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.LeaveGroupRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -22,6 +30,8 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Readable;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.ClientActivity;
 import scripts.lib.clients.witness.ResponseHandler;
@@ -42,24 +52,36 @@ final class InstanceTraffic implements TrafficObserver {
         }
     };
 
+    /** A consumer that only resets its position asks for the end offsets once or twice. */
+    private static final int MIN_END_OFFSET_POLLS = 3;
+
+    private static final Duration MIN_POLLING_TIME = Duration.ofSeconds(2);
+
     final Set<AppMember> members = ConcurrentHashMap.newKeySet();
+
+    /** The IDs of the clients that have fetched the input, or are members of a consumer group. */
+    final Set<String> consumerIds = ConcurrentHashMap.newKeySet();
+
+    final CommitGaps commitGaps = new CommitGaps();
+    final EvictionDetector evictions;
     volatile Optional<CrashTrigger> trigger = Optional.empty();
 
-    /** Whether the current process has fetched records or is a member of a group. */
+    /** Whether the current process reads the input, waits for it, or is a member of a group. */
     volatile boolean isReady;
 
     volatile boolean hasFetchedInput;
 
-    /** The time of the latest fetch or group request. */
+    /** The time of the latest request of the input's consumer. Kafka Connect's own clients don't count. */
     volatile long activeAtNanos;
 
-    /** The time of the latest write or commit. */
+    /** The time of the latest commit, or of the latest write to an output topic. */
     volatile long productiveAtNanos = System.nanoTime();
 
     /** A JoinGroup request can take as long as the session timeout of another member. */
     final AtomicInteger pendingJoins = new AtomicInteger();
 
     private final int instance;
+    private final AppSession session;
     private final AppSetup setup;
     private final AppTraffic app;
     private final WireFaults topics;
@@ -69,12 +91,45 @@ final class InstanceTraffic implements TrafficObserver {
     /** The transactional IDs whose open transactions contain new offsets. */
     private final Set<String> transactionsWithOffsets = ConcurrentHashMap.newKeySet();
 
-    InstanceTraffic(int instance, AppSetup setup, AppTraffic app, WireFaults topics, AppOffsets offsets) {
+    /** When the current process asked for the end offset of each input partition. */
+    private final Map<TopicPartition, LongSummaryStatistics> endOffsetPolls = new HashMap<>();
+
+    InstanceTraffic(int instance, AppSession session) {
         this.instance = instance;
-        this.setup = setup;
-        this.app = app;
-        this.topics = topics;
-        this.offsets = offsets;
+        this.session = session;
+        setup = session.setup;
+        app = session.traffic;
+        topics = session.wireFaults;
+        offsets = session.offsets;
+        evictions = new EvictionDetector(System::nanoTime, intervalMs -> {
+            app.evictions.incrementAndGet();
+            session.history.accept(new Entry.Eviction(instance, intervalMs));
+        });
+    }
+
+    synchronized void onStart() {
+        isReady = false;
+        endOffsetPolls.clear();
+        commitGaps.onStart();
+        onResume();
+    }
+
+    void onResume() {
+        activeAtNanos = System.nanoTime();
+        evictions.reset();
+    }
+
+    Duration silence() {
+        return Duration.ofNanos(System.nanoTime() - Math.max(activeAtNanos, productiveAtNanos));
+    }
+
+    /** A Kafka Connect worker is a member of a group too, but not of one that reads records. */
+    boolean isConsumerGroupMember() {
+        return members.stream().anyMatch(this::readsRecords);
+    }
+
+    private boolean readsRecords(AppMember member) {
+        return app.joinedGroups.contains(member.group()) || app.shareGroups.contains(member.group());
     }
 
     @Override
@@ -96,12 +151,12 @@ final class InstanceTraffic implements TrafficObserver {
     public ResponseHandler dispatch(Client client, ApiKeys api, short version, Readable body) {
         activity.onRequest(client, api);
         return switch (api) {
-            case PRODUCE -> {
-                productiveAtNanos = System.nanoTime();
-                yield new WriteRecorder(new ProduceRequestData(body, version), setup, app, topics, trigger);
-            }
-            case FETCH -> onFetch(new FetchRequestData(body, version));
-            case SHARE_FETCH -> onShareFetch(new ShareFetchRequestData(body, version));
+            case PRODUCE -> onProduce(new ProduceRequestData(body, version));
+            case FETCH -> onFetch(client, new FetchRequestData(body, version));
+            case SHARE_FETCH -> onShareFetch(client, new ShareFetchRequestData(body, version));
+            case LIST_OFFSETS -> onListOffsets(new ListOffsetsRequestData(body, version));
+            case LEAVE_GROUP -> onLeave(new LeaveGroupRequestData(body, version));
+            case CONSUMER_GROUP_HEARTBEAT -> onHeartbeat(client, new ConsumerGroupHeartbeatRequestData(body, version));
             case OFFSET_FETCH -> onOffsetFetch(new OffsetFetchRequestData(body, version));
             case OFFSET_COMMIT -> onCommit(new OffsetCommitRequestData(body, version));
             case TXN_OFFSET_COMMIT -> onTransactionalCommit(new TxnOffsetCommitRequestData(body, version));
@@ -109,7 +164,7 @@ final class InstanceTraffic implements TrafficObserver {
             case INIT_PRODUCER_ID -> onInitProducer(new InitProducerIdRequestData(body, version));
             case JOIN_GROUP -> onJoin(new JoinGroupRequestData(body, version));
             default -> {
-                AppMember.of(api, version, body).ifPresent(this::onMemberRequest);
+                AppMember.of(api, version, body).ifPresent(member -> onMemberRequest(client, member));
                 yield null;
             }
         };
@@ -119,29 +174,89 @@ final class InstanceTraffic implements TrafficObserver {
         return new TopicPartition(topics.topicName(topic, topicId), number);
     }
 
-    private ResponseHandler onFetch(FetchRequestData request) {
+    private ResponseHandler onProduce(ProduceRequestData request) {
+        WriteRecorder write = new WriteRecorder(instance, request, session, trigger);
+        if (write.writesOutput()) {
+            productiveAtNanos = System.nanoTime();
+        }
+        return write;
+    }
+
+    private ResponseHandler onFetch(Client client, FetchRequestData request) {
         for (var topic : request.topics()) {
             topic.partitions()
-                    .forEach(entry -> onFetched(partition(topic.topic(), topic.topicId(), entry.partition())));
+                    .forEach(entry -> onFetched(client, partition(topic.topic(), topic.topicId(), entry.partition())));
         }
-        activeAtNanos = System.nanoTime();
         return null;
     }
 
-    private ResponseHandler onShareFetch(ShareFetchRequestData request) {
+    private ResponseHandler onShareFetch(Client client, ShareFetchRequestData request) {
         for (var topic : request.topics()) {
-            topic.partitions().forEach(entry -> onFetched(partition("", topic.topicId(), entry.partitionIndex())));
+            topic.partitions()
+                    .forEach(entry -> onFetched(client, partition("", topic.topicId(), entry.partitionIndex())));
         }
-        activeAtNanos = System.nanoTime();
         return null;
     }
 
-    private void onFetched(TopicPartition partition) {
+    private void onFetched(Client client, TopicPartition partition) {
         app.fetchedPartitions.add(partition);
         if (partition.topic().equals(setup.inputTopic())) {
+            consumerIds.add(client.id());
+            activeAtNanos = System.nanoTime();
             hasFetchedInput = true;
             isReady = true;
         }
+    }
+
+    private ResponseHandler onListOffsets(ListOffsetsRequestData request) {
+        request.topics().stream()
+                .filter(topic -> topic.name().equals(setup.inputTopic()))
+                .forEach(topic -> topic.partitions().forEach(entry -> {
+                    TopicPartition partition = new TopicPartition(topic.name(), entry.partitionIndex());
+                    if (entry.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP) {
+                        onEndOffsetPoll(partition);
+                    } else {
+                        app.askedForEarliest.add(partition);
+                    }
+                }));
+        return null;
+    }
+
+    /** Spark, for example, fetches only once the end offsets show records. A lag monitor asks for them too. */
+    private synchronized void onEndOffsetPoll(TopicPartition partition) {
+        app.askedForLatest.add(partition);
+        LongSummaryStatistics polls = endOffsetPolls.computeIfAbsent(partition, unused -> new LongSummaryStatistics());
+        polls.accept(System.nanoTime());
+
+        boolean isPolling = polls.getCount() >= MIN_END_OFFSET_POLLS
+                && polls.getMax() - polls.getMin() > MIN_POLLING_TIME.toNanos();
+        if (isPolling && !isReady && pendingJoins.get() == 0) {
+            app.pollsEndOffsets = true;
+            activeAtNanos = System.nanoTime();
+            isReady = true;
+        }
+    }
+
+    private ResponseHandler onLeave(LeaveGroupRequestData request) {
+        evictions.onLeave(request.members().stream()
+                .map(member -> Objects.requireNonNullElse(member.reason(), ""))
+                .collect(Collectors.joining()));
+        return null;
+    }
+
+    /** With the protocol of KIP-848, a heartbeat also joins and leaves the group. */
+    private ResponseHandler onHeartbeat(Client client, ConsumerGroupHeartbeatRequestData request) {
+        if (request.memberEpoch() == 0) {
+            evictions.onJoin(request.rebalanceTimeoutMs());
+        } else if (request.memberEpoch() < 0) {
+            evictions.onLeave("");
+        }
+
+        onMemberRequest(
+                client,
+                new AppMember(
+                        AppMember.Protocol.CONSUMER, request.groupId(), request.memberId(), request.instanceId()));
+        return null;
     }
 
     private ResponseHandler onOffsetFetch(OffsetFetchRequestData request) {
@@ -199,7 +314,17 @@ final class InstanceTraffic implements TrafficObserver {
         if (committed.keySet().stream().anyMatch(partition -> partition.topic().equals(setup.inputTopic()))) {
             app.inputGroups.add(group);
         }
-        return committed.entrySet().stream().anyMatch(entry -> entry.getValue() > offsets.get(group, entry.getKey()));
+
+        Map<String, Long> advanced = new TreeMap<>();
+        committed.forEach((partition, offset) -> {
+            if (offset > offsets.get(group, partition)) {
+                advanced.put(partition.toString(), offset);
+            }
+        });
+        if (!advanced.isEmpty()) {
+            session.history.accept(new Entry.Commit(instance, group, advanced, Instant.now()));
+        }
+        return !advanced.isEmpty();
     }
 
     /** Offsets in a transaction take effect only when the transaction is committed. */
@@ -209,7 +334,14 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler fireCommit() {
         productiveAtNanos = System.nanoTime();
-        return trigger.filter(CrashTrigger::onCommit).isPresent() ? HOLD : null;
+        if (trigger.filter(CrashTrigger::onCommit).isPresent()) {
+            return HOLD;
+        }
+
+        app.onCommit();
+        evictions.onCommit();
+        commitGaps.onRequest();
+        return response -> commitGaps.onResponse();
     }
 
     private ResponseHandler onInitProducer(InitProducerIdRequestData request) {
@@ -224,6 +356,7 @@ final class InstanceTraffic implements TrafficObserver {
         if (request.protocolType().equals("consumer")) {
             app.joinedGroups.add(request.groupId());
             app.sessionTimeout = Duration.ofMillis(request.sessionTimeoutMs());
+            evictions.onJoin(request.rebalanceTimeoutMs());
         }
         if (!request.memberId().isEmpty()) {
             members.add(new AppMember(
@@ -245,8 +378,7 @@ final class InstanceTraffic implements TrafficObserver {
         };
     }
 
-    private void onMemberRequest(AppMember member) {
-        activeAtNanos = System.nanoTime();
+    private void onMemberRequest(Client client, AppMember member) {
         switch (member.protocol()) {
             case CONSUMER, STREAMS -> app.joinedGroups.add(member.group());
             case SHARE -> app.shareGroups.add(member.group());
@@ -257,8 +389,12 @@ final class InstanceTraffic implements TrafficObserver {
 
         // An instance without partitions never fetches, but it keeps sending heartbeats.
         boolean isKnown = !member.memberId().isEmpty() && !members.add(member);
-        if (isKnown && (app.joinedGroups.contains(member.group()) || app.shareGroups.contains(member.group()))) {
-            isReady = true;
+        if (readsRecords(member)) {
+            consumerIds.add(client.id());
+            activeAtNanos = System.nanoTime();
+            if (isKnown) {
+                isReady = true;
+            }
         }
     }
 }

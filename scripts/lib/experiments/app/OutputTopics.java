@@ -6,31 +6,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.checks.output.AppRecord;
-import scripts.lib.checks.output.OutputTally;
+import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.drain.IdleTimer;
 
-/** Reads the output topics with read_committed while the application writes them. */
+/** Reads the output topics with read_committed while the application writes them, and again at the end. */
 final class OutputTopics {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
     private final Cli.Common connection;
-    private final OutputTally tally;
+    private final OutputRecorder output;
+    private final HistoryFile history;
     private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
     private volatile List<TopicPartition> partitions;
 
-    OutputTopics(Cli.Common connection, List<TopicPartition> partitions, OutputTally tally) {
+    OutputTopics(Cli.Common connection, List<TopicPartition> partitions, OutputRecorder output, HistoryFile history) {
         this.connection = connection;
         this.partitions = partitions;
-        this.tally = tally;
+        this.output = output;
+        this.history = history;
     }
 
     static Consumer<byte[], byte[]> newConsumer(Cli.Common connection) {
@@ -59,11 +66,62 @@ final class OutputTopics {
                     consumer.assign(current);
                 }
                 for (var record : consumer.poll(POLL_TIMEOUT)) {
-                    tally.add(record.topic(), new AppRecord(record.key(), record.value(), record.headers()));
+                    output.add(partitionOf(record), record.offset(), contentOf(record));
                 }
                 current.forEach(partition -> positions.put(partition, position(consumer, partition)));
             }
         }
+    }
+
+    private static TopicPartition partitionOf(ConsumerRecord<byte[], byte[]> record) {
+        return new TopicPartition(record.topic(), record.partition());
+    }
+
+    private static AppRecord contentOf(ConsumerRecord<byte[], byte[]> record) {
+        return new AppRecord(record.key(), record.value(), record.headers());
+    }
+
+    /**
+     * Reads the topics from their beginning, because Kafka may have lost records that were visible earlier. A
+     * transaction that a stopped application has left open ends the output of its partition.
+     *
+     * @param patience how long to wait for a leader or for the next record
+     */
+    void reread(Admin admin, Duration patience) throws InterruptedException {
+        if (partitions.isEmpty()) {
+            return;
+        }
+
+        refreshPartitions(admin);
+        try (Consumer<byte[], byte[]> consumer = newConsumer(connection)) {
+            consumer.assign(partitions);
+            Map<TopicPartition, Long> ends = consumer.endOffsets(partitions, patience);
+            IdleTimer idle = new IdleTimer(System::nanoTime);
+            long records = 0;
+            while (partitions.stream().anyMatch(partition -> position(consumer, partition) < ends.get(partition))) {
+                for (var record : consumer.poll(POLL_TIMEOUT)) {
+                    output.addReread(partitionOf(record), record.offset(), contentOf(record));
+                    records++;
+                }
+                if (idle.sinceChange(records).compareTo(patience) > 0) {
+                    throw unreadable();
+                }
+            }
+
+            Map<String, Long> starts = new TreeMap<>();
+            consumer.beginningOffsets(partitions, patience)
+                    .forEach((partition, start) -> starts.put(partition.toString(), start));
+            history.accept(new Entry.Reread(starts));
+        } catch (TimeoutException e) {
+            throw unreadable();
+        }
+    }
+
+    static Cli.Exit unreadable() {
+        return new Cli.Exit(
+                Cli.INCOMPLETE,
+                "The output couldn't be read to its end, because a transaction stayed open or a partition was"
+                        + " offline.");
     }
 
     /** Returns 0 if the consumer doesn't know its position yet. */

@@ -1,5 +1,7 @@
 package scripts.lib.experiments.app;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,7 +34,9 @@ final class Placeholders {
         });
     }
 
+    /** A command substitution starts without quotes, even inside double quotes. */
     private static char openQuote(String text) {
+        Deque<Character> outerQuotes = new ArrayDeque<>();
         char open = NO_QUOTE;
         boolean isEscaped = false;
         for (int i = 0; i < text.length(); i++) {
@@ -40,6 +44,16 @@ final class Placeholders {
             boolean isQuote = next == '"' || (next == '\'' && Platform.hasPosixShell());
             if (!isEscaped && isQuote && (open == NO_QUOTE || open == next)) {
                 open = open == NO_QUOTE ? next : NO_QUOTE;
+            } else if (!isEscaped && open != '\'' && Platform.hasPosixShell()) {
+                if (text.startsWith("$(", i)) {
+                    outerQuotes.push(open);
+                    open = NO_QUOTE;
+                    i++;
+                } else if (open == NO_QUOTE && next == '(') {
+                    outerQuotes.push(NO_QUOTE);
+                } else if (open == NO_QUOTE && next == ')' && !outerQuotes.isEmpty()) {
+                    open = outerQuotes.pop();
+                }
             }
             isEscaped = !isEscaped && next == '\\' && open != '\'' && Platform.hasPosixShell();
         }

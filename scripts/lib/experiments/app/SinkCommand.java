@@ -10,9 +10,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
-import scripts.lib.checks.output.OutputTally;
+import scripts.lib.checks.output.InputRecords;
+import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
@@ -28,19 +30,19 @@ final class SinkCommand {
     private final Cli.Common connection;
     private final AppSession.Directories directories;
     private final ConnectionGuard guard;
-    private final OutputTally tally;
+    private final OutputRecorder output;
 
     SinkCommand(
             AppSetup setup,
             Cli.Common connection,
             AppSession.Directories directories,
             ConnectionGuard guard,
-            OutputTally tally) {
+            OutputRecorder output) {
         this.setup = setup;
         this.connection = connection;
         this.directories = directories;
         this.guard = guard;
-        this.tally = tally;
+        this.output = output;
         line = setup.outputCommand().orElseThrow();
     }
 
@@ -56,8 +58,41 @@ final class SinkCommand {
         }
     }
 
-    /** Returns the problem if the command fails. It runs once for each instance if it depends on the instance. */
+    /** Returns the problem if the command fails. */
     Optional<String> tryRead(List<AppInstance> instances) throws IOException, InterruptedException {
+        return tryRead(instances, lines -> output.replaceSink(lines.iterator(), false));
+    }
+
+    /** The command may need the running application, so a failure only leaves the previous result in place. */
+    void readAfterStop(List<AppInstance> instances) throws IOException, InterruptedException {
+        tryRead(instances, lines -> output.replaceSink(lines.iterator(), true));
+    }
+
+    /**
+     * Makes sure that no row of an earlier run can hide a loss. The command may fail here, because the application may
+     * still have to create its tables. If it reads {state}, it doesn't run, because that directory is new.
+     */
+    void requireUnused(List<AppInstance> instances) throws IOException, InterruptedException {
+        if (line.contains("{state}")) {
+            return;
+        }
+
+        InputRecords input = setup.input();
+        tryRead(instances, lines -> {
+            if (input.limit() == InputRecords.UNLIMITED) {
+                input.avoidIdsIn(lines);
+            } else if (lines.anyMatch(text -> input.sourceOfLine(text, setup.idLocation()) != InputRecords.NOT_FOUND)) {
+                throw new Cli.Exit(
+                        Cli.INCOMPLETE,
+                        "The sink already contains output, which would hide a loss. Empty it before the run, or keep it"
+                                + " in {state}.");
+            }
+        });
+    }
+
+    /** The command runs once for each instance if it depends on the instance. */
+    private synchronized Optional<String> tryRead(List<AppInstance> instances, Consumer<Stream<String>> reader)
+            throws IOException, InterruptedException {
         boolean isPerInstance = line.contains("{state}") || line.contains("{instance}");
         List<Path> results = new ArrayList<>();
         for (AppInstance instance : isPerInstance ? instances : instances.subList(0, 1)) {
@@ -70,8 +105,7 @@ final class SinkCommand {
         }
 
         try (Stream<String> lines = results.stream().flatMap(SinkCommand::lines)) {
-            tally.replaceSink(
-                    lines.map(String::strip).filter(text -> !text.isEmpty()).iterator());
+            reader.accept(lines.map(String::strip).filter(text -> !text.isEmpty()));
         }
         return Optional.empty();
     }

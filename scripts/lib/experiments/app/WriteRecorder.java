@@ -1,10 +1,10 @@
 package scripts.lib.experiments.app;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -14,52 +14,54 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.utils.Utils;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.Entry.WriteState;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.clients.witness.ResponseHandler;
-import scripts.lib.faults.wire.WireFaults;
 
 /** Records which input records one Produce request contains the output for, and how the broker responds. */
 final class WriteRecorder implements ResponseHandler {
-    private final ProduceRequestData request;
-    private final OutputWrites writes;
-    private final WireFaults topics;
-    private final Map<TopicPartition, int[]> inputsByPartition = new HashMap<>();
+    private final int instance;
+    private final AppSession session;
+    private final short acks;
+    private final boolean isTransactional;
+    private final Map<TopicPartition, List<Integer>> inputsByPartition = new HashMap<>();
     private final boolean isHeld;
 
-    WriteRecorder(
-            ProduceRequestData request,
-            AppSetup setup,
-            AppTraffic traffic,
-            WireFaults topics,
-            Optional<CrashTrigger> trigger) {
-        this.request = request;
-        this.topics = topics;
-        writes = traffic.writes;
+    WriteRecorder(int instance, ProduceRequestData request, AppSession session, Optional<CrashTrigger> trigger) {
+        this.instance = instance;
+        this.session = session;
+        acks = request.acks();
+        isTransactional = request.transactionalId() != null;
 
+        AppTraffic traffic = session.traffic;
         for (var topic : request.topicData()) {
-            String name = topics.topicName(topic.name(), topic.topicId());
+            String name = session.wireFaults.topicName(topic.name(), topic.topicId());
             traffic.writtenTopics.add(name);
             traffic.lastWriteAtNanos = System.nanoTime();
-
-            // An ID that several input records share doesn't identify the one that is being written.
-            if (setup.outputTopics().contains(name)
-                    && setup.input().repeatedId().isEmpty()) {
-                topic.partitionData()
-                        .forEach(data -> inputsByPartition.put(
-                                new TopicPartition(name, data.index()),
-                                findInputs((MemoryRecords) data.records(), setup)));
+            if (session.setup.outputTopics().contains(name)) {
+                traffic.writesWithoutAllAcks |= acks >= 0;
+                for (var data : topic.partitionData()) {
+                    TopicPartition partition = new TopicPartition(name, data.index());
+                    traffic.writtenPartition = Optional.of(partition);
+                    inputsByPartition.put(partition, findInputs((MemoryRecords) data.records(), session.setup));
+                }
             }
         }
 
-        int[] inputs =
-                inputsByPartition.values().stream().flatMapToInt(Arrays::stream).toArray();
-        writes.record(inputs, OutputWrites.State.UNACKNOWLEDGED);
+        List<Integer> inputs =
+                inputsByPartition.values().stream().flatMap(List::stream).toList();
         isHeld = trigger.isPresent() && trigger.get().onWrite(inputs);
     }
 
-    private static int[] findInputs(MemoryRecords records, AppSetup setup) {
-        IntStream.Builder indexes = IntStream.builder();
+    private static List<Integer> findInputs(MemoryRecords records, AppSetup setup) {
+        // An ID that several input records share doesn't identify the one that is being written.
+        if (setup.input().repeatedId().isPresent()) {
+            return List.of();
+        }
+
+        List<Integer> indexes = new ArrayList<>();
         try {
             for (var record : records.records()) {
                 AppRecord output = new AppRecord(
@@ -71,7 +73,12 @@ final class WriteRecorder implements ResponseHandler {
         } catch (KafkaException corrupt) {
             // The broker will reject the batch.
         }
-        return indexes.build().filter(index -> index != InputRecords.NOT_FOUND).toArray();
+        indexes.removeIf(index -> index == InputRecords.NOT_FOUND);
+        return indexes;
+    }
+
+    boolean writesOutput() {
+        return !inputsByPartition.isEmpty();
     }
 
     @Override
@@ -81,27 +88,39 @@ final class WriteRecorder implements ResponseHandler {
 
     @Override
     public boolean expectsResponse() {
-        return request.acks() != 0;
+        return acks != 0;
     }
 
     @Override
     public void onResponse(ApiMessage response) {
         for (var topic : ((ProduceResponseData) response).responses()) {
-            String name = topics.topicName(topic.name(), topic.topicId());
-            for (var result : topic.partitionResponses()) {
-                int[] inputs = inputsByPartition.getOrDefault(new TopicPartition(name, result.index()), new int[0]);
-                writes.record(inputs, stateAfter(Errors.forCode(result.errorCode())));
-            }
+            String name = session.wireFaults.topicName(topic.name(), topic.topicId());
+            topic.partitionResponses()
+                    .forEach(result -> record(
+                            new TopicPartition(name, result.index()), stateAfter(Errors.forCode(result.errorCode()))));
         }
     }
 
-    private OutputWrites.State stateAfter(Errors error) {
+    @Override
+    public void onNoResponse() {
+        WriteState state = acks == 0 ? WriteState.SENT_WITHOUT_ACKS : WriteState.UNACKNOWLEDGED;
+        inputsByPartition.keySet().forEach(partition -> record(partition, state));
+    }
+
+    private void record(TopicPartition partition, WriteState state) {
+        if (inputsByPartition.containsKey(partition)) {
+            session.history.accept(new Entry.Write(
+                    instance, partition.topic(), partition.partition(), acks, state, inputsByPartition.get(partition)));
+        }
+    }
+
+    private WriteState stateAfter(Errors error) {
         if (error != Errors.NONE) {
-            return OutputWrites.State.REJECTED;
+            return WriteState.REJECTED;
         }
-        if (request.transactionalId() != null) {
-            return OutputWrites.State.ACKNOWLEDGED_IN_TRANSACTION;
+        if (isTransactional) {
+            return WriteState.ACKNOWLEDGED_IN_TRANSACTION;
         }
-        return request.acks() == 1 ? OutputWrites.State.ACKNOWLEDGED_BY_LEADER : OutputWrites.State.ACKNOWLEDGED;
+        return acks == 1 ? WriteState.ACKNOWLEDGED_BY_LEADER : WriteState.ACKNOWLEDGED;
     }
 }

@@ -5,10 +5,13 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
-import scripts.lib.experiments.app.AppWaits;
+import scripts.lib.experiments.app.CommitGaps;
 import scripts.lib.experiments.app.CrashTrigger;
+import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.FaultSite;
 
@@ -23,28 +26,41 @@ final class AppFaultRunner {
     private static final Duration MIN_PAUSE = Duration.ofSeconds(2);
     private static final Duration TAKEOVER_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Each of these crashes comes at another moment between two commits. */
+    private static final int BUSY_CRASHES = 4;
+
+    /** A longer time between two commits is probably a timer, which says nothing about the work. */
+    private static final Duration MAX_AIMED_GAP = Duration.ofSeconds(2);
+
+    /** Without commits to aim at, the crashes are spread over this time after a burst of input. */
+    private static final Duration BURST_WINDOW = Duration.ofMillis(100);
+
     private final AppSession session;
     private final AppWaits waits;
+    private final InputPacing pacing;
 
-    AppFaultRunner(AppSession session, AppWaits waits) {
+    AppFaultRunner(AppSession session, InputPacing pacing) {
         this.session = session;
-        this.waits = waits;
+        this.pacing = pacing;
+        waits = session.waits;
     }
 
-    void inject(AppChange request, Period period) throws Exception {
+    void inject(AppChange request) throws Exception {
         AppInstance instance = select(request);
-        FaultSite.Task task = switch (request.kind()) {
-            case CRASH -> () -> crashAndRestart(instance, request.kind(), period);
-            case CRASH_WITH_WRITES_HELD, CRASH_BEFORE_COMMIT, CRASH_AFTER_COMMIT ->
-                () -> aimCrash(instance, request, period);
-            case STOP -> () -> stopAndRestart(instance);
-            case PAUSE -> () -> pause(instance, request.duration());
-            case ADD -> session::addInstance;
-            case REMOVE -> () -> noteIfKilled(instance, instance.retire());
-        };
+        switch (request.kind()) {
+            case CRASH -> injectNow(() -> crashAndRestart(instance, request.kind()));
+            case CRASH_WITH_WRITES_HELD, CRASH_BEFORE_COMMIT, CRASH_AFTER_COMMIT -> aimCrash(instance, request);
+            case CRASH_WHILE_BUSY -> injectNow(() -> crashWhileBusy(request));
+            case STOP -> injectNow(() -> stopAndRestart(instance));
+            case PAUSE -> injectNow(() -> pause(instance, request.duration()));
+            case ADD -> injectNow(session::addInstance);
+            case REMOVE -> injectNow(() -> noteIfKilled(instance, instance.retire()));
+        }
+    }
 
-        period.faultTimes.add(Instant.now());
-        task.run();
+    private void injectNow(FaultSite.Task fault) throws Exception {
+        session.history.accept(new Entry.Injected(Instant.now()));
+        fault.run();
     }
 
     private AppInstance select(AppChange request) {
@@ -59,40 +75,92 @@ final class AppFaultRunner {
                 : session.busiestInstance();
     }
 
-    private void aimCrash(AppInstance instance, AppChange request, Period period) throws Exception {
+    private void aimCrash(AppInstance instance, AppChange request) throws Exception {
         CrashTrigger trigger = instance.arm(request.kind());
-        if (!waits.within(waits.triggerTimeout(), trigger::hasFired)) {
+        Duration timeout = session.timeouts.triggerTimeout();
+        if (!waits.withinWorkingTime(timeout, trigger::hasFired)) {
             instance.disarm();
         }
 
         // The trigger may have fired just before it was disarmed.
         boolean holdsWrites = request.kind() == AppChange.Kind.CRASH_WITH_WRITES_HELD;
         if (!trigger.hasFired()) {
-            period.remark = Optional.of("the application didn't " + (holdsWrites ? "write" : "commit")
-                    + " anything for " + waits.triggerTimeout().toSeconds() + " s");
+            injectNow(() -> session.history.accept(new Entry.Missed("the application didn't "
+                    + (holdsWrites ? "write" : "commit") + " anything for " + timeout.toSeconds() + " s")));
             return;
         }
 
-        // A correct application never commits a record whose output is held, so this wait needs a limit.
         if (holdsWrites) {
-            waits.within(
-                    request.duration().orElseGet(this::holdTime),
-                    () -> trigger.heldInputs().anyMatch(session.progress::isCommitted));
+            holdWrites(trigger, request.duration().orElseGet(this::holdTime));
         }
-        period.faultTimes.set(period.faultTimes.size() - 1, Instant.now());
-        crashAndRestart(instance, request.kind(), period);
+        injectNow(() -> crashAndRestart(instance, request.kind()));
+    }
+
+    /** A correct application never commits a record whose output is held, so this wait needs a limit. */
+    private void holdWrites(CrashTrigger trigger, Duration limit) throws Exception {
+        long startNanos = System.nanoTime();
+        waits.within(limit, () -> trigger.heldInputs().anyMatch(session.progress::isCommitted));
+        session.history.accept(new Entry.Hold(
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
+                trigger.hasCommittedDuringHold(),
+                session.timeouts.commitDelay().toMillis()));
     }
 
     private Duration holdTime() {
-        Duration oneCommit = waits.commitDelay().plusSeconds(1);
-        return Collections.min(List.of(MAX_HOLD, Collections.max(List.of(MIN_HOLD, oneCommit))));
+        Duration oneCommit = session.timeouts.commitDelay().plusSeconds(1);
+        return Collections.min(List.of(MAX_HOLD, AppWaits.max(MIN_HOLD, oneCommit)));
     }
 
-    private void crashAndRestart(AppInstance instance, AppChange.Kind kind, Period period) throws Exception {
+    private void crashWhileBusy(AppChange request) throws Exception {
+        for (int crash = 1; crash <= BUSY_CRASHES; crash++) {
+            if (crash > 1 && !awaitRecovery()) {
+                return;
+            }
+
+            AppInstance instance = select(request);
+            awaitBusyMoment(instance.commitGaps(), crash / (BUSY_CRASHES + 1.0));
+            crashAndRestart(instance, request.kind());
+        }
+    }
+
+    /** @param fraction says how far the application should be with the work between two commits */
+    private void awaitBusyMoment(CommitGaps gaps, double fraction) throws Exception {
+        pacing.feedBurst();
+        Optional<Duration> gap = gaps.typical().filter(time -> time.compareTo(MAX_AIMED_GAP) < 0);
+        if (gap.isPresent()
+                && gaps.awaitMoment(fraction, gap.get().multipliedBy(2).plus(BURST_WINDOW))) {
+            return;
+        }
+
+        pacing.feedBurst();
+        Thread.sleep((long) (fraction * BURST_WINDOW.toMillis()));
+    }
+
+    /**
+     * Gives the application time to get past the previous crash, because the next one would otherwise hit the same
+     * records. A share group gives up on a record after a few deliveries. Returns false if the application doesn't start.
+     */
+    private boolean awaitRecovery() throws Exception {
+        int fed = session.feeder.count();
+        Duration patience = session.timeouts.patience();
+        if (!waits.within(patience, () -> !session.app.isStarting())) {
+            return false;
+        }
+
+        long handled = session.progress.handled();
+        boolean isShared = session.traffic.usesShareGroup();
+        waits.within(isShared ? patience : MIN_PAUSE, () -> {
+            session.app.pollOutput();
+            return session.progress.handledPrefix() >= fed || (!isShared && session.progress.handled() > handled);
+        });
+        return true;
+    }
+
+    private void crashAndRestart(AppInstance instance, AppChange.Kind kind) throws Exception {
         instance.crash(kind);
-        period.fedAtCrash = session.feeder.count();
+        int fed = session.feeder.count();
         instance.shortenTimeouts(true);
-        period.committedAtCrash = session.currentInputOffsets();
+        session.history.accept(new Entry.Crash(fed, session.currentInputOffsets()));
         instance.start();
     }
 

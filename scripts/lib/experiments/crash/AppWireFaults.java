@@ -5,12 +5,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.protocol.ApiKeys;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.experiments.app.AppSession;
-import scripts.lib.experiments.app.AppWaits;
+import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
@@ -23,15 +23,16 @@ final class AppWireFaults {
     /** The faults whose effect hasn't been awaited yet. */
     private final Deque<ActiveWireFault> pending = new ArrayDeque<>();
 
-    AppWireFaults(AppSession session, AppWaits waits) {
+    AppWireFaults(AppSession session) {
         this.session = session;
-        this.waits = waits;
+        waits = session.waits;
     }
 
     void inject(WireFault fault) {
         ActiveWireFault active = session.wireFaults.inject(aimAtActualCommit(fault));
         all.add(active);
         pending.add(active);
+        session.timeouts.hasStalledConnection |= fault.kind() == WireFault.Kind.SWALLOW;
     }
 
     /** In a transaction, the offsets take effect only with the EndTxn request. */
@@ -55,20 +56,27 @@ final class AppWireFaults {
                         active -> active.isActive() && active.fault().schedule().duration() != null);
     }
 
+    /** Returns true while a fault is active that only the end of the scenario stops. */
+    boolean isEndlessFaultActive() {
+        return all.stream()
+                .anyMatch(active ->
+                        active.isActive() && !active.fault().schedule().isLimited());
+    }
+
     /** Waits until each new fault has hit a request, and has run its course if it has a limit. */
-    void awaitEffects(Period period) throws Exception {
+    void awaitEffects() throws Exception {
         while (!pending.isEmpty()) {
             ActiveWireFault active = pending.remove();
             WireFault.Schedule schedule = active.fault().schedule();
             Duration delay = Objects.requireNonNullElse(active.fault().delay(), Duration.ZERO);
-            if (!waits.within(
-                    waits.triggerTimeout().plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
-                period.remark =
-                        Optional.of("no request matched '" + active.fault().text() + "'");
+            Duration timeout = session.timeouts.triggerTimeout();
+            if (!waits.withinWorkingTime(timeout.plus(schedule.initialDelay()).plus(delay), active::hasTakenEffect)) {
+                session.history.accept(
+                        new Entry.Missed("no request matched '" + active.fault().text() + "'"));
+            } else if (schedule.duration() != null) {
+                waits.within(schedule.duration(), () -> !active.isActive());
             } else if (schedule.isLimited()) {
-                waits.within(
-                        Objects.requireNonNullElse(schedule.duration(), waits.triggerTimeout()),
-                        () -> !active.isActive());
+                waits.withinWorkingTime(timeout, () -> !active.isActive());
             }
 
             if (schedule.isLimited() || !active.hasTakenEffect()) {

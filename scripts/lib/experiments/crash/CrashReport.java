@@ -30,7 +30,7 @@ final class CrashReport extends RunReport {
 
     @Override
     protected void present(RunVerdict.End end, String time) {
-        EventFields fields = verdict.fields(end.text());
+        EventFields fields = verdict.fields();
         journal.emit("crash-test-verdict", fields.toArray());
         journal.reserveStdout();
         if (common.json) {
@@ -39,11 +39,11 @@ final class CrashReport extends RunReport {
 
         CrashTestResult result = new CrashTestResult(new Event(fields.asMap()));
         List<String> paragraphs = new ArrayList<>();
-        if (!verdict.periods.isEmpty()) {
-            List<List<String>> rows = result.table().stream()
-                    .map(row -> row.stream().map(Cli::printable).toList())
-                    .toList();
-            paragraphs.add(TextTable.of(rows, 1).stripTrailing());
+        if (result.table().size() > 1) {
+            paragraphs.add(table(result)
+                    + result.describeOutputs()
+                            .map(counts -> "\n\n" + wrap(counts))
+                            .orElse(""));
         }
         result.causes().forEach(cause -> paragraphs.add(wrap(cause)));
         result.examples(SHOWN_EXAMPLES).forEach((heading, examples) -> paragraphs.add(lines(heading + ":", examples)));
@@ -54,12 +54,31 @@ final class CrashReport extends RunReport {
             paragraphs.add(result.log().stream().map(Cli::printable).collect(Collectors.joining("\n")));
         }
 
+        if (!result.untested().isEmpty()) {
+            paragraphs.add(
+                    "Not tested:" + result.untested().stream().map(this::indent).collect(Collectors.joining()));
+        }
+
         paragraphs.add("Report: " + Cli.printable(folder.file("report.html")) + "\n"
-                + verdict.repeatCommand
+                + result.repeatCommand()
                         .map(command -> "Repeat: " + Cli.printable(Invocation.adapt(command)) + "\n")
                         .orElse("")
                 + wrap(end.text()));
         printTerminalSummary("\n" + String.join("\n\n", paragraphs));
+    }
+
+    private static String table(CrashTestResult result) {
+        List<List<String>> rows = result.table().stream()
+                .map(row -> row.stream().map(Cli::printable).toList())
+                .toList();
+        return TextTable.of(
+                        rows, column -> column == 0 || rows.get(0).get(column).equals(CrashTestResult.NOTE_HEADING))
+                .stripTrailing();
+    }
+
+    private String indent(String sentence) {
+        int room = width == TerminalWidth.NO_LIMIT ? width : width - "    ".length();
+        return "\n  " + TerminalWidth.wrap(Cli.printable(sentence), room).replace("\n", "\n    ");
     }
 
     private String wrap(String sentence) {

@@ -1,9 +1,11 @@
 package scripts.lib.experiments.crash;
 
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,6 +27,16 @@ final class CrashScenario {
 
     /** A killed node stays down until the controller has fenced it, which moves its leaders and coordinators. */
     private static final String FAIL_OVER = "\nawait out-of-isr\nstart all\nawait caught-up\nawait in-sync";
+
+    /** The isolated leader keeps acknowledging writes after its replacement has been elected. */
+    private static final String ISOLATE_LEADER = "step Isolation of the output's leader\ncut " + AppFault.WRITTEN_LEADER
+            + " from others\nawait out-of-isr\nwait 3s\nheal\nawait in-sync";
+
+    /** The default faults that depend on the application and on the size of its input. */
+    private enum Extra {
+        BUSY_CRASHES,
+        ISOLATION
+    }
 
     private static final List<String> LAB_KEYWORDS = List.of("probe", "transaction");
 
@@ -55,18 +67,49 @@ final class CrashScenario {
         return scenario;
     }
 
-    /** @param traffic determines the topic that the faults are aimed at */
+    /** Returns the default faults that every application gets. An input file must have enough records for them. */
+    static CrashScenario minimal(AppSetup setup, Messages words) {
+        return standard(setup, new AppTraffic(), Set.of(), words);
+    }
+
+    /** Returns the most default faults that the application can get, whatever its traffic turns out to be. */
+    static CrashScenario maximal(AppSetup setup, Messages words) {
+        Set<Extra> extras = EnumSet.allOf(Extra.class);
+        if (setup.outputTopics().isEmpty()) {
+            extras.remove(Extra.ISOLATION);
+        }
+
+        CrashScenario maximal = standard(setup, new AppTraffic(), extras, words);
+        return maximal.neededRecords() <= setup.input().limit() ? maximal : minimal(setup, words);
+    }
+
+    /** Returns the default faults that fit the application's traffic. */
     static CrashScenario standard(AppSetup setup, AppTraffic traffic, Messages words) {
+        boolean hasRoom =
+                maximal(setup, words).faultCount() > minimal(setup, words).faultCount();
+        Set<Extra> extras = EnumSet.noneOf(Extra.class);
+
+        // Without commits, the aimed crashes are skipped, which leaves their records for this one.
+        if (hasRoom || !traffic.commitsOffsets()) {
+            extras.add(Extra.BUSY_CRASHES);
+        }
+        if (hasRoom && traffic.writesWithoutAllAcks()) {
+            extras.add(Extra.ISOLATION);
+        }
+        return standard(setup, traffic, extras, words);
+    }
+
+    private static CrashScenario standard(AppSetup setup, AppTraffic traffic, Set<Extra> extras, Messages words) {
         // A dead-letter topic gets no writes without a fault.
         Optional<String> output = setup.outputTopics().stream()
                 .filter(traffic.writtenTopics()::contains)
                 .findFirst();
-        List<String> steps = new ArrayList<>(List.of(
-                "crash app with writes held",
-                "crash app before commit",
-                "crash app after commit",
-                "stop app",
-                "step Pause beyond the group session\npause app"));
+        List<String> steps = new ArrayList<>(
+                List.of("crash app with writes held", "crash app before commit", "crash app after commit"));
+        if (extras.contains(Extra.BUSY_CRASHES)) {
+            steps.add("crash app while busy");
+        }
+        steps.addAll(List.of("stop app", "step Pause beyond the group session\npause app"));
         if (setup.instances() > 1) {
             steps.addAll(List.of("add app", "remove app"));
         }
@@ -76,8 +119,24 @@ final class CrashScenario {
                         + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",
                 "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + FAIL_OVER,
                 "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + FAIL_OVER));
+        if (extras.contains(Extra.ISOLATION)) {
+            steps.add(ISOLATE_LEADER);
+        }
         return new CrashScenario(
                 DEFAULT_NAME, String.join("\n\n", steps).lines().toList(), words, ClusterRoles.CLASSIC);
+    }
+
+    int neededRecords() {
+        return InputPacing.periodsFor(faultCount()) * InputPacing.MIN_RECORDS_PER_PERIOD;
+    }
+
+    /** Returns the action directly before one of this scenario's. */
+    Optional<ScenarioAction> before(ScenarioAction action) {
+        // A repeat block can contain equal actions, so only the object itself identifies one.
+        return IntStream.range(1, parsed.actions.size())
+                .filter(index -> parsed.actions.get(index) == action)
+                .mapToObj(index -> parsed.actions.get(index - 1))
+                .findFirst();
     }
 
     int faultCount() {

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -20,6 +19,7 @@ import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.output.InputFile;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.TemplateInput;
@@ -47,17 +47,6 @@ public final class CrashTestOptions {
     /** These options select the faults or the result files of one particular run. */
     private static final Set<String> NOT_REPEATED =
             Set.of("--scenario", "--explore", "--schedules", "--seed", "--out", "--events", "--junit", "--json");
-
-    enum Compare {
-        IDS,
-        RECORDS,
-        FINAL_VALUES;
-
-        @Override
-        public String toString() {
-            return name().toLowerCase(Locale.ROOT).replace('_', '-');
-        }
-    }
 
     @Parameters(
             paramLabel = "COMMAND",
@@ -127,7 +116,8 @@ public final class CrashTestOptions {
             paramLabel = "ids|records|final-values",
             description =
                     "Compare the output's IDs with the input's (the default), or compare with a run without faults:"
-                            + " all records for filters and fan-out, or each key's final value for aggregations.")
+                            + " all records for filters and fan-out, or each key's final value for aggregations. If you"
+                            + " pass 'ids', a loss without a fault fails the run too.")
     Compare compare;
 
     @Option(
@@ -172,6 +162,13 @@ public final class CrashTestOptions {
     String scenario;
 
     @Option(
+            names = "--max-stall",
+            paramLabel = "DURATION",
+            description = "Fail if the application makes no progress for this long after a fault has ended. An instance"
+                    + " that stops working without exiting is then no longer restarted.")
+    Duration maxStall;
+
+    @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
             description = "With 'fast' (the default), the brokers detect failures sooner, and crash-test ends the group"
@@ -198,6 +195,7 @@ public final class CrashTestOptions {
                 "--instances must be between 1 and " + AppSession.MAX_INSTANCES + ".");
         require(rate >= 1 && rate <= MAX_RATE, "--rate must be between 1 and " + MAX_RATE + ".");
         require(!startupTimeout.isZero(), "--startup-timeout must be greater than 0.");
+        require(maxStall == null || !maxStall.isZero(), "--max-stall must be greater than 0.");
         require(inputValue == null || inputFile == null, "Use either --input-value or --input-file, not both.");
         validateListenPort();
         allowedAddresses();

@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
-import scripts.lib.checks.output.FinalValueTally;
-import scripts.lib.checks.output.IdTally;
+import scripts.lib.checks.app.Judgement;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.checks.output.InputRecords;
-import scripts.lib.checks.output.OutputTally;
-import scripts.lib.checks.output.RecordTally;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
@@ -29,13 +32,13 @@ import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
-import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.engine.RunReport;
 import scripts.lib.experiments.engine.RunVerdict;
+import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.engine.ScenarioRun;
 import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.Workload;
@@ -47,7 +50,7 @@ import scripts.lib.experiments.scenario.ScenarioTargets;
 public final class CrashTestRun extends RecordedRun {
     private static final String SCENARIO_FILE = "scenario.txt";
     private static final LabFolder.Contents FILES = new LabFolder.Contents(
-            List.of(SCENARIO_FILE, CrashFindings.FAILURE_FILE, CrashFindings.MISSING_FILE), List.of());
+            List.of(SCENARIO_FILE, HistoryFile.NAME, FailureFiles.FAILURE_FILE, FailureFiles.MISSING_FILE), List.of());
 
     private final CrashTestOptions options;
     private final Path out;
@@ -61,7 +64,7 @@ public final class CrashTestRun extends RecordedRun {
     private CrashScenario scenario;
     private Timeouts timeouts;
     private double rate;
-    private OutputTally tally;
+    private HistoryFile history;
     private CrashWorkload workload;
     private boolean hasReported;
 
@@ -78,7 +81,7 @@ public final class CrashTestRun extends RecordedRun {
         this.runningCluster = runningCluster;
         keepsCluster = runOptions.keepsCluster();
         clustersDirectory = NodesFolder.defaultDataDir().resolveSibling("crash-test");
-        verdict = new CrashVerdict(options);
+        verdict = new CrashVerdict();
     }
 
     /** Like {@link #run}, but doesn't repeat an error that the verdict has already explained. */
@@ -87,8 +90,8 @@ public final class CrashTestRun extends RecordedRun {
             return run();
         } catch (Exception e) {
             int code = common.exit(e).code;
-            if (hasReported && (code == Cli.INCOMPLETE || code == Cli.MISSED)) {
-                return Cli.INCOMPLETE;
+            if (hasReported && (workload != null || code == Cli.INCOMPLETE || code == Cli.MISSED)) {
+                return verdict.exitCode();
             }
             throw e;
         }
@@ -103,7 +106,8 @@ public final class CrashTestRun extends RecordedRun {
         timeouts = Objects.requireNonNullElse(
                 options.timeouts,
                 declared.get("timeouts").filter("default"::equals).isPresent() ? Timeouts.DEFAULT : Timeouts.FAST);
-        boolean hasOwnRate = common.spec.commandLine().getParseResult().hasMatchedOption("--rate");
+        ParseResult commandLine = common.spec.commandLine().getParseResult();
+        boolean hasOwnRate = commandLine.hasMatchedOption("--rate");
         rate = declared.get("rate")
                 .filter(value -> !hasOwnRate)
                 .map(Double::valueOf)
@@ -115,14 +119,23 @@ public final class CrashTestRun extends RecordedRun {
                 Optional.ofNullable(options.outputCommand),
                 input,
                 options.idLocation(),
+                new Entry.Header(
+                        Entry.Header.FORMAT,
+                        options.compare,
+                        commandLine.hasMatchedOption("--compare"),
+                        options.guarantee,
+                        options.outputs,
+                        options.outputCommand != null,
+                        input.repeatedId().isPresent(),
+                        timeouts == Timeouts.FAST),
                 options.instances,
                 options.listenPort,
                 options.startupTimeout,
-                timeouts == Timeouts.FAST,
+                Optional.ofNullable(options.maxStall),
                 options.allowedAddresses(),
-                Secrets.in(common.spec.commandLine().getParseResult().expandedArgs(), System.getenv()));
+                Secrets.in(commandLine.expandedArgs(), System.getenv()));
 
-        scenario = own.orElseGet(() -> CrashScenario.standard(setup, new AppTraffic(), words));
+        scenario = own.orElseGet(() -> CrashScenario.maximal(setup, words));
         scenario.requireInstances(setup);
         requireEnoughInput();
         ClusterRequest request = declared.clusterRequest(options.kafka);
@@ -130,10 +143,13 @@ public final class CrashTestRun extends RecordedRun {
 
         open(newFolder(), words, () -> newCluster(request), List.of(""), setup.topics());
         journal.mute();
+        journal.source = "crash-test";
+        history = new HistoryFile(folder.file(""));
+        history.accept(setup.header());
     }
 
     private void requireEnoughInput() {
-        int needed = InputPacing.periodsFor(scenario.faultCount()) * InputPacing.MIN_RECORDS_PER_PERIOD;
+        int needed = scenario.neededRecords();
         if (setup.input().limit() < needed) {
             throw new Cli.Exit(
                     Cli.USAGE,
@@ -184,22 +200,12 @@ public final class CrashTestRun extends RecordedRun {
     @Override
     protected void setUp() throws Exception {
         rig.watch().pollRarely();
-        tally = switch (options.compare) {
-            case IDS -> new IdTally(setup.input(), setup.idLocation());
-            case RECORDS -> new RecordTally();
-            case FINAL_VALUES -> new FinalValueTally();
-        };
-
         Cli.Common connection = cluster.connection("crash-test", common.err, journal::record);
         connection.timeout = common.timeout;
-        AppSession session = new AppSession(
-                setup,
-                connection,
-                new AppSession.Directories(folder.file(""), cluster.dataDir().orElseThrow()),
-                tally);
-        workload = new CrashWorkload(rig, session, tally, new InputPacing(session, rate, scenario.faultCount()));
-        verdict.periods = workload.periods;
-        verdict.destination = setup.describeOutput();
+        var directories =
+                new AppSession.Directories(folder.file(""), cluster.dataDir().orElseThrow());
+        AppSession session = new AppSession(setup, connection, directories, history);
+        workload = new CrashWorkload(rig, session, new InputPacing(session, rate, scenario.faultCount()));
         rig.watch().awaitInSync();
         common.say("Starting the application ...");
     }
@@ -214,6 +220,7 @@ public final class CrashTestRun extends RecordedRun {
         if (options.scenario == null) {
             scenario = CrashScenario.standard(setup, workload.session.traffic, words);
         }
+        workload.scenario = scenario;
         folder.write(SCENARIO_FILE, scenario.text());
         return scenario.parsed;
     }
@@ -231,30 +238,15 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     public List<Check> checks() {
-        return List.of(this::compareOutput);
+        return List.of(this::runReferences);
     }
 
-    private void compareOutput() throws Exception {
-        if (tally instanceof IdTally ids) {
-            verdict.differences = Optional.of(ids.compareWithInput(workload.periodEnds));
-        } else if (verdict.scenarioFailure.isEmpty()) {
-            compareWithReference();
-        }
-    }
-
-    private void compareWithReference() throws Exception {
-        // The reference runs may need the application's ports.
-        workload.abort();
-
-        ReferenceRuns references = new ReferenceRuns(workload, folder, common, this::newReferenceCluster);
-        try {
-            verdict.differences = Optional.of(
-                    tally instanceof RecordTally records
-                            ? references.compare(records)
-                            : references.compare((FinalValueTally) tally));
-        } catch (Cli.Exit e) {
-            verdict.checkFailure = Optional.of(e.getMessage());
-            verdict.log = references.failureLog;
+    /** The checks themselves run at the end, however the run ends. Some of them need runs without faults. */
+    private void runReferences() throws Exception {
+        if (options.compare != Compare.IDS && verdict.scenarioFailure.isEmpty()) {
+            // The reference runs may need the application's ports.
+            workload.abort();
+            new ReferenceRuns(workload, folder, common, this::newReferenceCluster).run();
         }
     }
 
@@ -275,30 +267,57 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     protected void onEnd() {
-        if (workload == null) {
-            return;
+        // Ctrl-C interrupts this thread, and must not leave the history without its end.
+        CompletableFuture.runAsync(this::judge, background).join();
+    }
+
+    private void judge() {
+        Judgement judgement;
+        try (HistoryFile file = history) {
+            recordEnd();
+            judgement = new Judgement(file.read());
+        } catch (Exception e) {
+            Entry end = new Entry.End(
+                    Entry.Ending.ABORTED, 0, Optional.of(common.exit(e).getMessage()), List.of());
+            judgement = new Judgement(new History(List.of(setup.header(), end)::forEach, List.of()));
+        }
+        verdict.set(judgement, new FailureFiles(options, common, folder, judgement).save(scenario));
+    }
+
+    private void recordEnd() throws Exception {
+        Optional<String> problem =
+                verdict.scenarioFailure.map(ScenarioFailure::reason).or(() -> verdict.abortReason);
+        Entry.Ending ending = problem.isPresent() ? Entry.Ending.ABORTED : Entry.Ending.COMPLETE;
+        if (verdict.hasBrokenOff && verdict.abortReason.isEmpty()) {
+            ending = Entry.Ending.INTERRUPTED;
         }
 
-        AppSession session = workload.session;
-        verdict.inputRecords = session.feeder.count();
-        if (verdict.hasBrokenOff || verdict.scenarioFailure.isPresent()) {
-            verdict.log = session.describeLog();
+        List<String> log = List.of();
+        if (workload != null) {
+            log = ending == Entry.Ending.COMPLETE ? log : workload.session.describeLog();
+            workload.abort();
+            history.accept(workload.session.guard.toEntry());
+            problem = problem.filter(reason -> !workload.hasFailedWithoutFault);
         }
-        new CrashFindings(options, common, folder, session, verdict).record(scenario);
-        if (keepsCluster) {
-            verdict.notes.add("The cluster is still running at " + common.bootstrapServer + ". To delete it, run "
-                    + cluster.endCommand());
+        if (keepsCluster && cluster.isUp()) {
+            history.accept(new Entry.Note("The cluster is still running at " + common.bootstrapServer
+                    + ". To delete it, run " + cluster.endCommand()));
         }
+
+        verdict.expectations.forEach(
+                result -> history.accept(new Entry.Expectation(result.condition(), result.isMet())));
+        int inputs = workload == null ? 0 : workload.session.feeder.count();
+        history.accept(new Entry.End(ending, inputs, problem, log));
     }
 
     @Override
     protected String describeInterruption() {
-        return "INTERRUPTED: The run was stopped before it had a result.";
+        return verdict.lastLine();
     }
 
     @Override
     protected String describeEarlyEnd(String reason) {
-        return "INCOMPLETE: " + reason;
+        return verdict.lastLine();
     }
 
     @Override

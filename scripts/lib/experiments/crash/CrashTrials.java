@@ -71,8 +71,8 @@ public final class CrashTrials extends Trials {
 
     /** The reason is the worst kind of difference, because a loss often comes with harmless duplicates. */
     static TrialResult toResult(Event verdict, int exitCode, Duration took) {
-        Set<String> reasons = Stream.of("lost", "wrong", "duplicated")
-                .filter(kind -> verdict.whole(kind, 0) > 0)
+        Set<String> reasons = Stream.of("lost", "wrong", "stall", "duplicated")
+                .filter(kind -> kind.equals("stall") ? verdict.has(kind) : verdict.whole(kind, 0) > 0)
                 .limit(1)
                 .collect(Collectors.toSet());
         List<String> rows = verdict.objects("faults").stream()
@@ -87,8 +87,10 @@ public final class CrashTrials extends Trials {
         boolean isSkipped = !skippedLines.isEmpty()
                 && Set.of("pass", "skipped").containsAll(rows)
                 && verdict.objects("faults").stream().noneMatch(row -> row.has("recoveryMs"));
-        boolean hasRecovered =
-                isSkipped || (!verdict.text("verdict").equals("incomplete") && !rows.contains("incomplete"));
+        boolean hasRecovered = isSkipped
+                || (!verdict.text("verdict").equals("incomplete")
+                        && !rows.contains("incomplete")
+                        && !verdict.has("stall"));
         return new TrialResult(
                 isSkipped ? TrialResult.SKIPPED : verdict.text("verdict"),
                 exitCode,

@@ -2,19 +2,18 @@ package scripts.lib.experiments.crash;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
-import scripts.lib.checks.output.IdTally;
-import scripts.lib.checks.output.OutputTally;
-import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.checks.app.Judgement;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
-import scripts.lib.experiments.app.AppDrain;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.AppStartup;
 import scripts.lib.experiments.app.AppTraffic;
-import scripts.lib.experiments.app.AppWaits;
+import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.Workload;
@@ -34,111 +33,109 @@ final class CrashWorkload implements Workload {
     private static final Duration LEAD_TIME = Duration.ofMillis(500);
 
     final AppSession session;
-    final List<Period> periods = new ArrayList<>();
+    final AppDrain drain;
 
-    /** The number of input records at the end of each period that has drained. */
-    final List<Integer> periodEnds = new ArrayList<>();
+    /** Is set once the application's traffic is known, before the first fault. */
+    CrashScenario scenario;
+
+    /** True if the run has ended because its history already shows why it can't pass. */
+    boolean hasFailedWithoutFault;
 
     private final Rig rig;
-    private final AppWaits waits;
-    private final AppDrain drain;
-    private final OutputTally tally;
     private final InputPacing pacing;
+    private final Baseline baseline;
     private final AppFaultRunner appFaults;
     private final AppWireFaults wireFaults;
 
-    /** Is null between two periods. */
-    private Period current;
-
+    private boolean isInPeriod;
+    private boolean hasHitApp;
     private boolean hasCaughtUp;
-    private boolean writesToKafka;
 
-    CrashWorkload(Rig rig, AppSession session, OutputTally tally, InputPacing pacing) {
+    CrashWorkload(Rig rig, AppSession session, InputPacing pacing) {
         this.rig = rig;
         this.session = session;
-        this.tally = tally;
         this.pacing = pacing;
-        waits = new AppWaits(session);
-        drain = new AppDrain(session, waits);
-        appFaults = new AppFaultRunner(session, waits);
-        wireFaults = new AppWireFaults(session, waits);
+        drain = new AppDrain(session.app);
+        baseline = new Baseline(session, drain, pacing);
+        appFaults = new AppFaultRunner(session, pacing);
+        wireFaults = new AppWireFaults(session);
         session.isKafkaImpaired = this::isLastingFaultActive;
+        session.hasEndlessFault = wireFaults::isEndlessFaultActive;
     }
 
     /** Starts the application, and runs the period without a fault. */
     @Override
     public void start() throws Exception {
-        waits.startApplication();
-
-        open("No fault", 0);
-        int records = pacing.startBaseline();
-        waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= records / 2);
-        long halfwayNanos = System.nanoTime();
-        waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= records);
-        Duration feeding = Duration.between(current.start, Instant.now());
-
-        drain.drain();
-        pacing.onBaselineDrained(
-                feeding,
-                Duration.between(current.start, session.progress.lastOutputAt().orElseGet(Instant::now)));
-
-        // A sink may write to Kafka only at its start, as a Kafka Connect worker does.
-        writesToKafka = session.setup.outputCommand().isEmpty() || session.traffic.hasWrittenSince(halfwayNanos);
-
-        BaselineCheck.requireProxiedWrites(session, tally);
-        if (tally instanceof IdTally ids) {
-            BaselineCheck.requireEachIdOnce(session, ids);
-        }
-        waits.measureCommits();
+        new AppStartup(session).start();
+        open("No fault");
+        baseline.run();
         close();
+
+        if (Judgement.isHopeless(session.history.read(), pacing.isUnlimited())) {
+            session.tryReread();
+            hasFailedWithoutFault = true;
+            throw new Cli.Exit(Cli.INCOMPLETE, "The output was wrong even without a fault.");
+        }
     }
 
-    private void open(String title, int line) {
+    private void open(String title) {
         rig.cluster().common.say("%s ...", title);
-        current = new Period(periodEnds.size(), title, line);
-        periods.add(current);
-        session.progress.takeLongestWait();
+        session.startPeriod(title);
+        isInPeriod = true;
+        hasHitApp = false;
     }
 
-    private void close() {
-        tally.endPeriod(current.number);
-        periodEnds.add(session.feeder.count());
-        current.recovery = session.progress.takeLongestWait();
-        current.end = Instant.now();
-        current = null;
+    private void close() throws Exception {
+        session.endPeriod(drain.settleIfRecordsAreEqual());
+        session.timeouts.hasStalledConnection = false;
+        isInPeriod = false;
     }
 
     private boolean isLastingFaultActive() {
         return rig.faults().isAnyActive() || wireFaults.isTimedFaultActive();
     }
 
-    /** A fault joins the current period while a lasting fault is active, but two crashes never share a period. */
+    /** Returns true if the fault starts while the previous one still acts. Two crashes never share a period. */
+    private boolean overlaps(ScenarioAction action) {
+        boolean followsWireFault = action.isWireFault()
+                && scenario.before(action).filter(ScenarioAction::isWireFault).isPresent();
+        return (isLastingFaultActive() || followsWireFault) && !(hasHitApp && action.affectsApp());
+    }
+
     @Override
     public boolean prepareFault(ScenarioAction action, String title) throws Exception {
-        if (current != null && (!isLastingFaultActive() || (current.affectsApp && action.affectsApp()))) {
+        if (isInPeriod && !overlaps(action)) {
             finishPeriod();
         }
 
+        int line = action.position().line();
         Optional<String> reason = whyInapplicable(action);
         if (reason.isPresent()) {
-            Period skipped = new Period(Period.SKIPPED, title, action.position().line());
-            skipped.remark = reason;
-            periods.add(skipped);
+            session.history.accept(new Entry.Skipped(title, line, reason.get()));
             return false;
         }
 
-        if (current == null) {
-            open(title, action.position().line());
-            pacing.startFault();
-            waits.watchFor(LEAD_TIME);
-        } else {
-            current.title += " + " + title;
+        boolean isFirst = !isInPeriod;
+        if (isFirst) {
+            open(title);
         }
-        current.affectsApp |= action.affectsApp();
-        hasCaughtUp = false;
+        Entry.FaultTarget target = action.affectsApp()
+                ? Entry.FaultTarget.APP
+                : action.isWireFault() ? Entry.FaultTarget.REQUESTS : Entry.FaultTarget.CLUSTER;
+        boolean hasHeading =
+                scenario.before(action).filter(ScenarioAction::isHeading).isPresent();
+        String name = action.isWireFault() && !hasHeading ? action.text() : title;
+        session.history.accept(new Entry.Fault(title, name, action.keyword(), target, line));
 
-        if (action.isFaultOn(target -> !target.equals(Fault.Target.APP))) {
-            current.faultTimes.add(Instant.now());
+        if (isFirst) {
+            pacing.startFault();
+            session.waits.watchFor(LEAD_TIME);
+        }
+        hasHitApp |= action.affectsApp();
+        hasCaughtUp = false;
+        if (!action.affectsApp()) {
+            session.history.accept(new Entry.Injected(Instant.now()));
+            session.isStallMeasured = true;
         }
         return true;
     }
@@ -154,7 +151,8 @@ final class CrashWorkload implements Workload {
         boolean needsCommits = kind == AppChange.Kind.CRASH_BEFORE_COMMIT
                 || kind == AppChange.Kind.CRASH_AFTER_COMMIT
                 || apis.contains(ApiKeys.OFFSET_COMMIT);
-        if (needsWrites && !writesToKafka) {
+        if ((needsWrites && !baseline.writesToKafka)
+                || (action.targetsWrittenLeader() && traffic.writtenPartition().isEmpty())) {
             return Optional.of("the application doesn't write to Kafka");
         }
         if (needsCommits && !traffic.commitsOffsets()) {
@@ -176,14 +174,14 @@ final class CrashWorkload implements Workload {
 
     /** Ends the last fault's period, and feeds the rest of an input file. */
     void finishScenario() throws Exception {
-        if (current != null) {
-            wireFaults.awaitEffects(current);
+        if (isInPeriod) {
+            wireFaults.awaitEffects();
             session.wireFaults.stopAll();
             finishPeriod();
         }
 
         if (pacing.hasUnfedFile()) {
-            open("No fault (rest of the file)", 0);
+            open("No fault (rest of the file)");
             session.feeder.feedUpTo(session.setup.input().limit());
             drain.drain();
             close();
@@ -192,8 +190,8 @@ final class CrashWorkload implements Workload {
 
     @Override
     public void awaitCaughtUp(LabJournal.Since since) throws Exception {
-        if (current != null && !hasCaughtUp) {
-            wireFaults.awaitEffects(current);
+        if (isInPeriod && !hasCaughtUp) {
+            wireFaults.awaitEffects();
             drain.awaitCaughtUp();
             hasCaughtUp = !isLastingFaultActive();
         }
@@ -206,14 +204,14 @@ final class CrashWorkload implements Workload {
 
     @Override
     public void awaitLateRequest() throws Exception {
-        if (current != null) {
-            wireFaults.awaitEffects(current);
-        }
+        wireFaults.awaitEffects();
     }
 
     @Override
     public void changeApp(AppChange request) throws Exception {
-        appFaults.inject(request, current);
+        session.isStallMeasured = false;
+        appFaults.inject(request);
+        session.isStallMeasured = true;
     }
 
     @Override
@@ -236,15 +234,26 @@ final class CrashWorkload implements Workload {
         return session.traffic.group();
     }
 
+    @Override
+    public Optional<TopicPartition> writtenPartition() {
+        return session.traffic.writtenPartition();
+    }
+
     /** Output that appears during the shutdown belongs to the last period. */
     @Override
     public void stop() throws Exception {
         session.feeder.pause();
         session.wireFaults.stopAll();
-        if (current == null) {
-            drain.finish();
+        session.isStallMeasured = false;
+        if (isInPeriod) {
+            session.tryReread();
+            return;
         }
-        tally.endPeriod(current == null ? periodEnds.size() - 1 : current.number);
+
+        if (!session.output.tracksIds() && !session.output.hasEqualRecords()) {
+            drain.settle();
+        }
+        session.app.finish();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package scripts.lib.experiments.crash;
 
 import java.time.Duration;
+import java.util.Optional;
+import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.InputFeeder;
@@ -23,6 +25,7 @@ final class InputPacing {
     private static final int MAX_BASELINE_FACTOR = 5;
 
     private static final double BASELINE_SECONDS = 2;
+    private static final double BURST_SECONDS = 0.5;
     private static final double MIN_BUDGET_SECONDS = 1;
     private static final double MAX_BUDGET_SECONDS = 60;
 
@@ -64,13 +67,39 @@ final class InputPacing {
         return records;
     }
 
+    /** Feeds the same amount again, and returns the number of records after that. */
+    int repeatBaseline() {
+        int records = feeder.count() + (int) Math.ceil(rate * BASELINE_SECONDS);
+        feeder.setPace(new InputFeeder.Pace(rate, records, 0, records));
+        return records;
+    }
+
     /**
-     * @param feeding how long it took to feed the records of the first period
+     * @param feeding how long it took to feed the records
      * @param processing how long it took the application to produce their output
      */
-    void onBaselineDrained(Duration feeding, Duration processing) {
+    void onBaselineDrained(int records, Duration feeding, Duration processing) {
         boolean keepsUp = processing.minus(feeding).compareTo(MAX_LAG) < 0;
-        throughput = keepsUp ? Double.POSITIVE_INFINITY : feeder.count() / LabJournal.seconds(processing);
+        throughput = keepsUp ? Double.POSITIVE_INFINITY : records / LabJournal.seconds(processing);
+    }
+
+    boolean isReduced() {
+        return throughput < rate;
+    }
+
+    boolean isUnlimited() {
+        return limit == InputRecords.UNLIMITED;
+    }
+
+    Optional<Entry> describeReduction() {
+        return isReduced()
+                ? Optional.of(new Entry.ReducedRate(Math.round(rate), Math.round(throughput)))
+                : Optional.empty();
+    }
+
+    /** Gives the application a backlog. */
+    void feedBurst() {
+        feeder.feedBurst((int) Math.ceil(Math.min(rate, throughput) * BURST_SECONDS));
     }
 
     void startFault() {

@@ -3,20 +3,22 @@ package scripts.lib.experiments.crash;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import scripts.lib.checks.output.Differences;
-import scripts.lib.checks.output.OutputTally;
-import scripts.lib.checks.output.RecordTally;
-import scripts.lib.checks.output.ReferenceTally;
+import java.util.Optional;
+import scripts.lib.checks.app.ReferenceCheck;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.checks.history.InputTable;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.RunLock;
-import scripts.lib.experiments.app.AppDrain;
 import scripts.lib.experiments.app.AppSession;
-import scripts.lib.experiments.app.AppWaits;
+import scripts.lib.experiments.app.AppStartup;
+import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.engine.LabFolder;
 
-/** Runs the application again without faults, each time on a new cluster, and compares the outputs. */
+/** Runs the application again without faults, each time on a new cluster, and stores a history of each run. */
 final class ReferenceRuns {
     /** Reserves a cluster that hasn't been started yet. */
     interface Clusters {
@@ -28,9 +30,6 @@ final class ReferenceRuns {
     private final Cli.Common common;
     private final Clusters clusters;
 
-    /** The end of the application's output, if a reference run has failed. */
-    List<String> failureLog = List.of();
-
     ReferenceRuns(CrashWorkload original, LabFolder folder, Cli.Common common, Clusters clusters) {
         this.original = original;
         this.folder = folder;
@@ -38,76 +37,69 @@ final class ReferenceRuns {
         this.clusters = clusters;
     }
 
-    /**
-     * If the first reference run has the same output, a second one can't change the result. Otherwise, the second one
-     * shows whether the output is deterministic, and repeats the periods so that each difference can be attributed.
-     */
-    <T extends ReferenceTally<T>> Differences compare(T actual) throws Exception {
-        List<Integer> ends = original.periodEnds;
-        T first = run(1, actual.newTally(), ends.subList(ends.size() - 1, ends.size()));
-        if (first.size() == 0) {
-            throw new Cli.Exit(
-                    Cli.INCOMPLETE,
-                    "The application produced no output even without faults. Check --output and the input records.");
-        }
-        Differences differences = actual.compareWith(first);
-        if (differences.isEmpty()) {
-            return differences;
-        }
+    /** Makes as many runs as the check needs. */
+    void run() throws Exception {
+        for (int number = 1; ; number++) {
+            History history = original.session.history.read();
+            if (!ReferenceCheck.needsReference(history)) {
+                return;
+            }
 
-        T second = run(2, actual.newTally(), ends);
-        if (!second.compareWith(first).isEmpty()) {
-            String advice = actual instanceof RecordTally
-                    ? "For an aggregation, use --compare final-values. If the output contains times or random values,"
-                            + " use --compare ids."
-                    : "The final values must depend only on the input.";
-            throw new Cli.Exit(
-                    Cli.INCOMPLETE,
-                    "Two runs without faults produced different output, so there is nothing to compare with. "
-                            + advice);
+            // Repeating the periods takes a commit for each, and is needed only to tell the faults' effects apart.
+            List<Entry.PeriodEnd> ends = history.all(Entry.PeriodEnd.class);
+            boolean needsPeriods = number > 1 || ends.get(0).settled();
+            run(number, history, needsPeriods ? ends : ends.subList(ends.size() - 1, ends.size()));
         }
-        return actual.compareWith(second);
     }
 
-    @SuppressWarnings("try") // The resources are only closed.
-    private <T extends OutputTally> T run(int number, T tally, List<Integer> periodEnds) throws Exception {
+    @SuppressWarnings("try") // Some resources are only closed.
+    private void run(int number, History recorded, List<Entry.PeriodEnd> periods) throws Exception {
         common.say("Reference run %d without faults ...", number);
-        Path directory = Files.createDirectories(folder.file("reference-" + number));
+        Path directory = Files.createDirectories(HistoryFile.referenceDirectory(folder.file(""), number));
 
         PrivateCluster cluster = clusters.reserve();
         try (RunLock lock = cluster.reserve();
-                AutoCloseable nodes = cluster::discard) {
+                AutoCloseable nodes = cluster::discard;
+                HistoryFile history = new HistoryFile(directory)) {
+            history.accept(recorded.header);
             cluster.up(line -> {});
             Cli.Common connection = cluster.connection("crash-test", ExperimentCluster.quiet(), event -> {});
             connection.timeout = common.timeout;
 
-            AppSession session = new AppSession(
-                    original.session.setup,
-                    connection,
-                    new AppSession.Directories(directory, cluster.dataDir().orElseThrow()),
-                    tally);
+            var directories =
+                    new AppSession.Directories(directory, cluster.dataDir().orElseThrow());
+            AppSession session = new AppSession(original.session.setup, connection, directories, history);
             try (AutoCloseable application = session::close) {
-                replay(session, tally, periodEnds);
+                replay(session, recorded.inputs, periods);
+                history.accept(
+                        new Entry.End(Entry.Ending.COMPLETE, session.feeder.count(), Optional.empty(), List.of()));
             } catch (Cli.Exit e) {
-                failureLog = session.describeLog();
-                throw new Cli.Exit(e.code, "A run without faults didn't finish. " + e.getMessage());
+                history.accept(new Entry.End(
+                        Entry.Ending.ABORTED,
+                        session.feeder.count(),
+                        Optional.of(e.getMessage()),
+                        session.describeLog()));
             }
+            history.flush();
         }
-        return tally;
     }
 
-    private void replay(AppSession session, OutputTally tally, List<Integer> periodEnds) throws Exception {
-        AppWaits waits = new AppWaits(session);
-        AppDrain drain = new AppDrain(session, waits);
-        waits.startApplication();
-
-        for (int period = 0; period < periodEnds.size(); period++) {
-            session.feeder.replayUpTo(periodEnds.get(period), original.session.feeder);
+    private void replay(AppSession session, InputTable inputs, List<Entry.PeriodEnd> periods) throws Exception {
+        AppDrain drain = new AppDrain(session.app);
+        new AppStartup(session).start();
+        for (Entry.PeriodEnd period : periods) {
+            session.startPeriod("No fault");
+            session.feeder.replayUpTo(period.inputs(), inputs);
             drain.drain();
-            tally.endPeriod(period);
+
+            // If no output came late in the run with faults, none will come late without them.
+            if (period.settled() && original.drain.hasSeenLateOutput()) {
+                drain.settle();
+            }
+            session.endPeriod(period.settled());
         }
 
-        drain.finish();
-        tally.endPeriod(periodEnds.size() - 1);
+        drain.settle();
+        session.app.finish();
     }
 }

@@ -59,6 +59,9 @@ public class LabJournal implements Closeable {
     public final CpuSaturationMonitor machine = new CpuSaturationMonitor();
     public LabIdentity identity = LabIdentity.forNewRun("");
 
+    /** The command that the journal's own events name. */
+    public String source = "lab";
+
     /** The cluster's timeouts. They are known only if this run started the cluster. */
     public Optional<Timeouts> timeouts = Optional.empty();
 
@@ -258,7 +261,7 @@ public class LabJournal implements Closeable {
     // ---- Events ----
 
     public void emit(String type, Object... fields) {
-        record(Cli.newEvent("lab", type, EventFields.ofPairs(fields).asMap()));
+        record(Cli.newEvent(source, type, EventFields.ofPairs(fields).asMap()));
     }
 
     private void keepLatency(Map<String, Object> event) {

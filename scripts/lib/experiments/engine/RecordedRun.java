@@ -204,11 +204,13 @@ public abstract class RecordedRun implements Experiment {
     private int endEarly(Exception e) throws Exception {
         verdict().hasBrokenOff = true;
         boolean wasInterrupted = Thread.interrupted();
-        onEnd();
-
         Exception cause = alarm.reason().<Exception>map(reason -> reason).orElse(e);
         Cli.Exit exit = common.exit(cause);
-        if ((wasInterrupted && alarm.reason().isEmpty()) || exit.code == Cli.INTERRUPTED) {
+        boolean isCtrlC = (wasInterrupted && alarm.reason().isEmpty()) || exit.code == Cli.INTERRUPTED;
+        verdict().abortReason = isCtrlC ? Optional.empty() : Optional.of(rig.describe(cause));
+        onEnd();
+
+        if (isCtrlC) {
             finish(describeInterruption(), Cli.INTERRUPTED);
             return Cli.INTERRUPTED;
         }

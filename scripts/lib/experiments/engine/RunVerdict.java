@@ -17,6 +17,9 @@ public abstract class RunVerdict {
     /** Whether the run ended early. */
     public boolean hasBrokenOff;
 
+    /** Why the run ended early. This is empty if Ctrl-C ended it. */
+    public Optional<String> abortReason = Optional.empty();
+
     /** The step of the scenario that failed, if any. Such a run never passes, but its checks can still fail it. */
     public Optional<ScenarioFailure> scenarioFailure = Optional.empty();
 

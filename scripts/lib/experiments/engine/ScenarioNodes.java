@@ -15,6 +15,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.scenario.LinkTarget;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultRequest;
 import scripts.lib.faults.node.Faults;
@@ -58,6 +59,13 @@ final class ScenarioNodes {
         // A scenario can't know the group's ID, which may depend on the application or on earlier runs.
         if (workloads.stream().anyMatch(workload -> target.equals("coordinator:" + workload.groupAlias()))) {
             return "coordinator:" + groupId();
+        }
+        if (target.equals(AppFault.WRITTEN_LEADER)) {
+            return "leader:"
+                    + workloads.stream()
+                            .flatMap(workload -> workload.writtenPartition().stream())
+                            .findFirst()
+                            .orElseThrow();
         }
         return named(target)
                 .map(ids -> ids.stream().map(String::valueOf).collect(Collectors.joining(" ")))

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.engine;
 
 import java.util.Optional;
+import org.apache.kafka.common.TopicPartition;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.BuiltInGroup;
 import scripts.lib.faults.model.AppChange;
@@ -40,6 +41,11 @@ public interface Workload {
     }
 
     default Optional<String> groupId() {
+        return Optional.empty();
+    }
+
+    /** Returns the partition to which the application wrote last. */
+    default Optional<TopicPartition> writtenPartition() {
         return Optional.empty();
     }
 

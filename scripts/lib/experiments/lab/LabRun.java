@@ -42,7 +42,6 @@ import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.StepCount;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.LabScenario;
-import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.TransactionalProducer;
@@ -133,7 +132,9 @@ public final class LabRun extends RecordedRun {
         runtime = choice.runtime == KillNode.RuntimeKind.AUTO ? ContainerCluster.orProcesses() : choice.runtime;
         riddle = choice.mystery.draw(runtime);
         scenario = readScenario(words, ClusterRoles.CLASSIC);
-        scenario.requireNone(ScenarioAction::affectsApp, words.text("scenario.needs-crash-test"));
+        scenario.requireNone(
+                action -> action.affectsApp() || action.targetsWrittenLeader(),
+                words.text("scenario.needs-crash-test"));
         scenario.requireRuntime(runtime, words);
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
 

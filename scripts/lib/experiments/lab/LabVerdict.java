@@ -25,6 +25,7 @@ import scripts.lib.checks.reported.ReportedVerdict;
 import scripts.lib.checks.transactions.TransactionVerdict;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.events.EventFields;
@@ -84,11 +85,12 @@ public final class LabVerdict extends RunVerdict {
     /** What is proved wrong fails, whichever it is; what was not checked to the end proves nothing of all. */
     @Override
     public int exitCode() {
-        if (hasFailed()) return Cli.ANOMALY;
-        if (isAborted() || !isAnswered() || Verdict.exitCode(verdicts()) != Cli.OK) return Cli.INCOMPLETE;
-        if (!failures.isEmpty()) return Cli.MISSED;
-        if (replicas != null && replicas.exitCode() != Cli.OK) return replicas.exitCode();
-        return rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED;
+        return new VerdictRule()
+                .addAll(verdicts())
+                .failIf(hasFailed())
+                .doubtIf(isAborted() || !isAnswered() || (replicas != null && replicas.exitCode() != Cli.OK))
+                .otherwiseExitWith(failures.isEmpty() && rightAnswers() == answers.size() ? Cli.OK : Cli.MISSED)
+                .exitCode();
     }
 
     private boolean isAborted() {

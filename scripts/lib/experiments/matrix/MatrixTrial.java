@@ -25,6 +25,8 @@ import scripts.lib.checks.reported.ReportedAnomaly;
 import scripts.lib.checks.reported.ReportedRecords;
 import scripts.lib.checks.reported.ReportedStoredCheck;
 import scripts.lib.checks.reported.ReportedVerdict;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.scenario.ScenarioAction;
 
@@ -101,11 +103,11 @@ final class MatrixTrial {
         measures.put(SAID_LOST, word.count(ReportedAnomaly.NOT_STORED));
         List<String> reasons = Stream.concat(run.result().reasons().stream(), word.incomplete().stream())
                 .toList();
-        List<String> both = List.of(run.verdict(), word.verdict());
-        String verdict = Stream.of("fail", "incomplete")
-                .filter(both::contains)
-                .findFirst()
-                .orElse("pass");
+        String verdict = new VerdictRule()
+                .add(Verdict.Result.ofWord(run.verdict()))
+                .add(word.outcome().result())
+                .result()
+                .word();
         return new MatrixRun(plan, measures, new MatrixRun.Result(verdict, tookMs(), reasons));
     }
 

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 
@@ -94,6 +95,11 @@ public record ScenarioAction(
 
     public boolean affectsApp() {
         return isFaultOn(Fault.Target.APP::equals);
+    }
+
+    /** Returns true if the action concerns the leader to which the application of crash-test is writing. */
+    public boolean targetsWrittenLeader() {
+        return LabScenario.nodesOf(this).contains(AppFault.WRITTEN_LEADER);
     }
 
     public boolean isWireFault() {

@@ -27,7 +27,7 @@ final class ScenarioReader {
 
     /** Matches the roles that identify one specific node. */
     private static final String SINGLE_ROLE_REGEX =
-            "controller|(leader|follower):[A-Za-z0-9._-]+-\\d+|coordinator:[A-Za-z0-9._-]+";
+            "controller|leader:app|(leader|follower):[A-Za-z0-9._-]+-\\d+|coordinator:[A-Za-z0-9._-]+";
 
     private static final String ROLE_REGEX = "majority|random|" + SINGLE_ROLE_REGEX;
     private static final String NAME_REGEX = "[a-z][a-z0-9-]*";

@@ -17,6 +17,7 @@ public record AppChange(Kind kind, OptionalInt instance, Optional<Duration> dura
         CRASH_WITH_WRITES_HELD("crash", "with writes held"),
         CRASH_BEFORE_COMMIT("crash", "before commit"),
         CRASH_AFTER_COMMIT("crash", "after commit"),
+        CRASH_WHILE_BUSY("crash", "while busy"),
         STOP("stop", ""),
         PAUSE("pause", ""),
         ADD("add", ""),

@@ -10,15 +10,19 @@ public final class AppFault extends Fault {
     /** The target in a scenario. A number after it selects an instance. */
     public static final String APP = "app";
 
+    /** Selects the leader of the partition to which the application wrote last. */
+    public static final String WRITTEN_LEADER = "leader:" + APP;
+
     public static final List<AppFault> ALL = List.of(
             new AppFault("crash-app", Kind.CRASH),
             new AppFault("crash-app-with-writes-held", Kind.CRASH_WITH_WRITES_HELD),
             new AppFault("crash-app-before-commit", Kind.CRASH_BEFORE_COMMIT),
             new AppFault("crash-app-after-commit", Kind.CRASH_AFTER_COMMIT),
+            new AppFault("crash-app-while-busy", Kind.CRASH_WHILE_BUSY),
             new AppFault("stop-app", Kind.STOP, Need.CLIENT_SIGNALS),
             new AppFault("pause-app", Kind.PAUSE, Need.CLIENT_SIGNALS),
             new AppFault("add-app", Kind.ADD),
-            new AppFault("remove-app", Kind.REMOVE));
+            new AppFault("remove-app", Kind.REMOVE, Need.CLIENT_SIGNALS));
 
     public final Kind kind;
 

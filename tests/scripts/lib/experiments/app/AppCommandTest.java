@@ -33,6 +33,8 @@ class AppCommandTest {
             strings = {
                 "printf %s {state}",
                 "printf %s '{state}'",
+                "printf %s \"$(printf %s {state})\"",
+                "printf %s \"$( (:); :){state}\"",
                 "printf %s \"{state}\"",
                 ": \"'\" \\\"; printf %s {state}"
             })

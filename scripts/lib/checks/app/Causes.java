@@ -1,0 +1,222 @@
+package scripts.lib.checks.app;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BinaryOperator;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.Entry.WriteState;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.InputTable;
+import scripts.lib.checks.history.Period;
+
+/** Explains lost and duplicated IDs, but only as far as the recorded commits and acknowledgements prove it. */
+final class Causes {
+    private final History history;
+    private final InputTable inputs;
+    private final IdCopies copies;
+
+    /** How far the output for each missing input record got. */
+    private final Map<Integer, WriteState> writes = new HashMap<>();
+
+    /** Consecutive offsets of one input partition. */
+    private record Range(TopicPartition partition, long first, long last) {
+        String offsets() {
+            return first == last ? "offset " + first : "offsets " + first + " to " + last;
+        }
+
+        String pronoun() {
+            return first == last ? "it" : "them";
+        }
+
+        @Override
+        public String toString() {
+            return offsets() + " of " + partition;
+        }
+    }
+
+    Causes(History history, IdCopies copies) {
+        this.history = history;
+        this.copies = copies;
+        inputs = history.inputs;
+        if (IntStream.range(0, history.drainedInputs()).anyMatch(index -> copies.copies(index) == 0)) {
+            history.replay(
+                    Entry.Write.class,
+                    (write, period) -> write.inputs().stream()
+                            .filter(index -> inputs.has(index) && copies.copies(index) == 0)
+                            .forEach(index -> writes.merge(
+                                    index, write.state(), BinaryOperator.maxBy(Comparator.naturalOrder()))));
+        }
+    }
+
+    private WriteState state(int index) {
+        return writes.getOrDefault(index, WriteState.NOT_SENT);
+    }
+
+    /** Applies to a missing record. Its output was visible to consumers, or all in-sync replicas acknowledged it. */
+    boolean isLostByKafka(int index) {
+        boolean isReread = history.last(Entry.Reread.class).isPresent();
+        boolean wasStored = copies.wasSeenInTopics(index)
+                || (state(index) == WriteState.ACKNOWLEDGED && !copies.hasTombstone(index));
+        return isReread && wasStored;
+    }
+
+    List<Finding> explain(Differences differences) {
+        List<Finding> causes = new ArrayList<>();
+        for (Period period : history.periods()) {
+            List<Optional<String>> texts =
+                    new ArrayList<>(explainLoss(period, differences.inputs(period.number, Differences.Kind.LOST)));
+            if (history.header.guarantee().forbidsDuplicates()) {
+                texts.add(explainDuplicates(period, differences.inputs(period.number, Differences.Kind.DUPLICATED)));
+            }
+            texts.forEach(text -> text.ifPresent(cause -> causes.add(new Finding.Cause(period.number, cause))));
+        }
+        return causes;
+    }
+
+    private List<Optional<String>> explainLoss(Period period, int[] lost) {
+        IntPredicate byKafka = this::isLostByKafka;
+        IntPredicate removed = index -> copies.removalFromSink(index).isPresent();
+        IntPredicate tombstoned = copies::hasTombstone;
+        Map<String, Long> committed =
+                history.last(Entry.PeriodEnd.class).orElseThrow().committed();
+        int[] neverStored = IntStream.of(lost)
+                .filter(byKafka.or(removed).or(tombstoned).negate())
+                .filter(index -> inputs.isCommitted(index, committed))
+                .toArray();
+
+        return List.of(
+                firstRange(lost, byKafka)
+                        .map(range -> "Kafka acknowledged the output for " + range + ", and later lost it. The"
+                                + " application's code isn't the cause."),
+                firstRange(lost, removed.and(byKafka.negate()))
+                        .map(range -> "The sink contained " + range + ", but the output command no longer prints "
+                                + range.pronoun() + ". Check whether a restart empties the sink."),
+                firstRange(lost, tombstoned.and(byKafka.negate()))
+                        .map(range -> "The application wrote only a tombstone for " + range + ", which it never did"
+                                + " without a fault."),
+                neverStored.length == 0 ? Optional.empty() : explainWrites(period, neverStored));
+    }
+
+    private Optional<String> explainWrites(Period period, int[] lost) {
+        // Records that the application hadn't sent yet share their cause with those that it had.
+        WriteState furthest = IntStream.of(lost)
+                .mapToObj(this::state)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+        Range range = firstRange(lost, index -> state(index) == furthest).orElseThrow();
+        return switch (furthest) {
+            case NOT_SENT, UNACKNOWLEDGED ->
+                explainEarlyCommit(period, lost).or(() -> explainMissingWrite(furthest, range));
+            case REJECTED ->
+                Optional.of("Kafka rejected the output for " + range + ", but the application committed past it."
+                        + " Check the result of each write, and retry it or stop before you commit.");
+            case SENT_WITHOUT_ACKS ->
+                Optional.of("The application sent the output for " + range + " with acks=0, so it can't know whether"
+                        + " Kafka stored it. Use acks=all, and wait for the writes before you commit.");
+            case ACKNOWLEDGED_IN_TRANSACTION ->
+                Optional.of("The application wrote the output for " + range + " in a transaction that it never"
+                        + " committed, but it committed past the input. Commit the offsets in the same transaction, and"
+                        + " seek back after an abort.");
+            case ACKNOWLEDGED_BY_LEADER ->
+                Optional.of("Only the leader acknowledged the output for " + range
+                        + ", because the application uses acks=1. Use acks=all.");
+            case ACKNOWLEDGED -> Optional.empty();
+        };
+    }
+
+    private Optional<String> explainEarlyCommit(Period period, int[] lost) {
+        for (Entry.Crash crash : period.all(Entry.Crash.class)) {
+            Optional<Range> committed = firstRange(lost, index -> inputs.isCommitted(index, crash.committed()));
+
+            // A record that an earlier crash interrupted may have been skipped afterwards, and not committed early.
+            if (committed.isPresent() && !wasInterruptedEarlier(period, crash, lost)) {
+                Range range = committed.get();
+                String commit = "The application committed offset "
+                        + crash.committed().get(range.partition.toString()) + " of " + range.partition;
+                return Optional.of(
+                        history.header.sink()
+                                ? commit + " before it had stored " + range.offsets()
+                                        + ". Store the records before you commit."
+                                : commit + " before Kafka had acknowledged the output for " + range.offsets()
+                                        + ". Wait for the writes before you commit.");
+            }
+        }
+        return explainSkipAfterRestart(period, lost);
+    }
+
+    private boolean wasInterruptedEarlier(Period period, Entry.Crash crash, int[] lost) {
+        return period.all(Entry.Crash.class).stream()
+                .takeWhile(earlier -> earlier != crash)
+                .anyMatch(earlier -> IntStream.of(lost)
+                        .filter(index -> inputs.isCommitted(index, crash.committed()))
+                        .allMatch(index -> index < earlier.inputs()));
+    }
+
+    /** This needs a record that was pending at the latest crash, because any later crash could explain it too. */
+    private Optional<String> explainSkipAfterRestart(Period period, int[] lost) {
+        return period.all(Entry.Crash.class).stream()
+                .reduce((first, second) -> second)
+                .flatMap(crash ->
+                        firstRange(lost, index -> isPending(index, crash) && state(index) == WriteState.NOT_SENT))
+                .map(range -> "The application hadn't committed " + range + " when it crashed. After the restart, it"
+                        + " committed past " + range.pronoun() + " without producing any output. Check whether it"
+                        + " marks a record as done before the work is stored.");
+    }
+
+    private boolean isPending(int index, Entry.Crash crash) {
+        return index < crash.inputs() && !inputs.isCommitted(index, crash.committed());
+    }
+
+    /** The proxy doesn't see the writes to a database. */
+    private Optional<String> explainMissingWrite(WriteState state, Range range) {
+        if (history.header.sink()) {
+            return Optional.empty();
+        }
+        return Optional.of("The application committed past " + range
+                + (state == WriteState.NOT_SENT
+                        ? " without sending any output for " + range.pronoun() + "."
+                        : ", although Kafka never acknowledged the output for " + range.pronoun() + "."));
+    }
+
+    /** An eviction repeats records too, and {@link RestartCheck} explains that. */
+    private Optional<String> explainDuplicates(Period period, int[] duplicated) {
+        if (!period.all(Entry.Eviction.class).isEmpty()) {
+            return Optional.empty();
+        }
+
+        String remedy = history.header.sink()
+                ? "Make the write idempotent, for example with a unique key."
+                : "Commit the offsets in the same transaction as the output.";
+        List<Entry.Crash> crashes = period.all(Entry.Crash.class);
+        return firstRange(duplicated, index -> crashes.stream().anyMatch(crash -> isPending(index, crash)))
+                .map(range -> "The application hadn't committed " + range + " when it crashed, so Kafka delivered "
+                        + range.pronoun() + " again after the restart. " + remedy);
+    }
+
+    /** @param indexes must be sorted */
+    private Optional<Range> firstRange(int[] indexes, IntPredicate isSelected) {
+        int[] selected = IntStream.of(indexes)
+                .filter(index -> inputs.offset(index) != InputTable.NO_OFFSET)
+                .filter(isSelected)
+                .toArray();
+        if (selected.length == 0) {
+            return Optional.empty();
+        }
+
+        TopicPartition partition = inputs.partition(selected[0]);
+        long last = inputs.offset(selected[0]);
+        for (int index : selected) {
+            if (inputs.partition(index).equals(partition) && inputs.offset(index) == last + 1) {
+                last++;
+            }
+        }
+        return Optional.of(new Range(partition, inputs.offset(selected[0]), last));
+    }
+}

@@ -1,0 +1,83 @@
+package scripts.lib.checks.app;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.verdict.Quantity;
+
+/** Says what a run didn't test, and repeats its remarks. It never changes the verdict. */
+final class CoverageCheck implements HistoryCheck {
+    @Override
+    public List<Finding> check(History history) {
+        List<Finding> findings = new ArrayList<>();
+        untested(history).forEach(text -> findings.add(new Finding.Untested(text)));
+        notes(history).forEach(text -> findings.add(new Finding.Note(text)));
+        history.last(Entry.Connections.class).ifPresent(connections -> {
+            findings.add(new Finding.Field("addresses", connections.others()));
+            connections
+                    .foreignCluster()
+                    .ifPresent(address -> findings.add(new Finding.Field("foreignCluster", address)));
+        });
+        return findings;
+    }
+
+    private static List<String> untested(History history) {
+        List<String> untested = new ArrayList<>();
+        if (history.all(Entry.Crash.class).isEmpty()) {
+            untested.add("A crash of the application. Add 'crash app' to the scenario.");
+        }
+        if (history.all(Entry.Instance.class).stream().allMatch(change -> change.instance() == 1)) {
+            untested.add("Rebalances between instances. Add --instances 2.");
+        }
+        history.last(Entry.ReducedRate.class)
+                .ifPresent(rate -> untested.add("The full rate of "
+                        + Quantity.of(rate.requested()) + " records a second. The application handled about "
+                        + Quantity.of(rate.achieved()) + ", and got less input. Set --rate to what it must sustain."));
+
+        boolean hasCut = history.all(Entry.Fault.class).stream()
+                .anyMatch(fault -> fault.kind().equals("cut"));
+        if (!hasCut && writesWithoutAllAcks(history)) {
+            untested.add(
+                    "An isolated leader, which loses writes without acks=all. Add 'cut leader:app from others for 6s'"
+                            + " to the scenario.");
+        }
+        return untested;
+    }
+
+    private static boolean writesWithoutAllAcks(History history) {
+        AtomicBoolean isFound = new AtomicBoolean();
+        history.replay(Entry.Write.class, (write, period) -> isFound.compareAndSet(false, write.acks() >= 0));
+        return isFound.get();
+    }
+
+    private static List<String> notes(History history) {
+        List<String> notes = new ArrayList<>();
+        history.all(Entry.Note.class).stream()
+                .collect(Collectors.groupingBy(Entry.Note::text, LinkedHashMap::new, Collectors.counting()))
+                .forEach((text, count) -> notes.add(count == 1 ? text : text + " This happened " + count + " times."));
+
+        if (history.last(Entry.StartsAtLatest.class).isPresent()) {
+            notes.add("Warning: The application uses auto.offset.reset=latest. It skips the records that arrive before"
+                    + " its first start, and the first records of a new partition.");
+        }
+        history.last(Entry.Connections.class).ifPresent(connections -> {
+            if (!connections.visible()) {
+                notes.add("This system doesn't show which other servers the application connected to.");
+            } else if (!connections.others().isEmpty()) {
+                notes.add("The application also connected to " + String.join(", ", connections.others()) + ".");
+            }
+        });
+
+        boolean hitApp =
+                history.all(Entry.Fault.class).stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.APP);
+        if (history.header.shortTimeouts() && hitApp) {
+            notes.add("crash-test ended the sessions and transactions of dead or paused instances early, so recovery"
+                    + " takes longer in production. Use --timeouts default to wait for Kafka's timeouts.");
+        }
+        return notes;
+    }
+}

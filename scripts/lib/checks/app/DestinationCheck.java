@@ -1,0 +1,79 @@
+package scripts.lib.checks.app;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.LongStream;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.verdict.Quantity;
+
+/** Counts the records in each output, and notices an application that rejects all of its input. */
+final class DestinationCheck implements HistoryCheck {
+    private static final Pattern DEAD_LETTERS = Pattern.compile(
+            "(?i)(?<![a-z])dl[qt]|dl[qt](?![a-z])|dead.?letter|error|reject|invalid|fail|poison|parking|quarantine");
+
+    @Override
+    public List<Finding> check(History history) {
+        if (history.all(Entry.PeriodEnd.class).isEmpty()) {
+            return List.of();
+        }
+
+        Map<String, long[]> byPeriod = new LinkedHashMap<>();
+        int periods = history.periods().size();
+        history.header.destinations().forEach(name -> byPeriod.put(name, new long[periods]));
+        TopicOutput.forEach(
+                history,
+                (record, period) -> byPeriod.computeIfAbsent(record.topic(), unused -> new long[periods])[period]++);
+        SinkOutput.forEach(history, (line, period) -> byPeriod.get(Entry.Header.SINK)[period] += line.change());
+
+        Map<String, Long> totals = new LinkedHashMap<>();
+        byPeriod.forEach(
+                (name, counts) -> totals.put(name, LongStream.of(counts).sum()));
+        List<Finding> findings = new ArrayList<>(List.of(new Finding.Field("outputs", totals)));
+        findRejection(totals).ifPresent(findings::add);
+        byPeriod.forEach((name, counts) -> findings.addAll(findDiversions(history, name, counts)));
+        return findings;
+    }
+
+    private static boolean isForDeadLetters(String destination) {
+        return DEAD_LETTERS.matcher(destination).find();
+    }
+
+    /** The main output is the first one whose name doesn't suggest dead letters. */
+    private static Optional<Finding> findRejection(Map<String, Long> totals) {
+        List<String> used =
+                totals.keySet().stream().filter(name -> totals.get(name) > 0).toList();
+        Optional<String> main =
+                totals.keySet().stream().filter(name -> !isForDeadLetters(name)).findFirst();
+        if (used.isEmpty() || main.isEmpty() || used.contains(main.get())) {
+            return Optional.empty();
+        }
+        return Optional.of(new Finding.Doubt("All output went to " + String.join(" and ", used) + ", and none to "
+                + main.get() + ", so the application may have rejected every record. Feed records that it accepts, with"
+                + " --input-value or --input-file. If that output is meant to stay empty, list it last."));
+    }
+
+    /** A dead-letter topic that is used only during a fault probably gets valid records. */
+    private static List<Finding> findDiversions(History history, String destination, long[] counts) {
+        long duringFaults = LongStream.of(counts).sum();
+        boolean isMain = destination.equals(history.header.destinations().get(0)) && !isForDeadLetters(destination);
+        if (isMain || counts[0] > 0 || duringFaults <= 0) {
+            return List.of();
+        }
+
+        List<Finding> findings = new ArrayList<>();
+        for (int period = 1; period < counts.length; period++) {
+            if (counts[period] > 0) {
+                findings.add(new Finding.RowNote(period, Quantity.of(counts[period]) + " to " + destination));
+            }
+        }
+        findings.add(
+                new Finding.Note("The application wrote " + Quantity.of(duringFaults, "record") + " to " + destination
+                        + " after the faults had begun, and none before. Check whether valid records went there."));
+        return findings;
+    }
+}

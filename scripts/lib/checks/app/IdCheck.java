@@ -1,0 +1,162 @@
+package scripts.lib.checks.app;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.verdict.Quantity;
+
+/** Checks that the output contains the ID of every acknowledged input record. */
+final class IdCheck implements HistoryCheck {
+    @Override
+    public List<Finding> check(History history) {
+        if (history.header.compare() != Compare.IDS
+                || history.all(Entry.PeriodEnd.class).isEmpty()) {
+            return List.of();
+        }
+        return new Comparison(history).findings;
+    }
+
+    /** Holds the state of one call. */
+    private static final class Comparison {
+        final List<Finding> findings = new ArrayList<>();
+
+        private final History history;
+        private final IdCopies copies;
+        private final Causes causes;
+        private final Differences differences;
+        private final String destination;
+        private final BitSet truncatedInput;
+
+        private long neverSeenWithoutFault;
+        private long lostByKafka;
+        private long vanishedFromSink;
+        private long unverifiable;
+
+        Comparison(History history) {
+            this.history = history;
+            copies = new IdCopies(history);
+            causes = new Causes(history, copies);
+            destination = String.join(" or ", history.header.destinations());
+            truncatedInput = history.inputs.truncated();
+
+            int[] acknowledged = IntStream.range(0, history.drainedInputs())
+                    .filter(history.inputs::isAcknowledged)
+                    .toArray();
+            differences = new Differences(acknowledged.length);
+            IntStream.of(acknowledged)
+                    .filter(index -> copies.copies(index) == 0)
+                    .forEach(this::addMissing);
+            IntStream.range(0, history.inputs.count())
+                    .filter(history.inputs::has)
+                    .forEach(this::addDuplicates);
+
+            Optional<String> misfit = explainMisfit();
+            if (misfit.isPresent()) {
+                findings.add(new Finding.Doubt(misfit.get()));
+            } else {
+                report();
+            }
+        }
+
+        private void addMissing(int index) {
+            int period = history.periodOfInput(index).number;
+            Optional<Integer> removal = copies.removalFromSink(index);
+            if (causes.isLostByKafka(index)) {
+                lostByKafka++;
+                period = TopicOutput.periodOfVanishing(history, period);
+            } else if (removal.isPresent()) {
+                // In an aborted run, the last result of the output command may come from a dead application.
+                if (!history.isComplete()) {
+                    return;
+                }
+                vanishedFromSink++;
+                period = removal.get();
+            } else if (truncatedInput.get(index)) {
+                unverifiable++;
+                return;
+            } else if (period == 0) {
+                neverSeenWithoutFault++;
+            }
+            differences.addInput(Differences.Kind.LOST, period, index, history.inputs.id(index));
+        }
+
+        private void addDuplicates(int index) {
+            for (int period : copies.duplicatePeriods(index)) {
+                differences.addInput(Differences.Kind.DUPLICATED, period, index, history.inputs.id(index));
+            }
+        }
+
+        /** Without a fault, missing IDs more often mean that the options don't fit than that records were lost. */
+        private Optional<String> explainMisfit() {
+            int fed = history.all(Entry.PeriodEnd.class).get(0).inputs();
+            String missing = "Even without a fault, " + Quantity.of(neverSeenWithoutFault) + " of " + Quantity.of(fed)
+                    + " input IDs didn't appear in " + destination + ". ";
+            String hint = history.last(Entry.Hint.class).map(Entry.Hint::text).orElse("");
+            if (neverSeenWithoutFault > 0 && neverSeenWithoutFault == fed) {
+                return Optional.of((missing + hint).strip());
+            }
+            if (neverSeenWithoutFault > 0 && !history.header.compareChosen()) {
+                return Optional.of((missing + "If the application should keep every record, it has lost them, and"
+                                + " --compare ids makes that a FAIL. " + hint)
+                        .strip());
+            }
+
+            // If several copies are intended, a further one would hide the loss of another.
+            long extra = differences.count(0, Differences.Kind.DUPLICATED);
+            boolean isExplained =
+                    !history.periods().get(0).all(Entry.Eviction.class).isEmpty();
+            return 2 * extra > fed && neverSeenWithoutFault == 0 && !isExplained
+                    ? Optional.of("Even without a fault, " + Quantity.of(fed) + " input records produced "
+                            + Quantity.of(fed + extra) + " output records. If that is intended, add --compare records.")
+                    : Optional.empty();
+        }
+
+        private void report() {
+            String expected = Quantity.of(differences.expected);
+            findings.add(new Finding.Counts(differences, "All " + expected + " input records reached " + destination));
+            findings.add(new Finding.Untested("The values of the output records. Add --compare records."));
+            if (differences.total(Differences.Kind.LOST) > 0) {
+                findings.add(new Finding.Failure(describeLoss(), differences.periods(Differences.Kind.LOST)));
+            }
+            if (neverSeenWithoutFault > 0) {
+                history.last(Entry.Hint.class).ifPresent(hint -> findings.add(new Finding.Note(hint.text())));
+            }
+            Duplicates.failure(history, differences).ifPresent(findings::add);
+            findings.addAll(causes.explain(differences));
+
+            if (unverifiable > 0) {
+                findings.add(new Finding.Doubt("Kafka lost " + Quantity.of(unverifiable, "acknowledged input record")
+                        + ", so the application may never have received that input."));
+            }
+            if (vanishedFromSink > 0) {
+                findings.add(new Finding.Field("vanished", vanishedFromSink));
+            }
+
+            long hidden = copies.countHiddenByStop();
+            if (hidden > 0) {
+                findings.add(new Finding.Note("After the application had stopped, the output command no longer printed "
+                        + Quantity.of(hidden, "ID") + ". They count as stored, because the command may need the"
+                        + " running application."));
+            }
+        }
+
+        private String describeLoss() {
+            long lost = differences.total(Differences.Kind.LOST);
+            String share = Quantity.of(lost) + " of " + Quantity.of(differences.expected) + " input records";
+            if (lostByKafka == lost) {
+                return "Kafka lost the output for " + share + " after it had acknowledged the writes.";
+            }
+            if (vanishedFromSink == lost) {
+                return share + " vanished from the sink after they had been stored.";
+            }
+
+            String verb = lostByKafka + vanishedFromSink > 0 ? " are missing from " : " never reached ";
+            return share + verb + destination + (neverSeenWithoutFault > 0 ? ", even without a fault." : ".");
+        }
+    }
+}

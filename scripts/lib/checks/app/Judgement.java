@@ -1,0 +1,135 @@
+package scripts.lib.checks.app;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.Period;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.checks.verdict.Verdict;
+import scripts.lib.checks.verdict.VerdictRule;
+import scripts.lib.core.events.EventFields;
+
+/** The verdict of a crash test, which follows from its history alone. */
+public final class Judgement {
+    /** The first failure, or else the first doubt, becomes the last line. */
+    private static final List<HistoryCheck> CHECKS = List.of(
+            new EndingCheck(),
+            new IdCheck(),
+            new ReferenceCheck(),
+            new StallCheck(),
+            new DestinationCheck(),
+            new RestartCheck(),
+            new FaultCheck(),
+            new CoverageCheck());
+
+    /** Ctrl-C must end a run at once, so its output isn't compared. */
+    private static final List<HistoryCheck> CHECKS_AFTER_CTRL_C = List.of(new FaultCheck());
+
+    public final History history;
+
+    private final List<Finding> findings;
+
+    public Judgement(History history) {
+        this(history, isInterrupted(history) ? CHECKS_AFTER_CTRL_C : CHECKS);
+    }
+
+    private Judgement(History history, List<HistoryCheck> checks) {
+        this.history = history;
+        findings =
+                checks.stream().flatMap(check -> check.check(history).stream()).toList();
+    }
+
+    private static boolean isInterrupted(History history) {
+        return history.last(Entry.End.class)
+                .filter(end -> end.ending() == Entry.Ending.INTERRUPTED)
+                .isPresent();
+    }
+
+    /**
+     * Returns true if the period without a fault already keeps the run from passing.
+     *
+     * @param isInputUniform true if all later input records will be like those so far
+     */
+    public static boolean isHopeless(History history, boolean isInputUniform) {
+        Judgement first = new Judgement(
+                history, isInputUniform ? List.of(new IdCheck(), new DestinationCheck()) : List.of(new IdCheck()));
+        return first.doubt().isPresent()
+                || first.differences()
+                        .filter(found -> found.total(Differences.Kind.LOST) > 0)
+                        .isPresent();
+    }
+
+    <T extends Finding> List<T> all(Class<T> kind) {
+        return findings.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    public Verdict.Result result() {
+        return new VerdictRule()
+                .failIf(!all(Finding.Failure.class).isEmpty())
+                .doubtIf(doubt().isPresent())
+                .result();
+    }
+
+    /** Returns the first reason why the run can't pass, even if it found nothing. */
+    public Optional<String> doubt() {
+        return all(Finding.Doubt.class).stream().findFirst().map(Finding.Doubt::reason);
+    }
+
+    /** The result is empty if the output wasn't compared. */
+    public Optional<Differences> differences() {
+        return all(Finding.Counts.class).stream().findFirst().map(Finding.Counts::differences);
+    }
+
+    public boolean isFailing(Period period) {
+        return all(Finding.Failure.class).stream()
+                .anyMatch(failure -> failure.periods().contains(period.number));
+    }
+
+    public String lastLine() {
+        if (isInterrupted(history)) {
+            return "INTERRUPTED: The run was stopped before it had a result.";
+        }
+        return result() + ": "
+                + switch (result()) {
+                    case FAIL -> withCaveats(failures().get(0));
+                    case INCOMPLETE -> doubt().orElseThrow();
+                    case PASS -> withCaveats(describePass());
+                };
+    }
+
+    /** A failure in the records comes before one that belongs to no period, such as an unmet expectation. */
+    List<String> failures() {
+        return all(Finding.Failure.class).stream()
+                .sorted(Comparator.comparing(failure -> failure.periods().isEmpty()))
+                .map(Finding.Failure::sentence)
+                .toList();
+    }
+
+    private String withCaveats(String sentence) {
+        return sentence
+                + all(Finding.Caveat.class).stream()
+                        .map(caveat -> " " + caveat.text())
+                        .collect(Collectors.joining());
+    }
+
+    private String describePass() {
+        Finding.Counts counts = all(Finding.Counts.class).get(0);
+        String sentence = counts.subject() + " despite "
+                + Quantity.of(history.all(Entry.Injected.class).size(), "fault");
+        if (history.header.compare() == Compare.FINAL_VALUES) {
+            return sentence + ".";
+        }
+
+        long duplicates = counts.differences().total(Differences.Kind.DUPLICATED);
+        return sentence + ", with " + (duplicates == 0 ? "no duplicates" : Quantity.of(duplicates, "duplicate")) + ".";
+    }
+
+    /** Returns the fields of the crash-test-verdict event. */
+    public EventFields fields() {
+        return new VerdictFields(this).collect();
+    }
+}

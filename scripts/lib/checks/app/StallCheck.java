@@ -1,0 +1,136 @@
+package scripts.lib.checks.app;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.Entry.StallKind;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.InputTable;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.events.EventFields;
+
+/** Fails an application that has stopped making progress, unless Kafka or the options may be the reason. */
+final class StallCheck implements HistoryCheck {
+    @Override
+    public List<Finding> check(History history) {
+        Optional<Entry.Stall> found = first(history);
+        if (found.isEmpty()) {
+            return List.of();
+        }
+
+        Entry.Stall stall = found.get();
+        String description = describe(history).orElseThrow();
+        Optional<String> excuse = excuse(history, stall);
+        if (excuse.isPresent()) {
+            return List.of(new Finding.Doubt(("The input never drained. " + description + " " + excuse.get()).strip()));
+        }
+
+        int period = history.periods().size() - 1;
+        int index = stall.input();
+        EventFields place = new EventFields()
+                .with("topic", history.inputs.partition(index).topic())
+                .with("partition", history.inputs.partition(index).partition())
+                .with("offset", history.inputs.offset(index))
+                .with("id", history.inputs.id(index))
+                .with("unhandled", stall.unhandled());
+        return List.of(
+                new Finding.Failure(description, Set.of(period)),
+                new Finding.RowNote(period, stall.kind() == StallKind.CRASH_LOOP ? "crash loop" : "stalled"),
+                new Finding.Cause(period, explain(stall)),
+                new Finding.Field("stall", place));
+    }
+
+    private static Optional<Entry.Stall> first(History history) {
+        return history.all(Entry.Stall.class).stream().findFirst();
+    }
+
+    /** Returns a sentence about the stall, if the run had one. */
+    static Optional<String> describe(History history) {
+        return first(history).map(stall -> {
+            String place = placeOf(history, stall);
+            String time = Math.round(stall.durationMs() / 1e3) + " s";
+            return switch (stall.kind()) {
+                case STUCK, WAITS_FOR_INPUT, TOO_LONG ->
+                    "The application made no progress for " + time + ", and is stuck" + place + ".";
+                case CRASH_LOOP -> "The application is in a crash loop" + place + ".";
+                case NOT_STARTED ->
+                    "The application didn't read its input again within " + time + " of a restart, and is stuck" + place
+                            + ".";
+                case INTERMEDIATE_TOPIC -> "Records remained in a topic that the application both writes and reads.";
+            };
+        });
+    }
+
+    private static String placeOf(History history, Entry.Stall stall) {
+        InputTable inputs = history.inputs;
+        int index = stall.input();
+        if (!inputs.isAcknowledged(index)) {
+            return "";
+        }
+        return " at offset " + inputs.offset(index) + " of " + inputs.partition(index) + " (ID " + inputs.id(index)
+                + ")";
+    }
+
+    /** Returns why the stall doesn't prove a defect. The text is empty if the description already says that. */
+    private static Optional<String> excuse(History history, Entry.Stall stall) {
+        if (stall.kind() == StallKind.INTERMEDIATE_TOPIC || !history.inputs.isAcknowledged(stall.input())) {
+            return Optional.of("");
+        }
+        if (!stall.kafkaHealthy()) {
+            return Optional.of("A fault was still active, or a partition had no leader.");
+        }
+        if (!history.inputs.truncated().isEmpty()) {
+            return Optional.of("Kafka had lost acknowledged input records.");
+        }
+
+        boolean comparesIds = history.header.compare() == Compare.IDS;
+        boolean isBeforeFaults = history.periods().size() <= 1;
+        if (!comparesIds
+                && (stall.kind() == StallKind.WAITS_FOR_INPUT || (isBeforeFaults && stall.kind() == StallKind.STUCK))) {
+            return Optional.of("If it doesn't commit its last records, it can be tested only with --compare ids.");
+        }
+        return isBeforeFaults ? excuseWithoutFault(history, stall) : Optional.empty();
+    }
+
+    /** Before the first fault, a record may stay unhandled because the application filters or rejects it. */
+    private static Optional<String> excuseWithoutFault(History history, Entry.Stall stall) {
+        boolean hasHandledAny = stall.unhandled() < history.inputs.count();
+        if (!hasHandledAny && stall.kind() != StallKind.WAITS_FOR_INPUT) {
+            return Optional.of(
+                    "It never handled a record. Check --output, and whether it accepts the input (--input-value).");
+        }
+        if (stall.kind() == StallKind.CRASH_LOOP) {
+            return Optional.empty();
+        }
+
+        IdCopies copies = new IdCopies(history);
+        Set<TopicPartition> withGap = new HashSet<>();
+        for (int index = 0; index < history.inputs.count(); index++) {
+            if (history.inputs.has(index) && copies.copies(index) == 0) {
+                withGap.add(history.inputs.partition(index));
+            } else if (withGap.contains(history.inputs.partition(index))) {
+                return Optional.of("It may filter records without committing them.");
+            }
+        }
+        return withGap.isEmpty() ? Optional.of("") : Optional.empty();
+    }
+
+    private static String explain(Entry.Stall stall) {
+        String unhandled = "Kafka was healthy and no fault was active, but the application neither committed nor wrote "
+                + Quantity.of(stall.unhandled(), "record") + ".";
+        return unhandled + " "
+                + switch (stall.kind()) {
+                    case STUCK, INTERMEDIATE_TOPIC -> "If it only needs more time, allow that with --max-stall.";
+                    case WAITS_FOR_INPUT ->
+                        "It continued only when much more input arrived, so the last records of a quiet topic"
+                                + " stay unhandled. If it buffers records, flush them on a timer too.";
+                    case TOO_LONG -> "That lasted longer than --max-stall allows.";
+                    case CRASH_LOOP -> "It ended again after every restart.";
+                    case NOT_STARTED -> "If it only starts slowly, increase --startup-timeout.";
+                };
+    }
+}

@@ -1,0 +1,198 @@
+package scripts.lib.checks.history;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.core.util.Guarantee;
+
+/**
+ * One line of a history. The names of the records and of their components are the stored format, which
+ * docs/reference/file-formats.md describes. A component that is added later must be an Optional, a List, a Map or a
+ * boolean, because only those may be absent from a line.
+ *
+ * <p>A run consists of periods: one without a fault, and one for each fault. An entry belongs to the period in which it
+ * was written. Committed offsets are keyed by the partition's name, such as "orders-0".
+ */
+public sealed interface Entry {
+    /** Marks output that doesn't carry the ID of any input record. */
+    int NO_INPUT = -1;
+
+    /** @param compareChosen true if the user passed --compare */
+    record Header(
+            int format,
+            Compare compare,
+            boolean compareChosen,
+            Guarantee guarantee,
+            List<String> outputs,
+            boolean sink,
+            boolean repeatedIds,
+            boolean shortTimeouts)
+            implements Entry {
+        public static final int FORMAT = 1;
+        public static final String SINK = "the sink";
+
+        /** Returns the sink, if there is one, followed by the output topics. */
+        public List<String> destinations() {
+            return Stream.concat(sink ? Stream.of(SINK) : Stream.empty(), outputs.stream())
+                    .toList();
+        }
+    }
+
+    enum Outcome {
+        ACKNOWLEDGED,
+        FAILED,
+        INDETERMINATE
+    }
+
+    /** @param offset is negative unless the record was acknowledged */
+    record Input(int index, String id, String topic, int partition, long offset, long timestampMs, Outcome outcome)
+            implements Entry {}
+
+    /**
+     * A record of an output topic. Its key and value are summarized, and a tombstone has no value.
+     *
+     * @param reread false if the record was seen during the run, and true if it was read at the end
+     * @param input the index of the input record whose ID it carries
+     */
+    record Output(
+            boolean reread, String topic, int partition, long offset, int input, String key, Optional<String> value)
+            implements Entry {
+        public TopicPartition topicPartition() {
+            return new TopicPartition(topic, partition);
+        }
+    }
+
+    /** The output topics have been read to their end again. Retention has deleted the records before these offsets. */
+    record Reread(Map<String, Long> startOffsets) implements Entry {}
+
+    /** The output command has printed this many lines. The differences from its previous result follow. */
+    record SinkRead(long lines, boolean afterStop) implements Entry {}
+
+    /**
+     * @param change how many copies of the line were added, or a negative number if copies have disappeared
+     * @param key is present only if final values are compared, in which case the text is the key's value
+     */
+    record SinkChange(int change, int input, Optional<String> key, String text) implements Entry {}
+
+    /** A later constant takes precedence, because it says more about a record that was written several times. */
+    enum WriteState {
+        NOT_SENT,
+        UNACKNOWLEDGED,
+        REJECTED,
+        SENT_WITHOUT_ACKS,
+        ACKNOWLEDGED_IN_TRANSACTION,
+        ACKNOWLEDGED_BY_LEADER,
+        ACKNOWLEDGED
+    }
+
+    /** The proxy saw a write to an output topic, which contained the output for these input records. */
+    record Write(int instance, String topic, int partition, int acks, WriteState state, List<Integer> inputs)
+            implements Entry {}
+
+    /** The proxy saw a request to commit new offsets. The request may have failed. */
+    record Commit(int instance, String group, Map<String, Long> offsets, Instant at) implements Entry {}
+
+    /** @param title is used only if the period has no fault */
+    record PeriodStart(String title, Instant at) implements Entry {}
+
+    /**
+     * The application has drained its input.
+     *
+     * @param inputs the number of input records so far
+     * @param settled true if the run also waited for late output
+     */
+    record PeriodEnd(int inputs, long recoveryMs, boolean settled, Map<String, Long> committed, Instant at)
+            implements Entry {}
+
+    enum FaultTarget {
+        APP,
+        REQUESTS,
+        CLUSTER
+    }
+
+    /**
+     * A step of the scenario begins.
+     *
+     * @param name a shorter title, for a row with several faults
+     * @param kind the name of the fault, such as "crash-app" or "cut"
+     */
+    record Fault(String title, String name, String kind, FaultTarget target, int line) implements Entry {}
+
+    /** The latest fault took effect. */
+    record Injected(Instant at) implements Entry {}
+
+    /** The latest fault never fired. */
+    record Missed(String reason) implements Entry {}
+
+    /** A fault doesn't apply to the application. */
+    record Skipped(String title, int line, String reason) implements Entry {}
+
+    /** An instance has been killed, and hasn't been restarted yet. */
+    record Crash(int inputs, Map<String, Long> committed) implements Entry {}
+
+    /** The application's writes were held for this long before a crash. */
+    record Hold(long durationMs, boolean sawCommit, long commitIntervalMs) implements Entry {}
+
+    /** The states are those of the app-instance event. */
+    record Instance(int instance, String state, Optional<Integer> exitCode, Instant at) implements Entry {
+        public static final String EXITED = "exited";
+        public static final String UNRESPONSIVE = "unresponsive";
+    }
+
+    /** An instance left its group, because it didn't poll for this long. */
+    record Eviction(int instance, long maxPollIntervalMs) implements Entry {}
+
+    enum StallKind {
+        /** Input records stay unhandled. */
+        STUCK,
+        /** Records are handled only once much more input follows them. */
+        WAITS_FOR_INPUT,
+        /** The application exceeded --max-stall. */
+        TOO_LONG,
+        CRASH_LOOP,
+        /** An instance doesn't read its input again after a restart. */
+        NOT_STARTED,
+        /** Records remain in a topic that the application both writes and reads. */
+        INTERMEDIATE_TOPIC
+    }
+
+    /**
+     * The run gave up waiting for the application.
+     *
+     * @param input the index of the first unhandled record
+     * @param kafkaHealthy true if no fault was active, and every partition had a leader
+     */
+    record Stall(StallKind kind, long durationMs, int input, long unhandled, boolean kafkaHealthy) implements Entry {}
+
+    /** Suggests the option that would fit the output, if IDs are missing even without a fault. */
+    record Hint(String text) implements Entry {}
+
+    /** A remark about the run that doesn't affect the verdict. */
+    record Note(String text) implements Entry {}
+
+    /** The application couldn't keep up, so it got only about this many records per second. */
+    record ReducedRate(long requested, long achieved) implements Entry {}
+
+    /** Without a committed offset, the application starts at the end of its input. */
+    record StartsAtLatest() implements Entry {}
+
+    /** @param visible false if the system doesn't show the connections of a process */
+    record Connections(boolean visible, List<String> others, Optional<String> foreignCluster) implements Entry {}
+
+    record Expectation(String condition, boolean met) implements Entry {}
+
+    enum Ending {
+        COMPLETE,
+        ABORTED,
+        INTERRUPTED
+    }
+
+    /**
+     * @param problem why the run was aborted, unless other entries show that
+     * @param log the end of the application's output, under a heading
+     */
+    record End(Ending ending, int inputs, Optional<String> problem, List<String> log) implements Entry {}
+}

@@ -1,0 +1,124 @@
+package scripts.lib.checks.history;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+
+/**
+ * A recorded run. The entries that come with each record can be millions, so they aren't kept in memory. A check reads
+ * them with {@link #replay}.
+ */
+public final class History {
+    /** Passes the same entries to the visitor on each call. */
+    public interface Source {
+        void replay(Consumer<Entry> visitor);
+    }
+
+    public final Entry.Header header;
+    public final InputTable inputs = new InputTable();
+
+    /** The runs without faults that had the same input. */
+    public final List<History> references;
+
+    private final Source source;
+    private final List<Entry> entries = new ArrayList<>();
+    private final List<Period> periods = new ArrayList<>();
+    private int drainedInputs;
+
+    /** Throws IllegalArgumentException unless the entries start with a header of a known format. */
+    public History(Source source, List<History> references) {
+        this.source = source;
+        this.references = references;
+        source.replay(this::keep);
+
+        header = all(Entry.Header.class).stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("it has no header"));
+        if (header.format() != Entry.Header.FORMAT) {
+            throw new IllegalArgumentException("it has format " + header.format() + ", which needs a newer kraft-lab");
+        }
+    }
+
+    private void keep(Entry entry) {
+        if (entry instanceof Entry.Input input) {
+            inputs.put(input);
+            return;
+        }
+        if (entry instanceof Entry.Output
+                || entry instanceof Entry.SinkChange
+                || entry instanceof Entry.Write
+                || entry instanceof Entry.Commit) {
+            return;
+        }
+
+        entries.add(entry);
+        if (entry instanceof Entry.PeriodStart start) {
+            periods.add(new Period(periods.size(), drainedInputs, start));
+        } else if (!periods.isEmpty()) {
+            periods.get(periods.size() - 1).add(entry);
+        }
+        if (entry instanceof Entry.PeriodEnd end) {
+            drainedInputs = end.inputs();
+        }
+    }
+
+    /** Returns the entries of one kind, which must not be an input, an output, a sink's change, a write or a commit. */
+    public <T extends Entry> List<T> all(Class<T> kind) {
+        return entries.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    public <T extends Entry> Optional<T> last(Class<T> kind) {
+        return all(kind).stream().reduce((first, second) -> second);
+    }
+
+    /** Returns the entries that {@link #all} keeps, in their order. */
+    public List<Entry> outline() {
+        return Collections.unmodifiableList(entries);
+    }
+
+    public List<Period> periods() {
+        return Collections.unmodifiableList(periods);
+    }
+
+    /** Returns the number of input records in the periods that have ended. Only those can be called lost. */
+    public int drainedInputs() {
+        return drainedInputs;
+    }
+
+    /** Returns the period in which an input record was fed. */
+    public Period periodOfInput(int index) {
+        return periods.stream()
+                .filter(period -> period.firstInput <= index)
+                .reduce((first, second) -> second)
+                .orElseThrow();
+    }
+
+    public boolean isComplete() {
+        return last(Entry.End.class)
+                .filter(end -> end.ending() == Entry.Ending.COMPLETE)
+                .isPresent();
+    }
+
+    /** Visits every entry with the number of its period. An entry between two periods belongs to the later one. */
+    public void replay(ObjIntConsumer<Entry> visitor) {
+        AtomicInteger endedPeriods = new AtomicInteger();
+        source.replay(entry -> {
+            visitor.accept(entry, Math.max(0, Math.min(endedPeriods.get(), periods.size() - 1)));
+            if (entry instanceof Entry.PeriodEnd) {
+                endedPeriods.incrementAndGet();
+            }
+        });
+    }
+
+    public <T extends Entry> void replay(Class<T> kind, ObjIntConsumer<T> visitor) {
+        replay((entry, period) -> {
+            if (kind.isInstance(entry)) {
+                visitor.accept(kind.cast(entry), period);
+            }
+        });
+    }
+}

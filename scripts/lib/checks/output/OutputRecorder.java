@@ -1,0 +1,184 @@
+package scripts.lib.checks.output;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.reported.RecordId;
+import scripts.lib.core.util.Secrets;
+
+/**
+ * Adds an application's output to the history. It also keeps the few counts that tell a run how long to wait, and no
+ * verdict depends on those. This class is thread-safe.
+ */
+public final class OutputRecorder {
+    private static final int MAX_UNMATCHED_SAMPLES = 200;
+
+    /** In a line from --output-command, the first of these characters ends the key. */
+    private static final Pattern KEY_SEPARATOR = Pattern.compile("[\\s|,:]");
+
+    private final InputRecords input;
+    private final RecordId location;
+    private final Compare compare;
+    private final Secrets secrets;
+    private final Consumer<Entry> history;
+
+    private final BitSet inTopics = new BitSet();
+    private final BitSet inSink = new BitSet();
+    private final List<AppRecord> unmatched = new ArrayList<>();
+    private long topicRecords;
+    private long sinkRecords;
+
+    /** Maps each line of the sink, with a change of 0, to its number of copies. */
+    private Map<Entry.SinkChange, Integer> sinkLines = Map.of();
+
+    /** The records since the start, until the first call of {@link #hasEqualRecords}. */
+    private Optional<Set<String>> firstRecords;
+
+    private boolean hasEqualRecords;
+
+    public OutputRecorder(
+            InputRecords input, RecordId location, Compare compare, Secrets secrets, Consumer<Entry> history) {
+        this.input = input;
+        this.location = location;
+        this.compare = compare;
+        this.secrets = secrets;
+        this.history = history;
+        firstRecords = compare == Compare.RECORDS ? Optional.of(new HashSet<>()) : Optional.empty();
+    }
+
+    /** Returns true if the output shows which input records have been handled. */
+    public boolean tracksIds() {
+        return compare == Compare.IDS;
+    }
+
+    public boolean comparesRecords() {
+        return compare == Compare.RECORDS;
+    }
+
+    /** Adds a record that was seen while the application was running. */
+    public synchronized void add(TopicPartition partition, long offset, AppRecord record) {
+        Entry.Output output = describe(false, partition, offset, record);
+        history.accept(output);
+        topicRecords += count(record, output.input(), inTopics);
+        firstRecords.ifPresent(
+                known -> hasEqualRecords |= !known.add(partition.topic() + " " + output.key() + " " + output.value()));
+    }
+
+    /** Adds a record that was read at the end of the run. */
+    public void addReread(TopicPartition partition, long offset, AppRecord record) {
+        history.accept(describe(true, partition, offset, record));
+    }
+
+    private Entry.Output describe(boolean isReread, TopicPartition partition, long offset, AppRecord record) {
+        return new Entry.Output(
+                isReread,
+                partition.topic(),
+                partition.partition(),
+                offset,
+                input.repeatedId().isPresent() ? Entry.NO_INPUT : input.sourceOf(record, location),
+                summarize(record.key()),
+                Optional.ofNullable(record.value()).map(this::summarizeValue));
+    }
+
+    /** Kafka Streams writes a count as eight bytes, of which the first is zero. */
+    private String summarizeValue(byte[] value) {
+        boolean isBinaryCount = value.length == Long.BYTES && value[0] == 0;
+        return isBinaryCount ? ByteBuffer.wrap(value).getLong() + " (binary)" : summarize(value);
+    }
+
+    private String summarize(byte[] bytes) {
+        return AppRecord.summarize(bytes, secrets::hide);
+    }
+
+    /** Returns 1 if the record counts towards {@link #size}, and otherwise 0. */
+    private int count(AppRecord record, int inputIndex, BitSet found) {
+        if (inputIndex != Entry.NO_INPUT) {
+            found.set(inputIndex);
+            return 1;
+        }
+
+        if (unmatched.size() < MAX_UNMATCHED_SAMPLES) {
+            unmatched.add(record);
+        }
+        return tracksIds() ? 0 : 1;
+    }
+
+    /** Adds the differences between a result of --output-command and the previous one. */
+    public synchronized void replaceSink(Iterator<String> lines, boolean isAfterStop) {
+        inSink.clear();
+        sinkRecords = 0;
+        Map<Entry.SinkChange, Integer> current = new LinkedHashMap<>();
+        lines.forEachRemaining(text -> {
+            Entry.SinkChange line = describeLine(text);
+            sinkRecords += count(AppRecord.ofLine(text), line.input(), inSink);
+            hasEqualRecords |= current.merge(line, 1, Integer::sum) > 1 && firstRecords.isPresent();
+        });
+
+        // A changed row is removed before it is added, so that its key never has two values.
+        long total = current.values().stream().mapToLong(Integer::longValue).sum();
+        history.accept(new Entry.SinkRead(total, isAfterStop));
+        sinkLines.forEach((line, copies) -> addChange(line, Math.min(0, current.getOrDefault(line, 0) - copies)));
+        current.forEach((line, copies) -> addChange(line, Math.max(0, copies - sinkLines.getOrDefault(line, 0))));
+        sinkLines = current;
+    }
+
+    private Entry.SinkChange describeLine(String text) {
+        int index = input.sourceOfLine(text, location);
+        if (compare != Compare.FINAL_VALUES) {
+            return new Entry.SinkChange(0, index, Optional.empty(), summarize(text.getBytes(UTF_8)));
+        }
+
+        String[] parts = KEY_SEPARATOR.split(text, 2);
+        String value = parts.length == 1 ? "" : parts[1].strip();
+        return new Entry.SinkChange(
+                0, index, Optional.of(summarize(parts[0].getBytes(UTF_8))), summarize(value.getBytes(UTF_8)));
+    }
+
+    private void addChange(Entry.SinkChange line, int change) {
+        // If IDs are compared, the rows of earlier runs and of real users don't belong in the history.
+        if (change != 0 && (line.input() != Entry.NO_INPUT || !tracksIds())) {
+            history.accept(new Entry.SinkChange(change, line.input(), line.key(), line.text()));
+        }
+    }
+
+    /** Returns true if the output is known to contain the input record with this index. */
+    public synchronized boolean contains(int inputIndex) {
+        return tracksIds() && (inTopics.get(inputIndex) || inSink.get(inputIndex));
+    }
+
+    /** Returns the number of output records. If IDs are compared, it counts only the records with a known ID. */
+    public synchronized long size() {
+        return topicRecords + sinkRecords;
+    }
+
+    /** Returns the first output records that carry no known ID. */
+    public synchronized List<AppRecord> unmatched() {
+        return List.copyOf(unmatched);
+    }
+
+    /**
+     * Returns true if whole records are compared, and some of them can't be told apart. Make the first call before the
+     * first fault, because later duplicates don't count.
+     */
+    public synchronized boolean hasEqualRecords() {
+        if (firstRecords.isPresent()) {
+            hasEqualRecords |= input.hasEqualRecords();
+            firstRecords = Optional.empty();
+        }
+        return hasEqualRecords;
+    }
+}

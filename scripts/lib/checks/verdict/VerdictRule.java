@@ -1,0 +1,47 @@
+package scripts.lib.checks.verdict;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import scripts.lib.core.cli.Cli;
+
+/**
+ * The one rule by which every command combines its findings. A proved anomaly outweighs missing evidence, and missing
+ * evidence outweighs a program or an objective that failed while every check passed.
+ */
+public final class VerdictRule {
+    private Verdict.Result worstCheck = Verdict.Result.PASS;
+    private int otherExitCode = Cli.OK;
+
+    public VerdictRule add(Verdict.Result result) {
+        worstCheck = Collections.max(List.of(worstCheck, result));
+        return this;
+    }
+
+    public VerdictRule addAll(Collection<? extends Verdict<?>> verdicts) {
+        verdicts.forEach(verdict -> add(verdict.outcome().result()));
+        return this;
+    }
+
+    public VerdictRule failIf(boolean hasAnomaly) {
+        return hasAnomaly ? add(Verdict.Result.FAIL) : this;
+    }
+
+    public VerdictRule doubtIf(boolean lacksEvidence) {
+        return lacksEvidence ? add(Verdict.Result.INCOMPLETE) : this;
+    }
+
+    /** Adds the exit code of something that isn't a check, such as the user's program. The first failure counts. */
+    public VerdictRule otherwiseExitWith(int exitCode) {
+        otherExitCode = otherExitCode == Cli.OK ? exitCode : otherExitCode;
+        return this;
+    }
+
+    public Verdict.Result result() {
+        return worstCheck == Verdict.Result.PASS && otherExitCode != Cli.OK ? Verdict.Result.FAIL : worstCheck;
+    }
+
+    public int exitCode() {
+        return worstCheck == Verdict.Result.PASS ? otherExitCode : worstCheck.exitCode;
+    }
+}

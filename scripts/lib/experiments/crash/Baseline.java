@@ -1,0 +1,117 @@
+package scripts.lib.experiments.crash;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.stream.IntStream;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.OutputAdvice;
+import scripts.lib.cluster.runtime.ExperimentCluster;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.AppStartup;
+import scripts.lib.experiments.drain.AppDrain;
+
+/** Runs the period without a fault, which shows whether the options fit the application, and how fast it is. */
+final class Baseline {
+    /** A second measurement of an application that is slower than this would take too long. */
+    private static final Duration MAX_WARM_UP_TIME = Duration.ofSeconds(10);
+
+    private final AppSession session;
+    private final AppDrain drain;
+    private final InputPacing pacing;
+
+    /** A sink may write to Kafka only at its start, as a Kafka Connect worker does. */
+    boolean writesToKafka;
+
+    Baseline(AppSession session, AppDrain drain, InputPacing pacing) {
+        this.session = session;
+        this.drain = drain;
+        this.pacing = pacing;
+    }
+
+    /** Feeds the first records, and lets the application drain them. */
+    void run() throws Exception {
+        Duration processing = measure(pacing.startBaseline());
+
+        // A JVM needs the first records to warm up, so a slow start says little about the application's speed.
+        if (pacing.isReduced()
+                && processing.compareTo(MAX_WARM_UP_TIME) < 0
+                && !hasMissingIds()
+                && pacing.isUnlimited()) {
+            measure(pacing.repeatBaseline());
+        }
+        pacing.describeReduction().ifPresent(session.history);
+
+        requireProxiedWrites();
+        if (hasMissingIds()) {
+            session.history.accept(new Entry.Hint(suggest()));
+        } else {
+            new AppStartup(session).measureCommits();
+            drain.drain();
+        }
+    }
+
+    /** Returns how long the application took to handle the records up to the given number. */
+    private Duration measure(int end) throws Exception {
+        Instant start = Instant.now();
+        int first = session.feeder.count();
+        session.waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= (first + end) / 2);
+        long halfwayNanos = System.nanoTime();
+        session.waits.within(ExperimentCluster.PATIENCE, () -> session.feeder.count() >= end);
+        Duration feeding = Duration.between(start, Instant.now());
+
+        drain.drain();
+        Duration processing =
+                Duration.between(start, session.progress.lastOutputAt().orElseGet(Instant::now));
+        pacing.onBaselineDrained(end - first, feeding, processing);
+        writesToKafka = session.setup.outputCommand().isEmpty() || session.traffic.hasWrittenSince(halfwayNanos);
+        return processing;
+    }
+
+    private boolean hasMissingIds() {
+        return session.output.tracksIds()
+                && !IntStream.range(0, session.feeder.count()).allMatch(session.output::contains);
+    }
+
+    private void requireProxiedWrites() {
+        if (session.setup.outputCommand().isEmpty()
+                && session.output.size() > 0
+                && Collections.disjoint(session.traffic.writtenTopics(), session.setup.outputTopics())) {
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "The application's producer bypasses the proxy. Make all of its clients connect to"
+                            + " $KAFKA_BOOTSTRAP.");
+        }
+    }
+
+    private String suggest() {
+        SortedSet<String> others = session.traffic.writtenTopics();
+        others.removeAll(session.setup.outputTopics());
+        others.removeIf(topic -> topic.matches(".*-(changelog|repartition)"));
+
+        boolean isAllMissing = session.output.size() == 0;
+        List<AppRecord> unmatched = session.output.unmatched();
+
+        // A sink usually contains other rows too.
+        if (!unmatched.isEmpty()
+                && (isAllMissing || session.setup.outputCommand().isEmpty())) {
+            return OutputAdvice.suggest(session.setup.input(), unmatched);
+        }
+        if (!others.isEmpty()) {
+            return "The application wrote to " + String.join(", ", others) + ". Add --output " + others.first()
+                    + " if that is an output, or --compare records if the application filters records.";
+        }
+        if (!isAllMissing) {
+            return "If the application filters records, add --compare records.";
+        }
+        return session.setup.outputCommand().isPresent()
+                ? "The output command printed nothing. Check it, and whether the application accepts the input"
+                        + " (--input-value)."
+                : "The proxy saw no writes. Either the producer bypasses it and needs $KAFKA_BOOTSTRAP, or the"
+                        + " application rejects the input and needs --input-value or --input-file.";
+    }
+}

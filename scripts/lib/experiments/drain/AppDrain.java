@@ -1,0 +1,176 @@
+package scripts.lib.experiments.drain;
+
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.Entry.StallKind;
+import scripts.lib.checks.output.OutputRecorder;
+
+/** Decides when the application has caught up with its input, and when its output is complete. */
+public final class AppDrain {
+    /** An application may produce output this long after its commit, for example through an outbox table. */
+    public static final Duration MAX_OUTPUT_DELAY = Duration.ofSeconds(6);
+
+    private static final Duration QUIET_TIME = Duration.ofMillis(300);
+
+    private static final int NUDGE_RECORDS = 24;
+    private static final int MAX_NUDGES = 2;
+
+    /** This fills the usual buffers, and isn't a multiple of their sizes. */
+    private static final int BUFFER_RECORDS = 1_009;
+
+    private final RunningApp app;
+    private final AppWaits waits;
+    private final InputProgress progress;
+    private final OutputRecorder output;
+
+    private int drainedCount;
+    private boolean isFirstPeriod = true;
+    private boolean hasSeenLateOutput;
+
+    public AppDrain(RunningApp app) {
+        this.app = app;
+        waits = new AppWaits(app);
+        progress = app.progress();
+        output = progress.output;
+    }
+
+    /** Waits until every instance works, and the application has committed a record that was fed after this call. */
+    public void awaitCaughtUp() throws Exception {
+        int end = progress.fed() + (app.willFeedMore() ? 1 : 0);
+        Callable<Boolean> isCaughtUp = () -> !app.isStarting()
+                && (app.commitsOffsets() ? progress.committedPrefix() >= end : hasOutputFrom(end - 1));
+
+        // With a continuous input, one partition may be stuck while the others make progress for ever.
+        if (!waits.whileHandling(end, isCaughtUp) && (app.isStarting() || progress.handledPrefix() < end)) {
+            // A stall is proved only if the records stay unhandled after the input has stopped.
+            Duration waited = app.patience();
+            app.stopInput();
+            if (!waits.whileProgressing(
+                    waits::nudgeDelay, () -> !app.isStarting() && progress.handledPrefix() >= end)) {
+                throw stalled(waited);
+            }
+        }
+    }
+
+    private boolean hasOutputFrom(int firstIndex) throws Exception {
+        app.pollOutput();
+        return IntStream.range(firstIndex, progress.fed()).anyMatch(output::contains);
+    }
+
+    /** Stops the input, and waits until all of it has been handled and its output has been recorded. */
+    public void drain() throws Exception {
+        app.stopInput();
+        awaitHandled();
+        if (!isAllInOutput()) {
+            awaitIntermediateTopics();
+        }
+
+        app.readOutput();
+        if (!isAllInOutput()) {
+            // Only IDs show that something is missing. For other comparisons, settle() waits longer.
+            awaitLateOutput(output.tracksIds() ? MAX_OUTPUT_DELAY : QUIET_TIME);
+        }
+        drainedCount = progress.fed();
+    }
+
+    /** Waits for any output that follows its commit, so that it belongs to this period. Call this after a drain. */
+    public void settle() throws Exception {
+        long size = output.size();
+        drainedCount = 0;
+        awaitLateOutput(MAX_OUTPUT_DELAY);
+        drainedCount = progress.fed();
+        hasSeenLateOutput |= output.size() != size;
+    }
+
+    /**
+     * Equal records can be counted only by period, so none of them may arrive late. Call this at the end of each period.
+     * Returns true if the output has such records, and has settled.
+     */
+    public boolean settleIfRecordsAreEqual() throws Exception {
+        // The whole output of the first period is needed to find that out.
+        if (isFirstPeriod ? output.comparesRecords() : output.hasEqualRecords()) {
+            settle();
+        }
+        isFirstPeriod = false;
+        return output.hasEqualRecords();
+    }
+
+    /** Returns true if {@link #settle} has ever found output that the drain had missed. */
+    public boolean hasSeenLateOutput() {
+        return hasSeenLateOutput;
+    }
+
+    /** One pass isn't enough, because a record may move to a topic that the pass has already checked. */
+    private void awaitIntermediateTopics() throws Exception {
+        for (int pass = 0; pass < 2; pass++) {
+            if (!waits.whileProgressing(app::patience, app::areIntermediateTopicsDrained)) {
+                throw Stalled.record(app, StallKind.INTERMEDIATE_TOPIC, app.patience());
+            }
+        }
+    }
+
+    private boolean isHandledUpTo(int end) throws Exception {
+        if (progress.handledPrefix() < end) {
+            app.pollOutput();
+        }
+        return progress.handledPrefix() >= end;
+    }
+
+    /** An application may skip the last records of a partition, and commit past them only when more arrive. */
+    private void awaitHandled() throws Exception {
+        Callable<Boolean> isHandled = () -> isHandledUpTo(progress.fed());
+        for (int nudge = 0; nudge < MAX_NUDGES && app.usualDelay().isPresent(); nudge++) {
+            if (waits.whileProgressing(waits::nudgeDelay, isHandled)) {
+                return;
+            }
+            app.feedMore(NUDGE_RECORDS);
+        }
+
+        if (!waits.whileProgressing(app::patience, isHandled) && !skipLostRecords()) {
+            throw stalled(app.patience());
+        }
+    }
+
+    private boolean skipLostRecords() {
+        return !app.commitsOffsets() && progress.skipOvertakenRecords();
+    }
+
+    /** Finds out whether the application is dead, or only waits for a full buffer. */
+    private Stalled stalled(Duration waited) throws Exception {
+        if (app.isStarting()) {
+            return Stalled.record(app, StallKind.NOT_STARTED, waited);
+        }
+
+        Entry.Stall stall = progress.toStall(StallKind.STUCK, waited, app.isKafkaHealthy());
+        int fed = progress.fed();
+        app.feedMore(BUFFER_RECORDS);
+        boolean isUnstuck =
+                progress.fed() > fed && waits.within(waits.nudgeDelay(), () -> isHandledUpTo(stall.input() + 1));
+
+        // With the end of an input file, nothing shows whether more input would have helped.
+        boolean mayWaitForInput = isUnstuck || (progress.fed() == fed && !output.tracksIds());
+        StallKind kind = mayWaitForInput ? StallKind.WAITS_FOR_INPUT : StallKind.STUCK;
+        return Stalled.record(
+                app, new Entry.Stall(kind, stall.durationMs(), stall.input(), stall.unhandled(), stall.kafkaHealthy()));
+    }
+
+    private void awaitLateOutput(Duration grace) throws Exception {
+        long deadlineNanos = app.nanoTime() + app.patience().toNanos();
+        long size;
+        do {
+            size = output.size();
+            waits.within(grace, () -> {
+                app.pollOutput();
+                return isAllInOutput();
+            });
+            app.readOutput();
+        } while (output.size() != size && !isAllInOutput() && app.nanoTime() - deadlineNanos < 0);
+    }
+
+    /** Checks only the records since the previous drain. */
+    private boolean isAllInOutput() {
+        return IntStream.range(drainedCount, progress.fed()).allMatch(output::contains);
+    }
+}

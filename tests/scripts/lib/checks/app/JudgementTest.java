@@ -1,0 +1,269 @@
+package scripts.lib.checks.app;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.core.events.Event;
+
+/** Covers the histories that CrashTestSimulationTest doesn't generate. */
+class JudgementTest {
+    private static PlantedHistory ids(String... destinations) {
+        return new PlantedHistory(Compare.IDS, destinations);
+    }
+
+    private static List<Long> byPeriod(Event verdict, String field) {
+        return verdict.objects("faults").stream().map(row -> row.whole(field)).toList();
+    }
+
+    private static void assertSays(Event verdict, String field, String text) {
+        assertTrue(String.valueOf(verdict.value(field)).contains(text), verdict.toString());
+    }
+
+    @Test
+    void aLossBelongsToItsInputAndADuplicateToItsAppearance() {
+        Event verdict = ids("out").periods(2, "a b other", "d", "a a e f").judge();
+
+        assertEquals(List.of(0L, 1L, 0L), byPeriod(verdict, "lost"));
+        assertEquals(List.of(0L, 0L, 2L), byPeriod(verdict, "duplicated"));
+        assertEquals(List.of("c"), verdict.list("firstLost"));
+        assertSays(verdict, "causes", "committed past offset 2 of in-0 without sending any output for it.");
+    }
+
+    @Test
+    void lateOutputAndInputThatNeverDrainedAreNotLost() {
+        Event verdict = ids("out").periods(2, "a b", "c", "d e f").feed(2).judge(Entry.Ending.ABORTED);
+
+        assertEquals("incomplete", verdict.text("verdict"));
+        assertEquals(0, verdict.whole("lost"));
+    }
+
+    @Test
+    void onlyAnAcknowledgedInputMustAppear() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .feed(3)
+                .add(new Entry.Input(1, "b", "other", 0, -1, 0, Entry.Outcome.INDETERMINATE))
+                .add(new Entry.Input(2, "c", "other", 0, -1, 0, Entry.Outcome.FAILED))
+                .write("out", "d")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "PASS: All 2 input records");
+    }
+
+    @Test
+    void inputThatKafkaTruncatedIsNotBlamedOnTheApplication() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .feed(2)
+                .add(new Entry.Input(2, "c", "in", 0, 1, 0, Entry.Outcome.ACKNOWLEDGED))
+                .write("out", "c")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "INCOMPLETE: Kafka lost 1 acknowledged input record");
+    }
+
+    @Test
+    void recordsThatRetentionDeletedStillCount() {
+        PlantedHistory history = ids("out").periods(1, "a", "b");
+
+        assertSays(history.add(new Entry.Reread(Map.of("out-0", 2L))).judge(), "text", "PASS");
+    }
+
+    @Test
+    void aLossWithoutAFaultFailsOnlyIfTheUserChoseToCompareIds() {
+        Entry.Ending early = Entry.Ending.ABORTED;
+
+        assertSays(ids("out").periods(2, "a").judge(early), "text", "--compare ids makes that a FAIL");
+        assertSays(new PlantedHistory(Compare.IDS, true, "out").periods(2, "a").judge(early), "text", "FAIL: 1 of 2");
+        assertSays(
+                new PlantedHistory(Compare.IDS, true, "out").periods(2, "xyz").judge(early), "text", "INCOMPLETE");
+    }
+
+    @Test
+    void aTombstoneIsOutputOnlyIfTheApplicationWritesThemWithoutAFault() {
+        assertSays(ids("out").periods(1, "a", "b=").judge(), "causes", "only a tombstone");
+        assertSays(ids("out").periods(1, "a=", "b=").judge(), "text", "PASS");
+    }
+
+    @Test
+    void idsThatVanishFromARunningSinkAreReportedAsSuch() {
+        Event verdict = ids("sink")
+                .feed(2)
+                .sink("a", "a", "b")
+                .drain()
+                .feed(1)
+                .sink("a", "c")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "FAIL: 1 of 3 input records vanished from the sink");
+        assertEquals(List.of(0L, 1L), byPeriod(verdict, "lost"));
+        assertEquals(0, verdict.whole("duplicated"));
+        assertEquals(1, verdict.list("causes").size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "out, orders.DLT, orders.DLT, INCOMPLETE",
+        "orders-dlq, out, orders-dlq, INCOMPLETE",
+        "out, bad, bad, INCOMPLETE",
+        "orders-dlq, out, out, PASS"
+    })
+    void theMainOutputMustGetRecords(String first, String second, String used, String result) {
+        Event verdict = ids(first, second)
+                .feed(1)
+                .write(used, "a")
+                .drain()
+                .feed(1)
+                .write(used, "b")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", result + ": ");
+        assertEquals(2, verdict.object("outputs").orElseThrow().whole(used));
+    }
+
+    @Test
+    void deadLettersDuringAFaultAreShownInItsRow() {
+        Event verdict = ids("out", "dlq")
+                .periods(1, "a")
+                .feed(1)
+                .write("dlq", "b")
+                .drain()
+                .judge();
+
+        assertEquals("1 to dlq", verdict.objects("faults").get(1).text("note"));
+    }
+
+    @Test
+    void theAdviceForAcksZeroIsAcksAll() {
+        Entry write = new Entry.Write(1, "out", 0, 0, Entry.WriteState.SENT_WITHOUT_ACKS, List.of(1));
+
+        assertSays(ids("out").periods(1, "a").feed(1).add(write).drain().judge(), "causes", "Use acks=all");
+    }
+
+    @Test
+    void aPassNamesItsRestartsAndItsGaps() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .add(new Entry.StartsAtLatest())
+                .add(new Entry.ReducedRate(200, 50))
+                .feed(1)
+                .add(new Entry.Instance(1, Entry.Instance.UNRESPONSIVE, Optional.empty(), Instant.EPOCH))
+                .add(new Entry.Hold(35_000, false, 60_000))
+                .write("out", "b")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "needed a restart.");
+        assertEquals(
+                "needed a restart, no commit during the hold",
+                verdict.objects("faults").get(1).text("note"));
+        assertSays(verdict, "notes", "auto.offset.reset=latest");
+        Stream.of("--compare records", "--instances 2", "--rate", "--max-stall", "every 60 s")
+                .forEach(option -> assertSays(verdict, "untested", option));
+    }
+
+    @Test
+    void anUnmetExpectationFails() {
+        Entry unmet = new Entry.Expectation("epoch unchanged", false);
+
+        assertSays(ids("out").periods(1, "a", "b").add(unmet).judge(), "text", "FAIL: The scenario's expectation");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, FAIL: The application is in a crash loop at offset 1 of in-0 (ID b).",
+        "2, It never handled a record."
+    })
+    void aCrashLoopFailsOnceARecordWasHandled(int unhandled, String text) {
+        Entry loop = new Entry.Stall(Entry.StallKind.CRASH_LOOP, 10_000, 2 - unhandled, unhandled, true);
+
+        assertSays(ids("out").feed(2).add(loop).judge(Entry.Ending.ABORTED), "text", text);
+    }
+
+    @Test
+    void recordsAreComparedWithTheReferenceInEachPeriod() {
+        Event verdict = new PlantedHistory(Compare.RECORDS, "out")
+                .periods(1, "k=1 k=1", "k=2 late=1", "k=4 k=1 k=9")
+                .against(new PlantedHistory(Compare.RECORDS, "out").periods(1, "k=1 k=1 late=1", "k=2 k=3", "k=4"))
+                .judge();
+
+        assertEquals(List.of(0L, 1L, 0L), byPeriod(verdict, "lost"));
+        assertEquals(List.of(0L, 0L, 1L), byPeriod(verdict, "duplicated"));
+        assertEquals(List.of("out: k = 9"), verdict.list("firstWrong"));
+    }
+
+    @Test
+    void longRecordsThatDifferOnlyAtTheEndAreDifferent() {
+        String common = "k=" + "x".repeat(1_000);
+        PlantedHistory reference = new PlantedHistory(Compare.RECORDS, "out").periods(1, common + "b");
+
+        assertEquals(
+                1,
+                new PlantedHistory(Compare.RECORDS, "out")
+                        .periods(1, common + "a")
+                        .against(reference)
+                        .judge()
+                        .whole("lost"));
+    }
+
+    @Test
+    void aWrongCountIsAttributedToThePeriodsThatChangedItsError() {
+        Event verdict = new PlantedHistory(Compare.FINAL_VALUES, "out")
+                .periods(1, "n=5 ok=1", "n=12 ok=9", "n=17", "n=23 ok=3")
+                .against(new PlantedHistory(Compare.FINAL_VALUES, "out")
+                        .periods(1, "n=5 ok=1", "n=10 ok=2", "n=15", "n=20 ok=3"))
+                .judge();
+
+        assertEquals(List.of(0L, 1L, 0L, 1L), byPeriod(verdict, "wrong"));
+        assertEquals(List.of("out: n is 23 instead of 20"), verdict.list("firstWrong"));
+    }
+
+    @Test
+    void finalValuesRefuseASinkWithRepeatedKeys() {
+        Event verdict = new PlantedHistory(Compare.FINAL_VALUES, "sink")
+                .feed(1)
+                .sink("user:1|5", "user:2|6")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "INCOMPLETE: Several lines of the output command have the key 'user'");
+    }
+
+    @Test
+    void aCutOffHistoryIsIncompleteAndADamagedOneIsRefused(@TempDir Path directory) throws Exception {
+        try (HistoryFile file = new HistoryFile(directory)) {
+            ids("out").periods(1, "a", "b").entries.forEach(file);
+        }
+        Path path = directory.resolve(HistoryFile.NAME);
+        String whole = Files.readString(path);
+
+        Files.writeString(path, whole + "{\"op\":\"en");
+        assertTrue(
+                new Judgement(HistoryFile.read(directory)).lastLine().startsWith("INCOMPLETE: The history has no end"));
+
+        Files.writeString(path, whole.replaceFirst("\"index\":0", "\"index\":null"));
+        assertTrue(assertThrows(Cli.Exit.class, () -> HistoryFile.read(directory))
+                .getMessage()
+                .contains("line 3"));
+    }
+}

@@ -1,0 +1,74 @@
+package scripts.lib.checks.output;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.checks.reported.RecordId;
+
+class InputIdsTest {
+    private static AppRecord record(String key, String value) {
+        return new AppRecord(key.getBytes(ISO_8859_1), value.getBytes(ISO_8859_1), new RecordHeaders());
+    }
+
+    private static InputRecords listed(String... keys) {
+        return new ListedInput(Stream.of(keys).map(key -> record(key, "v")).toList(), RecordId.KEY);
+    }
+
+    @Test
+    void suggestsWhereTheOutputCarriesItsId() {
+        InputRecords input = listed("a", "b", "c");
+        AppRecord withHeader = record("x", "y");
+        withHeader.headers().add("source", "c".getBytes(UTF_8));
+
+        assertTrue(OutputAdvice.suggest(input, List.of(withHeader)).endsWith("--id-in-header source."));
+        assertTrue(OutputAdvice.suggest(input, List.of(record("x", "{\"n\":1,\"order\":\"b\"}")))
+                .contains("'\"order\":\"([\\w.@-]+)'"));
+    }
+
+    @Test
+    void aSinkMayPrintABinaryKeyAsANumber() {
+        assertEquals(1, listed("a", "\0\0\0\7").sourceOfLine("7", RecordId.KEY));
+    }
+
+    @Test
+    void findsAProtobufKeyOfALaterMessageAndAKeyWhoseSchemaIsInAHeader() {
+        InputRecords input = listed("a", "bc");
+        AppRecord avro = record("\4bc", "v");
+        avro.headers().add("__key_schema_id", ("\1" + "g".repeat(16)).getBytes(ISO_8859_1));
+
+        assertEquals(1, input.sourceOf(record("\0\0\0\0\1\2\2\n\2bc", "v"), RecordId.KEY));
+        assertEquals(1, input.sourceOf(avro, RecordId.KEY));
+    }
+
+    @Test
+    void generatedIdsAvoidTheRowsOfEarlierRuns() {
+        InputRecords input = TemplateInput.withValue("{id}");
+        Stream<String> rows = LongStream.range(0, 10_000)
+                .map(step -> 1_000_000_000 + 100_000 * step)
+                .filter(id -> id < 1_500_000_000 || id > 1_510_000_000)
+                .mapToObj(id -> "order|" + id);
+
+        input.avoidIdsIn(rows);
+
+        long first = Long.parseLong(input.id(0));
+        assertTrue(first > 1_499_900_000 && first <= 1_505_000_000, input.id(0));
+    }
+
+    @Test
+    void anEmptyValueInAFileIsATombstone(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("dump.txt"), "a:\n");
+
+        assertNull(InputFile.read(file, RecordId.KEY).get(0).value());
+    }
+}

@@ -336,6 +336,7 @@
 //SOURCES ../lib/experiments/app/ServerAddress.java
 //SOURCES ../lib/experiments/app/SinkCommand.java
 //SOURCES ../lib/experiments/app/TimeoutShortcut.java
+//SOURCES ../lib/experiments/app/WriteGate.java
 //SOURCES ../lib/experiments/app/WriteRecorder.java
 //SOURCES ../lib/experiments/crash/AppFaultRunner.java
 //SOURCES ../lib/experiments/crash/AppWireFaults.java

@@ -28,6 +28,8 @@ public final class AppTraffic {
 
     final Set<TopicPartition> askedForLatest = ConcurrentHashMap.newKeySet();
 
+    public final WriteGate writeGate = new WriteGate();
+
     final AtomicInteger evictions = new AtomicInteger();
 
     final Set<TopicPartition> fetchedPartitions = ConcurrentHashMap.newKeySet();
@@ -53,7 +55,6 @@ public final class AppTraffic {
     /** True if the application keeps asking for the input's end offsets, and fetches only once there are records. */
     volatile boolean pollsEndOffsets;
 
-    volatile Optional<TopicPartition> writtenPartition = Optional.empty();
     volatile boolean writesWithoutAllAcks;
 
     private final LongSummaryStatistics commitNanos = new LongSummaryStatistics();
@@ -103,11 +104,6 @@ public final class AppTraffic {
 
     public boolean usesShareGroup() {
         return !shareGroups.isEmpty();
-    }
-
-    /** Returns the partition of an output topic that was written last. */
-    public Optional<TopicPartition> writtenPartition() {
-        return writtenPartition;
     }
 
     public boolean writesWithoutAllAcks() {

@@ -44,7 +44,7 @@ final class WriteRecorder implements ResponseHandler {
                 traffic.writesWithoutAllAcks |= acks >= 0;
                 for (var data : topic.partitionData()) {
                     TopicPartition partition = new TopicPartition(name, data.index());
-                    traffic.writtenPartition = Optional.of(partition);
+                    traffic.writeGate.onWrite(partition);
                     inputsByPartition.put(partition, findInputs((MemoryRecords) data.records(), session.setup));
                 }
             }

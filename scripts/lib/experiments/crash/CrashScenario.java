@@ -116,12 +116,13 @@ final class CrashScenario {
         steps.addAll(List.of(
                 "step Lost commit response\ndrop commit after it is written once",
                 "step Rejected write\nrefuse produce"
-                        + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once",
-                "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + FAIL_OVER,
-                "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + FAIL_OVER));
+                        + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once"));
         if (extras.contains(Extra.ISOLATION)) {
             steps.add(ISOLATE_LEADER);
         }
+        steps.addAll(List.of(
+                "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + FAIL_OVER,
+                "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + FAIL_OVER));
         return new CrashScenario(
                 DEFAULT_NAME, String.join("\n\n", steps).lines().toList(), words, ClusterRoles.CLASSIC);
     }

@@ -13,6 +13,7 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppStartup;
 import scripts.lib.experiments.app.AppTraffic;
+import scripts.lib.experiments.app.WriteGate;
 import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
@@ -21,6 +22,7 @@ import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
@@ -131,6 +133,12 @@ final class CrashWorkload implements Workload {
             pacing.startFault();
             session.waits.watchFor(LEAD_TIME);
         }
+        if (action.targetsWrittenLeader()) {
+            WriteGate gate = session.traffic.writeGate;
+            gate.close();
+            session.waits.withinWorkingTime(session.timeouts.triggerTimeout(), gate::isDelayingWrite);
+        }
+
         hasHitApp |= action.affectsApp();
         hasCaughtUp = false;
         if (!action.affectsApp()) {
@@ -138,6 +146,11 @@ final class CrashWorkload implements Workload {
             session.isStallMeasured = true;
         }
         return true;
+    }
+
+    @Override
+    public void onFault(Injection injection) {
+        session.traffic.writeGate.open();
     }
 
     private Optional<String> whyInapplicable(ScenarioAction action) {
@@ -152,7 +165,8 @@ final class CrashWorkload implements Workload {
                 || kind == AppChange.Kind.CRASH_AFTER_COMMIT
                 || apis.contains(ApiKeys.OFFSET_COMMIT);
         if ((needsWrites && !baseline.writesToKafka)
-                || (action.targetsWrittenLeader() && traffic.writtenPartition().isEmpty())) {
+                || (action.targetsWrittenLeader()
+                        && traffic.writeGate.partition().isEmpty())) {
             return Optional.of("the application doesn't write to Kafka");
         }
         if (needsCommits && !traffic.commitsOffsets()) {
@@ -236,7 +250,7 @@ final class CrashWorkload implements Workload {
 
     @Override
     public Optional<TopicPartition> writtenPartition() {
-        return session.traffic.writtenPartition();
+        return session.traffic.writeGate.partition();
     }
 
     /** Output that appears during the shutdown belongs to the last period. */

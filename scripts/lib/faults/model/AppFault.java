@@ -10,7 +10,7 @@ public final class AppFault extends Fault {
     /** The target in a scenario. A number after it selects an instance. */
     public static final String APP = "app";
 
-    /** Selects the leader of the partition to which the application wrote last. */
+    /** Selects the leader of the partition to which the application is writing. */
     public static final String WRITTEN_LEADER = "leader:" + APP;
 
     public static final List<AppFault> ALL = List.of(

@@ -179,6 +179,20 @@ class CrashTestVerdictsTest {
     }
 
     @Test
+    void aCrashLoopOnOnePartitionEndsTheRun() throws Exception {
+        CrashTestOutcome run = run("crash app", topicAnd("--timeout 5s --rate 20"), "poisoned-partition")
+                .exits(Cli.ANOMALY);
+
+        assertTrue(run.lastLine().matches("FAIL: .* at offset \\d+ of in-\\d .*"), run.text());
+    }
+
+    @Test
+    void exitsDuringAFaultWithACountAreNotACrashLoop() throws Exception {
+        run("refuse produce with INVALID_RECORD 8 times", topicAnd("--rate 20"), "plain")
+                .exits(Cli.OK);
+    }
+
+    @Test
     void aDeadConsumerIsRestartedAndThePassSaysSo() throws Exception {
         CrashTestOutcome run = run("refuse produce with INVALID_RECORD once", TOPIC, "outlives-consumer")
                 .exits(Cli.OK);
@@ -236,7 +250,7 @@ class CrashTestVerdictsTest {
 
     @Test
     void theDefaultScenarioIsolatesTheLeaderOfAnApplicationWithOneAck() throws Exception {
-        List<String> all = arguments("", TOPIC, "one-ack");
+        List<String> all = arguments("", topicAnd("--rate 50"), "one-ack");
         CrashTestOutcome run =
                 CrashTestOutcome.run(out(), all.subList(2, all.size())).exits(Cli.ANOMALY);
 

@@ -57,7 +57,7 @@ public final class SampleApp {
             writing.put("transactional.id", "sample-" + ProcessHandle.current().pid());
         }
         if (traits.contains("one-ack")) {
-            writing.put("acks", "1");
+            writing.putAll(Map.of("acks", "1", "linger.ms", 0));
         }
         producer = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
     }
@@ -118,6 +118,15 @@ public final class SampleApp {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
             if (isRestart && traits.contains("dies-after-restart") && !records.isEmpty()) {
                 System.out.println("poisoned \u001b[31m<b>");
+                return;
+            }
+            if (isRestart
+                    && traits.contains("poisoned-partition")
+                    && records.partitions().contains(FIRST_INPUT)) {
+                Map<TopicPartition, List<ConsumerRecord<String, String>>> others = new HashMap<>();
+                records.partitions().forEach(partition -> others.put(partition, records.records(partition)));
+                others.remove(FIRST_INPUT);
+                process(new ConsumerRecords<>(others, Map.of()));
                 return;
             }
             if (isRestart && traits.contains("stalls-after-restart")) {

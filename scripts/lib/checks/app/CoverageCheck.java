@@ -38,12 +38,9 @@ final class CoverageCheck implements HistoryCheck {
                         + Quantity.of(rate.requested()) + " records a second. The application handled about "
                         + Quantity.of(rate.achieved()) + ", and got less input. Set --rate to what it must sustain."));
 
-        boolean hasCut = history.all(Entry.Fault.class).stream()
-                .anyMatch(fault -> fault.kind().equals("cut"));
-        if (!hasCut && writesWithoutAllAcks(history)) {
-            untested.add(
-                    "An isolated leader, which loses writes without acks=all. Add 'cut leader:app from others for 6s'"
-                            + " to the scenario.");
+        if (writesWithoutAllAcks(history)) {
+            untested.add("Every failure of a leader, although the application can lose writes because it doesn't use"
+                    + " acks=all. The step 'cut leader:app from others for 6s' shows that.");
         }
         return untested;
     }

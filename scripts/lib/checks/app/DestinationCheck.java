@@ -14,7 +14,8 @@ import scripts.lib.checks.verdict.Quantity;
 /** Counts the records in each output, and notices an application that rejects all of its input. */
 final class DestinationCheck implements HistoryCheck {
     private static final Pattern DEAD_LETTERS = Pattern.compile(
-            "(?i)(?<![a-z])dl[qt]|dl[qt](?![a-z])|dead.?letter|error|reject|invalid|fail|poison|parking|quarantine");
+            "(?i)(?<![a-z])dl[qt]|dl[qt](?![a-z])|dead.?letter|error|reject|invalid|fail|poison|parking|quarantine"
+                    + "|(?<![a-z])bad|unprocess|skip|discard|retry");
 
     @Override
     public List<Finding> check(History history) {
@@ -35,6 +36,10 @@ final class DestinationCheck implements HistoryCheck {
                 (name, counts) -> totals.put(name, LongStream.of(counts).sum()));
         List<Finding> findings = new ArrayList<>(List.of(new Finding.Field("outputs", totals)));
         findRejection(totals).ifPresent(findings::add);
+        totals.keySet().stream()
+                .filter(name -> totals.get(name) == 0 && !isForDeadLetters(name))
+                .forEach(name -> findings.add(new Finding.Untested("The writes to " + name
+                        + ", which got no record. Feed" + " records that go there, with --input-file.")));
         byPeriod.forEach((name, counts) -> findings.addAll(findDiversions(history, name, counts)));
         return findings;
     }
@@ -47,8 +52,10 @@ final class DestinationCheck implements HistoryCheck {
     private static Optional<Finding> findRejection(Map<String, Long> totals) {
         List<String> used =
                 totals.keySet().stream().filter(name -> totals.get(name) > 0).toList();
-        Optional<String> main =
-                totals.keySet().stream().filter(name -> !isForDeadLetters(name)).findFirst();
+        Optional<String> main = totals.keySet().stream()
+                .filter(name -> !isForDeadLetters(name))
+                .findFirst()
+                .or(() -> totals.keySet().stream().findFirst());
         if (used.isEmpty() || main.isEmpty() || used.contains(main.get())) {
             return Optional.empty();
         }

@@ -137,6 +137,12 @@ final class IdCheck implements HistoryCheck {
                 findings.add(new Finding.Field("vanished", vanishedFromSink));
             }
 
+            long tombstones = copies.countDeliveredAsTombstones();
+            if (tombstones > 0) {
+                findings.add(new Finding.Caveat(
+                        "The output for " + Quantity.of(tombstones, "record") + " is only a tombstone."));
+            }
+
             long hidden = copies.countHiddenByStop();
             if (hidden > 0) {
                 findings.add(new Finding.Note("After the application had stopped, the output command no longer printed "

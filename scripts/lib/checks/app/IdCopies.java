@@ -63,8 +63,8 @@ final class IdCopies {
         if (!isKnown(index)) {
             return;
         }
+        tombstoned.set(index, tombstoned.get(index) || record.value().isEmpty());
         if (!isOutput(record)) {
-            tombstoned.set(index);
             return;
         }
 
@@ -112,6 +112,13 @@ final class IdCopies {
 
     boolean hasTombstone(int index) {
         return tombstoned.get(index);
+    }
+
+    /** Counts the input records whose only output is a tombstone that counts as output. */
+    long countDeliveredAsTombstones() {
+        return writesTombstones
+                ? tombstoned.stream().filter(index -> copies(index) == 1).count()
+                : 0;
     }
 
     /** Returns the period in which the ID last disappeared from the sink while the application was running. */

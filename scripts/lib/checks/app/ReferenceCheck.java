@@ -73,10 +73,15 @@ public final class ReferenceCheck implements HistoryCheck {
             byPeriod &= reference.compareWith(first, true).isEmpty();
         }
 
-        List<Finding> findings = reportRecords(history, actual.compareWith(reference, byPeriod));
-        if (reference.hasEqualRecords()) {
-            findings.add(new Finding.Untested("Whether a duplicate hides the loss of an equal record"
-                    + (byPeriod ? " in the same row" : "") + ". Give each input record a unique value."));
+        Differences differences = actual.compareWith(reference, byPeriod);
+        List<Finding> findings = reportRecords(history, differences);
+        String advice = " Give each input record a value that makes its output unique.";
+        if (reference.hasEqualRecords() && !byPeriod && differences.total(Differences.Kind.DUPLICATED) > 0) {
+            findings.add(new Finding.Doubt("The output has equal records that can't be assigned to one fault, so its"
+                    + " duplicates may hide a loss." + advice));
+        } else if (reference.hasEqualRecords()) {
+            findings.add(new Finding.Untested(
+                    "Whether a duplicate hides the loss of an equal record in the same row." + advice));
         }
         return findings;
     }

@@ -1,10 +1,9 @@
 package scripts.lib.checks.app;
 
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
+import java.util.stream.IntStream;
 import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.Entry.StallKind;
@@ -15,6 +14,8 @@ import scripts.lib.core.events.EventFields;
 
 /** Fails an application that has stopped making progress, unless Kafka or the options may be the reason. */
 final class StallCheck implements HistoryCheck {
+    private static final int EXITS_OF_A_CRASH_LOOP = 5;
+
     @Override
     public List<Finding> check(History history) {
         Optional<Entry.Stall> found = first(history);
@@ -45,7 +46,19 @@ final class StallCheck implements HistoryCheck {
     }
 
     private static Optional<Entry.Stall> first(History history) {
-        return history.all(Entry.Stall.class).stream().findFirst();
+        return history.all(Entry.Stall.class).stream().findFirst().map(stall -> recognizeCrashLoop(history, stall));
+    }
+
+    /** The supervisor misses a crash loop in which each process still handles a few records of other partitions. */
+    private static Entry.Stall recognizeCrashLoop(History history, Entry.Stall stall) {
+        long exits = history.periods().stream()
+                .skip(Math.max(0, history.periods().size() - 1))
+                .flatMap(period -> period.all(Entry.Instance.class).stream())
+                .filter(change -> change.state().equals(Entry.Instance.EXITED))
+                .count();
+        boolean isLoop = exits >= EXITS_OF_A_CRASH_LOOP
+                && (stall.kind() == StallKind.STUCK || stall.kind() == StallKind.NOT_STARTED);
+        return isLoop ? stall.as(StallKind.CRASH_LOOP) : stall;
     }
 
     /** Returns a sentence about the stall, if the run had one. */
@@ -89,8 +102,7 @@ final class StallCheck implements HistoryCheck {
 
         boolean comparesIds = history.header.compare() == Compare.IDS;
         boolean isBeforeFaults = history.periods().size() <= 1;
-        if (!comparesIds
-                && (stall.kind() == StallKind.WAITS_FOR_INPUT || (isBeforeFaults && stall.kind() == StallKind.STUCK))) {
+        if (!comparesIds && stall.kind() == StallKind.WAITS_FOR_INPUT) {
             return Optional.of("If it doesn't commit its last records, it can be tested only with --compare ids.");
         }
         return isBeforeFaults ? excuseWithoutFault(history, stall) : Optional.empty();
@@ -101,22 +113,22 @@ final class StallCheck implements HistoryCheck {
         boolean hasHandledAny = stall.unhandled() < history.inputs.count();
         if (!hasHandledAny && stall.kind() != StallKind.WAITS_FOR_INPUT) {
             return Optional.of(
-                    "It never handled a record. Check --output, and whether it accepts the input (--input-value).");
+                    history.header.compare() == Compare.IDS
+                            ? "It never handled a record. Check --output, and whether it accepts the input"
+                                    + " (--input-value)."
+                            : "It never committed a record. Without commits, it can be tested only with --compare"
+                                    + " ids.");
         }
-        if (stall.kind() == StallKind.CRASH_LOOP) {
+        if (stall.kind() == StallKind.CRASH_LOOP || history.header.compare() != Compare.IDS) {
             return Optional.empty();
         }
 
         IdCopies copies = new IdCopies(history);
-        Set<TopicPartition> withGap = new HashSet<>();
-        for (int index = 0; index < history.inputs.count(); index++) {
-            if (history.inputs.has(index) && copies.copies(index) == 0) {
-                withGap.add(history.inputs.partition(index));
-            } else if (withGap.contains(history.inputs.partition(index))) {
-                return Optional.of("It may filter records without committing them.");
-            }
-        }
-        return withGap.isEmpty() ? Optional.of("") : Optional.empty();
+        InputTable inputs = history.inputs;
+        boolean isOvertaken = IntStream.range(stall.input(), inputs.count())
+                .filter(index -> inputs.partition(stall.input()).equals(inputs.partition(index)))
+                .anyMatch(index -> copies.copies(index) > 0);
+        return isOvertaken ? Optional.of("It may filter records without committing them.") : Optional.empty();
     }
 
     private static String explain(Entry.Stall stall) {

@@ -165,7 +165,11 @@ public sealed interface Entry {
      * @param input the index of the first unhandled record
      * @param kafkaHealthy true if no fault was active, and every partition had a leader
      */
-    record Stall(StallKind kind, long durationMs, int input, long unhandled, boolean kafkaHealthy) implements Entry {}
+    record Stall(StallKind kind, long durationMs, int input, long unhandled, boolean kafkaHealthy) implements Entry {
+        public Stall as(StallKind otherKind) {
+            return new Stall(otherKind, durationMs, input, unhandled, kafkaHealthy);
+        }
+    }
 
     /** Suggests the option that would fit the output, if IDs are missing even without a fault. */
     record Hint(String text) implements Entry {}

@@ -32,20 +32,27 @@ public final class Secrets {
     private static final int MIN_SEARCHED_LENGTH = 4;
 
     /** A name such as PASSWORD_FILE says where a secret is, and its value isn't secret. */
-    private static final String NAME = "(?i:(?:password|passwd|passphrase|secret|token|credentials?"
-            + "|(?:api|access|private|account|secret)[_.-]?key|(?<![a-z])(?:pass|pwd|pw|auth)|pgpass|rediscli_auth)"
-            + "(?:[_.-]?\\d+|[_.-][\\w.-]{1,40})?)(?<!(?i:file|path|dir|url|uri|endpoint|enabled|type|user|name|ms))";
+    private static final String NAME = "(?:(?i:password|passwd|passphrase|secret|token|credentials?|(?:db|pg)pass|_key"
+            + "|(?:api|access|private|account|secret)[.-]?key|(?<![a-z])(?:pass|pwd|pw|auth))|(?<=[a-z])(?:Pass|Pwd))"
+            + "(?:\\d+|Value|[_.-][\\w.-]{1,40})?"
+            + "(?<!(?i:file|path|dir|url|uri|endpoint|enabled|type|user|name|ms|topic|limit|serializer|field))";
+
+    /** Such a value is a setting rather than a secret, and is common in other text. */
+    private static final Pattern COMMON_VALUE = Pattern.compile("(?i)true|false|none|null|\\d{1,5}");
 
     private static final String QUOTED = "\\\\?\"(?<double>[^\"]*?)\\\\?\"|'(?<single>[^']*)'";
     private static final String VALUE = "(?:" + QUOTED + "|(?<plain>[^\\s'\";&]+))";
     private static final String SAME_COMMAND = "\\b[^|;&\\n]{0,300}?\\s";
 
     private static final List<Pattern> PLACES = Stream.of(
-                    NAME + "=" + VALUE,
-                    NAME + "\\\\?\"\\s*:\\s*" + VALUE,
+                    NAME + "(?:=| += +|: +(?!(?i:bearer|basic|token) ))" + VALUE,
+                    NAME + "\\\\?[\"']\\s*:\\s*" + VALUE,
                     "(?<![\\w-])--?[\\w.-]{0,60}?" + NAME + " +(?!-)" + VALUE,
                     "(?i:authorization|x-api-key|x-auth-token): *(?:(?i:bearer|basic|token) +)?+" + VALUE,
-                    "://[^\\s/:@]*:(?:" + QUOTED + "|(?<plain>[^\\s/]+))@",
+                    "://[^\\s/:@]*:(?:" + QUOTED + "|(?<plain>(?!\\d+/)[^\\s'\"]+))@",
+                    "\\w:(?:" + QUOTED + "|(?<plain>[^\\s'\"]+))@tcp\\(",
+                    "jdbc:oracle:\\w+:\\w+/(?:" + QUOTED + "|(?<plain>[^\\s@]+))@",
+                    "\\bsqlcmd" + SAME_COMMAND + "-P *" + VALUE,
                     "\\b(?:mysql|mariadb)" + SAME_COMMAND + "-p" + VALUE,
                     "\\b(?:redis|valkey)-cli" + SAME_COMMAND + "-a +" + VALUE,
                     "\\b(?:mongosh|mongo|cqlsh|sshpass)" + "(?:" + SAME_COMMAND + ")-p +" + VALUE,
@@ -75,7 +82,8 @@ public final class Secrets {
             maskPlaces(value, secrets.values::add);
         });
 
-        secrets.values.removeIf(value -> value.length() < MIN_SEARCHED_LENGTH);
+        secrets.values.removeIf(value -> value.length() < MIN_SEARCHED_LENGTH
+                || COMMON_VALUE.matcher(value).matches());
         return secrets;
     }
 
@@ -146,6 +154,11 @@ public final class Secrets {
             hidden = hidden.replace(value, MASK);
         }
         return hidden;
+    }
+
+    /** Masks the secrets that these arguments show by their place, and the collected ones. */
+    public List<String> hide(List<String> arguments) {
+        return mask(arguments).stream().map(this::hide).toList();
     }
 
     /** Rewrites a file that contains a collected secret. All other bytes stay as they are. */

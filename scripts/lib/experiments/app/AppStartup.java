@@ -45,6 +45,11 @@ public final class AppStartup {
         awaitStartup(() -> session.startingInstance().isEmpty()
                 && (traffic.fetchedPartitions.containsAll(session.feeder.allPartitions()) || traffic.pollsEndOffsets));
         awaitFirstRebalance();
+
+        // An output command that asks the application itself works only now.
+        if (session.sink.isPresent()) {
+            session.sink.get().requireUnused(session.instances());
+        }
         if (traffic.startsAtLatest()) {
             session.history.accept(new Entry.StartsAtLatest());
         }

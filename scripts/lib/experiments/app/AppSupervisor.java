@@ -86,6 +86,9 @@ final class AppSupervisor {
         if (session.isKafkaImpaired.getAsBoolean() || traffic.pendingJoins.get() > 0) {
             traffic.activeAtNanos = System.nanoTime();
         }
+        if (session.isKafkaImpaired.getAsBoolean()) {
+            traffic.evictions.reset();
+        }
         if (session.setup.maxStall().isPresent() || !traffic.isReady) {
             return false;
         }

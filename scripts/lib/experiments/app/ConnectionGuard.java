@@ -24,6 +24,10 @@ public final class ConnectionGuard {
     private static final int POLLS_PER_ORPHAN_SEARCH = 25;
     private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
+    /** A server that the output command reaches through such a URL isn't Kafka, whatever its port is. */
+    private static final Pattern URL =
+            Pattern.compile("(https?|jdbc:\\w+(:\\w+)?|postgres(ql)?|mysql|redis|mongodb)://\\S+");
+
     private final List<ServerAddress> allowed;
     private final List<ServerAddress> ownBrokers;
     private final KafkaAddresses kafka = new KafkaAddresses();
@@ -35,11 +39,13 @@ public final class ConnectionGuard {
     private volatile Optional<String> foreignBroker = Optional.empty();
 
     ConnectionGuard(AppSetup setup, String ownBootstrap) {
-        allowed = setup.allowedAddresses();
+        allowed = new ArrayList<>(setup.allowedAddresses());
         ownBrokers = ServerAddress.findIn(ownBootstrap);
-        for (ServerAddress named :
-                ServerAddress.findIn(expandVariables(setup.outputCommand().orElse("")))) {
-            if (kafka.looksLikeKafka(new InetSocketAddress(named.host(), named.port()))) {
+
+        String command = expandVariables(setup.outputCommand().orElse(""));
+        URL.matcher(command).results().forEach(url -> allowed.addAll(ServerAddress.findIn(url.group())));
+        for (ServerAddress named : ServerAddress.findIn(command)) {
+            if (!allowed.contains(named) && kafka.looksLikeKafka(new InetSocketAddress(named.host(), named.port()))) {
                 sinkBrokers.add(named);
             }
         }
@@ -56,7 +62,7 @@ public final class ConnectionGuard {
 
     /** Learns from a connection of the output command whether the sink is a second cluster. */
     void onSinkConnection(InetSocketAddress destination) {
-        if (!isAmong(ownBrokers, destination) && kafka.looksLikeKafka(destination)) {
+        if (!isAmong(ownBrokers, destination) && !isAmong(allowed, destination) && kafka.looksLikeKafka(destination)) {
             sinkBrokers.add(ServerAddress.of(destination));
         }
     }
@@ -88,9 +94,12 @@ public final class ConnectionGuard {
             return;
         }
 
-        // The output command needn't connect to every broker of its cluster.
+        // The output command needn't connect to every broker of its cluster. The others share a host or a port with it.
+        boolean isNearSink = sinkBrokers.stream()
+                .anyMatch(broker -> broker.port() == destination.getPort()
+                        || new ServerAddress(broker.host(), destination.getPort()).matches(destination));
         boolean mayBeSink = isAmong(sinkBrokers, destination)
-                || (isSinkASecondCluster() && instances.stream().anyMatch(AppInstance::usesProxy));
+                || (isNearSink && instances.stream().anyMatch(AppInstance::usesProxy));
         if (mayBeSink || isAmong(allowed, destination) || !kafka.looksLikeKafka(destination)) {
             otherAddresses.add(ServerAddress.of(destination).toString());
             return;

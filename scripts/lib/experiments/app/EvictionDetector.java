@@ -13,6 +13,9 @@ final class EvictionDetector {
     /** The client's timer starts at its last poll, which may be slightly before the proxy sees it join. */
     private static final double TOLERANCE = 0.9;
 
+    /** An automatic commit can follow the last poll by this much. */
+    private static final long AUTO_COMMIT_INTERVAL_MS = 5_000;
+
     private final LongSupplier nanoTime;
     private final LongConsumer onEviction;
 
@@ -27,7 +30,7 @@ final class EvictionDetector {
         this.onEviction = onEviction;
     }
 
-    /** Call this when a process starts, and when it resumes after a pause. */
+    /** Call this when a process starts or resumes, and while a fault may make it leave for another reason. */
     synchronized void reset() {
         joinedAtNanos = nanoTime.getAsLong();
         committedAtNanos = joinedAtNanos;
@@ -55,7 +58,9 @@ final class EvictionDetector {
         if (reason.contains("poll timeout")) {
             onEviction.accept(maxPollIntervalMs);
         } else {
-            mayHaveBeenEvicted = reason.isEmpty() && millisSince(committedAtNanos) > maxPollIntervalMs / 2;
+            mayHaveBeenEvicted = reason.isEmpty()
+                    && millisSince(committedAtNanos)
+                            > Math.max(maxPollIntervalMs / 2, maxPollIntervalMs - AUTO_COMMIT_INTERVAL_MS);
         }
     }
 

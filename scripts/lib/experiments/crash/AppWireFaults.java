@@ -11,11 +11,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.drain.AppWaits;
+import scripts.lib.experiments.drain.IdleTimer;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 
 /** The wire faults that a scenario has injected into the application's traffic. */
 final class AppWireFaults {
+    private static final Duration HIT_EFFECT_TIME = Duration.ofSeconds(5);
+
+    private final IdleTimer sinceHit = new IdleTimer(System::nanoTime);
     private final AppSession session;
     private final AppWaits waits;
     private final List<ActiveWireFault> all = new CopyOnWriteArrayList<>();
@@ -54,6 +58,15 @@ final class AppWireFaults {
         return all.stream()
                 .anyMatch(
                         active -> active.isActive() && active.fault().schedule().duration() != null);
+    }
+
+    /** Returns true while a fault with a count keeps hitting. An application that has died no longer gets hit. */
+    synchronized boolean isCountedFaultHitting() {
+        long hits = all.stream()
+                .filter(active -> active.isActive() && active.fault().schedule().isLimited())
+                .mapToLong(ActiveWireFault::hits)
+                .sum();
+        return sinceHit.sinceChange(hits).compareTo(HIT_EFFECT_TIME) < 0 && hits > 0;
     }
 
     /** Returns true while a fault is active that only the end of the scenario stops. */

@@ -281,7 +281,7 @@ public final class CrashTestRun extends RecordedRun {
                     Entry.Ending.ABORTED, 0, Optional.of(common.exit(e).getMessage()), List.of());
             judgement = new Judgement(new History(List.of(setup.header(), end)::forEach, List.of()));
         }
-        verdict.set(judgement, new FailureFiles(options, common, folder, judgement).save(scenario));
+        verdict.set(judgement, new FailureFiles(options, common, folder, setup.secrets(), judgement).save(scenario));
     }
 
     private void recordEnd() throws Exception {

@@ -61,7 +61,7 @@ final class CrashWorkload implements Workload {
         baseline = new Baseline(session, drain, pacing);
         appFaults = new AppFaultRunner(session, pacing);
         wireFaults = new AppWireFaults(session);
-        session.isKafkaImpaired = this::isLastingFaultActive;
+        session.isKafkaImpaired = () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting();
         session.hasEndlessFault = wireFaults::isEndlessFaultActive;
     }
 

@@ -16,7 +16,8 @@ import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.engine.LabFolder;
 
 /** Saves the lost records of a failed run, and the scenario that repeats the failure. */
-record FailureFiles(CrashTestOptions options, Cli.Common common, LabFolder folder, Judgement judgement) {
+record FailureFiles(
+        CrashTestOptions options, Cli.Common common, LabFolder folder, Secrets secrets, Judgement judgement) {
     static final String FAILURE_FILE = "failure.txt";
     static final String MISSING_FILE = "missing.txt";
 
@@ -31,7 +32,7 @@ record FailureFiles(CrashTestOptions options, Cli.Common common, LabFolder folde
                 .findFirst()
                 .filter(fault -> tryWrite(FAILURE_FILE, scenario.repeating(fault.line())))
                 .map(fault -> Invocation.command(
-                        "crash-test", Secrets.mask(options.argumentsWith(folder.file(FAILURE_FILE), common))));
+                        "crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE), common))));
     }
 
     private void saveMissingRecords(List<Period> failing, Differences differences) {

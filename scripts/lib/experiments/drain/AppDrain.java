@@ -26,7 +26,7 @@ public final class AppDrain {
     private final OutputRecorder output;
 
     private int drainedCount;
-    private boolean isFirstPeriod = true;
+    private int endedPeriods;
     private boolean hasSeenLateOutput;
 
     public AppDrain(RunningApp app) {
@@ -90,10 +90,9 @@ public final class AppDrain {
      */
     public boolean settleIfRecordsAreEqual() throws Exception {
         // The whole output of the first period is needed to find that out.
-        if (isFirstPeriod ? output.comparesRecords() : output.hasEqualRecords()) {
+        if (endedPeriods++ == 0 ? output.comparesRecords() : output.hasEqualRecords()) {
             settle();
         }
-        isFirstPeriod = false;
         return output.hasEqualRecords();
     }
 
@@ -149,11 +148,9 @@ public final class AppDrain {
         boolean isUnstuck =
                 progress.fed() > fed && waits.within(waits.nudgeDelay(), () -> isHandledUpTo(stall.input() + 1));
 
-        // With the end of an input file, nothing shows whether more input would have helped.
-        boolean mayWaitForInput = isUnstuck || (progress.fed() == fed && !output.tracksIds());
-        StallKind kind = mayWaitForInput ? StallKind.WAITS_FOR_INPUT : StallKind.STUCK;
-        return Stalled.record(
-                app, new Entry.Stall(kind, stall.durationMs(), stall.input(), stall.unhandled(), stall.kafkaHealthy()));
+        // At the end of an input file, only earlier periods can show that the application commits its last records.
+        boolean mayWaitForInput = isUnstuck || (progress.fed() == fed && !output.tracksIds() && endedPeriods < 2);
+        return Stalled.record(app, mayWaitForInput ? stall.as(StallKind.WAITS_FOR_INPUT) : stall);
     }
 
     private void awaitLateOutput(Duration grace) throws Exception {

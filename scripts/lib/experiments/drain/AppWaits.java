@@ -15,6 +15,9 @@ public final class AppWaits {
     /** Activity outside the input extends a wait only by this factor, because it may be an endless retry loop. */
     private static final int INTERMEDIATE_PATIENCE_FACTOR = 5;
 
+    /** A restarted instance gets new time, but an instance that keeps restarting must not extend a wait for ever. */
+    private static final int MAX_STARTUPS_AS_PROGRESS = 2;
+
     private final RunningApp app;
     private final InputProgress progress;
 
@@ -93,9 +96,15 @@ public final class AppWaits {
             throws Exception {
         IdleTimer input = new IdleTimer(app::nanoTime);
         IdleTimer anyTopic = new IdleTimer(app::nanoTime);
+        int startups = 0;
+        boolean wasStarting = false;
         app.sleep(Duration.ZERO);
         while (!condition.call()) {
-            long position = handled.getAsLong() + (app.isStarting() ? 0 : 1);
+            boolean isStarting = app.isStarting();
+            startups += wasStarting && !isStarting ? 1 : 0;
+            wasStarting = isStarting;
+
+            long position = handled.getAsLong() + Math.min(startups, MAX_STARTUPS_AS_PROGRESS);
             Duration limit = patience.get();
             Duration inputIdle = input.sinceChange(position);
             Duration idle = anyTopic.sinceChange(position + app.otherActivity());

@@ -62,7 +62,9 @@ public abstract class Trials {
     }
 
     final String replayCommand(Path scenarioFile) {
-        return Invocation.command(common.spec.name(), Secrets.mask(arguments(scenarioFile)));
+        List<String> arguments = arguments(scenarioFile);
+        return Invocation.command(
+                common.spec.name(), Secrets.in(arguments, System.getenv()).hide(arguments));
     }
 
     final String scenario(Schedule schedule) {

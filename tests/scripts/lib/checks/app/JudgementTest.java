@@ -100,7 +100,7 @@ class JudgementTest {
     @Test
     void aTombstoneIsOutputOnlyIfTheApplicationWritesThemWithoutAFault() {
         assertSays(ids("out").periods(1, "a", "b=").judge(), "causes", "only a tombstone");
-        assertSays(ids("out").periods(1, "a=", "b=").judge(), "text", "PASS");
+        assertSays(ids("out").periods(1, "a=", "b=").judge(), "text", "2 records is only a tombstone.");
     }
 
     @Test
@@ -124,7 +124,9 @@ class JudgementTest {
     @CsvSource({
         "out, orders.DLT, orders.DLT, INCOMPLETE",
         "orders-dlq, out, orders-dlq, INCOMPLETE",
-        "out, bad, bad, INCOMPLETE",
+        "out, other, other, INCOMPLETE",
+        "bad-orders, out, bad-orders, INCOMPLETE",
+        "cache-invalidations, dlq, dlq, INCOMPLETE",
         "orders-dlq, out, out, PASS"
     })
     void theMainOutputMustGetRecords(String first, String second, String used, String result) {

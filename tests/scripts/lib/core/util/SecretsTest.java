@@ -23,6 +23,10 @@ class SecretsTest {
                 "java -Dspring.datasource.password=\"hunter2\" -jar app.jar",
                 "SECRET_KEY_BASE=hunter2 app",
                 "MYSQL_PWD=hunter2 app",
+                "DBPASS=hunter2 app --dbPass=hunter2 --passwordValue=hunter2 STRIPE_KEY=hunter2",
+                "app 'required password = \"hunter2\";' \"{'password': 'hunter2'}\" 'password: hunter2'",
+                "app shop:hunter2@tcp(db:3306)/shop jdbc:oracle:thin:shop/hunter2@db",
+                "sqlcmd -S db -P hunter2",
                 "app postgres://shop:hunter2@localhost:5432/shop",
                 "app 'jdbc:postgresql://localhost/shop?user=shop&password=hunter2&ssl=false'",
                 "app 'Server=db;Pwd=hunter2;Database=shop'",
@@ -44,7 +48,8 @@ class SecretsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "app --password-file /run/db --token-url=http://localhost:1/t --bypass=1 max_tokens=5",
+                "app --password-file /run/db --token-url=http://localhost:1/t --bypass=1 --token-topic orders"
+                        + " max_tokens=5",
                 "PGPASSWORD=$PASSWORD psql -p 5432",
                 "kcat -K: -X message.timeout.ms=1 http://localhost:80/a@b"
             })
@@ -67,5 +72,12 @@ class SecretsTest {
         Secrets.in(List.of(), Map.of("PGPASSWORD", "hunter2", "PWD", "/home")).hideIn(log);
 
         assertEquals("in /home\r\n\u00ff ***\nend", Files.readString(log, ISO_8859_1));
+    }
+
+    @Test
+    void anInheritedSecretIsMaskedInAnyArgumentButASettingIsNot() {
+        Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "hunter2", "USE_AUTH", "true"));
+
+        assertEquals(List.of("app", "***", "true"), secrets.hide(List.of("app", "hunter2", "true")));
     }
 }

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.checks.app.Judgement;
 import scripts.lib.checks.history.Entry;
@@ -16,13 +15,18 @@ import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.app.WriteGate;
 import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.OwnRoles;
+import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.Rig;
+import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
@@ -30,9 +34,11 @@ import scripts.lib.faults.wire.WireFaultParser;
  * Takes the application through a scenario. Before each fault, it lets the application drain its input, so that every
  * lost or duplicated record belongs to one period.
  */
-final class CrashWorkload implements Workload {
+final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepListener, RequestFault.Proxied, AppFault.Runner {
     /** The input runs for this long before a fault, so that the application is busy. */
     private static final Duration LEAD_TIME = Duration.ofMillis(500);
+
+    private static final String COORDINATOR = "coordinator:" + AppFault.APP;
 
     final AppSession session;
     final AppDrain drain;
@@ -94,7 +100,7 @@ final class CrashWorkload implements Workload {
     }
 
     private boolean isLastingFaultActive() {
-        return rig.faults().isAnyActive() || wireFaults.isTimedFaultActive();
+        return rig.activeFaults().isAnyActive() || rig.faults().isAnyActive() || wireFaults.isTimedFaultActive();
     }
 
     /** Returns true if the fault starts while the previous one still acts. Two crashes never share a period. */
@@ -172,7 +178,7 @@ final class CrashWorkload implements Workload {
         if (needsCommits && !traffic.commitsOffsets()) {
             return Optional.of("the application doesn't commit offsets");
         }
-        if (("coordinator:" + groupAlias()).equals(action.target())
+        if (COORDINATOR.equals(action.target())
                 && traffic.group().isEmpty()) {
             return Optional.of("the application has no group");
         }
@@ -229,28 +235,17 @@ final class CrashWorkload implements Workload {
     }
 
     @Override
-    public boolean acceptsWireFaults() {
-        return true;
-    }
-
-    @Override
     public void injectWireFault(WireFault fault) {
         wireFaults.inject(fault);
     }
 
     @Override
-    public String groupAlias() {
-        return AppFault.APP;
-    }
-
-    @Override
-    public Optional<String> groupId() {
-        return session.traffic.group();
-    }
-
-    @Override
-    public Optional<TopicPartition> writtenPartition() {
-        return session.traffic.writeGate.partition();
+    public Optional<String> resolveRole(String target) {
+        return switch (target) {
+            case COORDINATOR -> session.traffic.group().map(group -> "coordinator:" + group);
+            case AppFault.WRITTEN_LEADER -> session.traffic.writeGate.partition().map(partition -> "leader:" + partition);
+            default -> Optional.empty();
+        };
     }
 
     /** Output that appears during the shutdown belongs to the last period. */

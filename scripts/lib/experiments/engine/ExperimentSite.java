@@ -6,37 +6,32 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.apache.kafka.clients.admin.Admin;
+import java.util.function.Consumer;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
-import scripts.lib.experiments.workload.BuiltInGroup;
-import scripts.lib.faults.model.AppChange;
+import scripts.lib.faults.model.ClusterSite;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.model.LinkTarget;
 import scripts.lib.faults.node.Faults;
-import scripts.lib.faults.wire.WireFault;
 
-/** Performs the operations of faults on a running experiment, and reports their effects in the journal. */
-final class ExperimentSite implements FaultSite {
+/** Performs the operations on an experiment's nodes and links, and reports their effects in the journal. */
+final class ExperimentSite implements ClusterSite {
     private final Rig rig;
     private final Faults faults;
     private final LabJournal journal;
     private final ScenarioNodes nodes;
-    private final List<Workload> workloads;
     private final Slowdowns slowdowns;
+    private final Consumer<String> onSlowdown;
 
-    ExperimentSite(Rig rig, ScenarioNodes nodes, List<Workload> workloads, Slowdowns slowdowns) {
+    /** @param onSlowdown receives the explanation of a slow node's effect */
+    ExperimentSite(Rig rig, ScenarioNodes nodes, Consumer<String> onSlowdown) {
         this.rig = rig;
         this.nodes = nodes;
-        this.workloads = workloads;
-        this.slowdowns = slowdowns;
+        this.onSlowdown = onSlowdown;
+        slowdowns = new Slowdowns(rig);
         faults = rig.faults();
         journal = rig.journal();
-    }
-
-    @Override
-    public Admin admin() {
-        return rig.cluster().common.admin();
     }
 
     @Override
@@ -56,12 +51,12 @@ final class ExperimentSite implements FaultSite {
 
     @Override
     public Injection signalNodes(String target, Signal signal) throws Exception {
-        return faults.signal(target, signal);
+        return faults.signal(nodes.killTarget(target), signal);
     }
 
     @Override
     public Injection powerOff(String target, boolean isTorn) throws Exception {
-        return faults.powerOff(target, isTorn);
+        return faults.powerOff(nodes.killTarget(target), isTorn);
     }
 
     @Override
@@ -71,12 +66,12 @@ final class ExperimentSite implements FaultSite {
     }
 
     @Override
-    public Injection breakNode(int node, String mode, Task inject, Task revert) throws Exception {
+    public Injection breakNode(int node, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception {
         return faults.breakNode(node, mode, inject, revert);
     }
 
     @Override
-    public Injection endNode(int node, String mode, Task inject) throws Exception {
+    public Injection endNode(int node, String mode, FaultSite.Task inject) throws Exception {
         return faults.endNode(node, mode, inject);
     }
 
@@ -119,36 +114,29 @@ final class ExperimentSite implements FaultSite {
     }
 
     @Override
-    public void injectIntoRequests(WireFault fault) throws Exception {
-        wireFaultTarget().injectWireFault(fault);
-    }
-
-    Workload wireFaultTarget() {
-        return workloads.stream()
-                .filter(Workload::acceptsWireFaults)
-                .reduce((first, second) -> second)
-                .orElseThrow();
+    public Set<Link> links(LinkTarget target) throws Exception {
+        int node = nodeId(target.node());
+        faults.touch(node);
+        return nodes.links(node, target);
     }
 
     @Override
-    public void changeApp(AppChange request) throws Exception {
-        for (Workload workload : workloads) {
-            workload.changeApp(request);
-        }
+    public boolean hasMajority() {
+        return faults.hasMajority();
     }
 
     @Override
-    public String changeMember(MemberChange change, String member) throws Exception {
-        BuiltInGroup group = workloads.stream()
-                .flatMap(workload -> workload.members().stream())
-                .findFirst()
-                .orElseThrow();
-        return switch (change) {
-            case ADD -> group.addMember();
-            case STOP -> group.stopMember(member);
-            case KILL -> group.killMember(member);
-            case PAUSE -> group.pauseMember(member);
-            case RESUME -> group.resumeMember();
-        };
+    public boolean isBroken(int node) {
+        return faults.broken().contains(node);
+    }
+
+    @Override
+    public boolean hasFault(Link link) {
+        return faults.links.faultedLinks().contains(link);
+    }
+
+    @Override
+    public void reportSlowdown() {
+        onSlowdown.accept(slowdowns.report());
     }
 }

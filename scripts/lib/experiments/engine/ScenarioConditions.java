@@ -7,6 +7,7 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.node.Faults;
 
 /** Runs a scenario's "await" actions, and reports how long each condition took. */
@@ -15,10 +16,10 @@ final class ScenarioConditions {
     private final ClusterWatch watch;
     private final Faults faults;
     private final LabJournal journal;
-    private final ExperimentSite site;
+    private final FaultSite site;
     private final List<Workload> workloads;
 
-    ScenarioConditions(Rig rig, ExperimentSite site, List<Workload> workloads) {
+    ScenarioConditions(Rig rig, FaultSite site, List<Workload> workloads) {
         this.rig = rig;
         this.site = site;
         this.workloads = workloads;
@@ -38,7 +39,7 @@ final class ScenarioConditions {
             case IN_SYNC -> () -> awaitInSync(since);
             case WRITES -> () -> awaitWrites(since, changedNanos);
             case CAUGHT_UP -> () -> awaitCaughtUp(since);
-            case LATE_REQUEST -> () -> site.wireFaultTarget().awaitLateRequest();
+            case LATE_REQUEST -> () -> site.require(RequestFault.Proxied.class).awaitLateRequest();
         };
         task.run();
     }
@@ -103,13 +104,13 @@ final class ScenarioConditions {
     }
 
     private void awaitWrites(LabJournal.Since since, long changedNanos) throws Exception {
-        for (Workload workload : workloads) {
+        for (Writing workload : Workload.with(Writing.class, workloads)) {
             workload.awaitWrites(changedNanos, since);
         }
     }
 
     private void awaitCaughtUp(LabJournal.Since since) throws Exception {
-        for (Workload workload : workloads) {
+        for (Reading workload : Workload.with(Reading.class, workloads)) {
             workload.awaitCaughtUp(since);
         }
     }

@@ -13,11 +13,8 @@ import scripts.lib.cluster.network.Link;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.experiments.scenario.LinkTarget;
 import scripts.lib.experiments.scenario.ScenarioAction;
-import scripts.lib.faults.model.AppFault;
-import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.LinkTarget;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.node.LinkFaultInjector;
 
@@ -47,42 +44,14 @@ final class ScenarioNodes {
         return Optional.ofNullable(idsByName.get(name));
     }
 
-    String groupId() {
-        return workloads.stream()
-                .flatMap(workload -> workload.groupId().stream())
-                .findFirst()
-                .orElse("lab");
-    }
-
     /** Converts a target to command arguments, by substituting the actual group ID and the IDs of named nodes. */
     String toArguments(String target) {
         // A scenario can't know the group's ID, which may depend on the application or on earlier runs.
-        if (workloads.stream().anyMatch(workload -> target.equals("coordinator:" + workload.groupAlias()))) {
-            return "coordinator:" + groupId();
-        }
-        if (target.equals(AppFault.WRITTEN_LEADER)) {
-            return "leader:"
-                    + workloads.stream()
-                            .flatMap(workload -> workload.writtenPartition().stream())
-                            .findFirst()
-                            .orElseThrow();
-        }
-        return named(target)
-                .map(ids -> ids.stream().map(String::valueOf).collect(Collectors.joining(" ")))
+        return Workload.with(OwnRoles.class, workloads).stream()
+                .flatMap(workload -> workload.resolveRole(target).stream())
+                .findFirst()
+                .or(() -> named(target).map(ids -> ids.stream().map(String::valueOf).collect(Collectors.joining(" "))))
                 .orElse(target);
-    }
-
-    FaultRequest resolve(Fault fault, ScenarioAction action) throws Exception {
-        if (fault.target.isLinks()) {
-            LinkTarget link = LinkTarget.parse(action.target());
-            int node = ids(link.node()).get(0);
-            faults.touch(node);
-            return new FaultRequest(String.valueOf(node), links(node, link), action.duration(), null);
-        }
-
-        boolean namesNode = fault.target.isNode() || fault.target == Fault.Target.NODE_FOR_DURATION;
-        String target = namesNode ? killTarget(action.target()) : action.target();
-        return new FaultRequest(target, Set.of(), action.duration(), action.text());
     }
 
     /** Returns the links of a target that have a fault, or all such links if the target is null. */
@@ -95,7 +64,7 @@ final class ScenarioNodes {
         return links;
     }
 
-    private Set<Link> links(int node, LinkTarget target) throws Exception {
+    Set<Link> links(int node, LinkTarget target) throws Exception {
         Collection<Integer> peers = switch (target.peer()) {
             case "others" -> cluster.roles().nodes();
             case "controllers" -> cluster.roles().voters();
@@ -138,7 +107,7 @@ final class ScenarioNodes {
     }
 
     /** Returns the target for kill-node, which knows neither the scenario's names nor "follower:". */
-    private String killTarget(String target) throws Exception {
+    String killTarget(String target) throws Exception {
         if (idsByName.containsKey(target)) {
             return "" + idsByName.get(target).get(0);
         }
@@ -169,3 +138,4 @@ final class ScenarioNodes {
         return List.of(node.matches("\\d+") ? Integer.parseInt(node) : faults.idOf(node));
     }
 }
+

@@ -6,7 +6,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,10 +18,11 @@ import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.model.MemberFault;
 import scripts.lib.faults.node.Faults;
 
 /** Performs the actions of a scenario, and groups them into the journal's steps. */
-public final class ScenarioRun {
+public final class ScenarioRun implements FaultSite {
     /** @param defaultWait the duration of a "wait" step that doesn't state one */
     public record Context(List<Workload> workloads, Duration defaultWait, Supplier<String> probedTopic) {}
 
@@ -34,7 +34,6 @@ public final class ScenarioRun {
     private final LabJournal journal;
     private final Faults faults;
     private final ScenarioNodes nodes;
-    private final Slowdowns slowdowns;
     private final ExperimentSite site;
     private final ScenarioConditions conditions;
     private final ScenarioExpectations expectations;
@@ -61,9 +60,8 @@ public final class ScenarioRun {
         journal = rig.journal();
         faults = rig.faults();
         nodes = new ScenarioNodes(rig, context.workloads);
-        slowdowns = new Slowdowns(rig);
-        site = new ExperimentSite(rig, nodes, context.workloads, slowdowns);
-        conditions = new ScenarioConditions(rig, site, context.workloads);
+        site = new ExperimentSite(rig, nodes, this::explainSlowdown);
+        conditions = new ScenarioConditions(rig, this, context.workloads);
         expectations = new ScenarioExpectations(journal, rig.watch());
         probe = new ScenarioProbe(rig, context.probedTopic);
         texts = new ScenarioTexts(rig, nodes, probe::options);
@@ -103,15 +101,17 @@ public final class ScenarioRun {
             perform(action);
         }
 
-        context.workloads.forEach(Workload::onLastStep);
+        for (StepListener listener : all(StepListener.class)) {
+            listener.onLastStep();
+        }
         endStep();
     }
 
     /** Returns false if a workload declines the fault. */
     private boolean prepareFault(ScenarioAction action, String heading) throws Exception {
         String title = Objects.requireNonNullElseGet(heading, () -> texts.title(action));
-        for (Workload workload : context.workloads) {
-            if (!workload.prepareFault(action, title)) {
+        for (StepListener listener : all(StepListener.class)) {
+            if (!listener.prepareFault(action, title)) {
                 return false;
             }
         }
@@ -124,6 +124,12 @@ public final class ScenarioRun {
 
     /** Reverts the remaining faults, if there are any. */
     public void restore() throws Exception {
+        restoreCluster();
+        rig.activeFaults().revertAll();
+    }
+
+    /** The cluster recovers in one step, because its nodes must start side by side. */
+    private void restoreCluster() throws Exception {
         if (!faults.isAnyActive()) {
             awaitRestartedNodes();
             return;
@@ -163,6 +169,7 @@ public final class ScenarioRun {
             attempt(() -> perform(ScenarioAction.HEAL_ALL));
         }
         attempt(() -> perform(ScenarioAction.START_ALL));
+        attempt(rig.activeFaults()::revertAll);
         attempt(rig.cluster()::recoverFromChange);
 
         boolean isReadable = attempt(() -> perform(ScenarioAction.await(Condition.IN_SYNC))) || hasAllLeaders();
@@ -179,7 +186,7 @@ public final class ScenarioRun {
     }
 
     /** Returns false if the task failed, and adds the reason to the step. An interrupt is passed on. */
-    private boolean attempt(FaultSite.Task task) throws Exception {
+    private boolean attempt(Task task) throws Exception {
         try {
             task.run();
             return true;
@@ -213,7 +220,7 @@ public final class ScenarioRun {
 
     void perform(ScenarioAction action) throws Exception {
         if (action.fault().isPresent()) {
-            runFault(action.fault().get(), action);
+            nodes.remember(action, action.fault().get().perform(this, action.request()).nodes());
             return;
         }
 
@@ -232,70 +239,32 @@ public final class ScenarioRun {
         }
     }
 
-    private void runFault(Fault fault, ScenarioAction action) throws Exception {
-        isRecovering |= fault.target.isNode() || fault.target.isLinks();
-        Injection injection = "majority".equals(action.target()) && fault.target.isNode()
-                ? injectUntilQuorumIsLost(fault, action)
-                : inject(fault, action);
-        nodes.remember(action, injection.nodes());
-
-        FaultSite.Task rest = switch (fault.target) {
-            case NODE, MACHINES -> () -> revertNodesAfter(action.duration(), fault, injection);
-            case LINKS -> () -> healAfter(action.duration(), fault, injection);
-            case MEMBER_FOR_DURATION -> () -> resumeAfter(action.duration(), fault, injection);
-            case NODE_FOR_DURATION -> this::reportSlowdown;
-            case LINKS_WITH_DELAY, REQUESTS, MEMBER, APP -> () -> {};
-        };
-        rest.run();
+    private <T> List<T> all(Class<T> capability) {
+        return Workload.with(capability, context.workloads);
     }
 
-    private Injection inject(Fault fault, ScenarioAction action) throws Exception {
-        Injection injection = fault.inject(site, nodes.resolve(fault, action));
+    /** If several workloads have the capability, the last one gets the fault. */
+    @Override
+    public <T> T require(Class<T> capability) {
+        List<T> found = capability.isInstance(site) ? List.of(capability.cast(site)) : all(capability);
+        return found.get(found.size() - 1);
+    }
+
+    @Override
+    public Injection record(Fault fault, Injection injection) {
         changeStartNanos = injection.startNanos();
         changeEndNanos = System.nanoTime();
+        injection.lasting().ifPresent(rig.activeFaults()::add);
+        isRecovering |= injection.lasting().isPresent() && fault.effect != Fault.Effect.CLIENT;
 
         injection.reports().forEach(report -> journal.line(fault.text(journal.words, "done", report.toArray())));
-        context.workloads.forEach(workload -> workload.onFault(injection));
+        all(StepListener.class).forEach(listener -> listener.onFault(injection));
         return injection;
     }
 
-    private Injection injectUntilQuorumIsLost(Fault fault, ScenarioAction action) throws Exception {
-        List<Integer> ids = new ArrayList<>();
-        while (faults.hasMajority()) {
-            ids.addAll(inject(fault, action.withTarget("controller")).nodes());
-        }
-        return new Injection(ids, Set.of(), changeStartNanos, List.of());
-    }
-
-    private void revertNodesAfter(Duration duration, Fault fault, Injection injection) throws Exception {
-        if (duration != null) {
-            watchFor(duration);
-            beginChange(() -> fault.revert(site, injection));
-        }
-    }
-
-    private void healAfter(Duration duration, Fault fault, Injection injection) throws Exception {
-        if (duration != null) {
-            watchFor(duration);
-            fault.revert(site, injection);
-            changeEndNanos = System.nanoTime();
-        }
-    }
-
-    /** A generated scenario may omit the duration. The member then stays paused until its workload resumes it. */
-    private void resumeAfter(Duration duration, Fault fault, Injection injection) throws Exception {
-        if (duration != null) {
-            try {
-                Thread.sleep(duration.toMillis());
-            } finally {
-                beginChange(() -> fault.revert(site, injection));
-            }
-        }
-    }
-
-    private void reportSlowdown() {
-        meaning.add(slowdowns.report());
-        context.workloads.forEach(Workload::reportLongestStall);
+    private void explainSlowdown(String explanation) {
+        meaning.add(explanation);
+        all(Writing.class).forEach(Writing::reportLongestStall);
     }
 
     private void reportForecast(List<KillNode.Effect> effects) {
@@ -306,12 +275,18 @@ public final class ScenarioRun {
     }
 
     /** Runs a change whose effect starts to count only when it is complete. */
-    private void change(FaultSite.Task task) throws Exception {
+    private void change(Task task) throws Exception {
         beginChange(task);
+        endChange();
+    }
+
+    @Override
+    public void endChange() {
         changeEndNanos = System.nanoTime();
     }
 
-    private void beginChange(FaultSite.Task task) throws Exception {
+    @Override
+    public void beginChange(Task task) throws Exception {
         changeStartNanos = System.nanoTime();
         changeEndNanos = changeStartNanos;
         task.run();
@@ -322,7 +297,7 @@ public final class ScenarioRun {
     }
 
     private void addMember() throws Exception {
-        String member = site.changeMember(FaultSite.MemberChange.ADD, null);
+        String member = require(MemberFault.Group.class).addMember();
         change(() -> journal.say("done.add-member", member));
     }
 
@@ -349,7 +324,8 @@ public final class ScenarioRun {
         }
     }
 
-    private void watchFor(Duration duration) throws InterruptedException {
+    @Override
+    public void watchFor(Duration duration) throws InterruptedException {
         long acknowledgedBefore = acknowledged();
         long startNanos = System.nanoTime();
         Thread.sleep(duration.toMillis());
@@ -357,11 +333,11 @@ public final class ScenarioRun {
     }
 
     private long acknowledged() {
-        return context.workloads.stream().mapToLong(Workload::acknowledged).sum();
+        return all(Writing.class).stream().mapToLong(Writing::acknowledged).sum();
     }
 
     private void runTransaction(String operation) throws Exception {
-        for (Workload workload : context.workloads) {
+        for (Transacting workload : all(Transacting.class)) {
             workload.runTransaction(operation);
         }
     }

@@ -5,14 +5,14 @@ import java.util.Optional;
 import java.util.function.DoubleFunction;
 import java.util.function.Supplier;
 import scripts.lib.cluster.runtime.ExperimentCluster;
-import scripts.lib.experiments.scenario.LinkTarget;
+import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.FaultTexts;
 import scripts.lib.faults.node.Faults;
 
 /** Builds the title, the question and the equivalent shell command that the notebook shows for a scenario action. */
-final class ScenarioTexts {
+final class ScenarioTexts implements FaultTexts {
     private static final String AWAIT_IN_SYNC_COMMAND = "; watch-isr --until in-sync";
 
     /** Each of these targets has a message that describes it. */
@@ -35,7 +35,7 @@ final class ScenarioTexts {
 
     String title(ScenarioAction action) {
         Optional<Fault> fault = action.fault();
-        String title = fault.isPresent() ? faultTitle(fault.get(), action) : otherTitle(action);
+        String title = fault.isPresent() ? fault.get().title(this, action.request()) : otherTitle(action);
         if (action.duration() != null
                 && fault.filter(kind -> kind.effect != Fault.Effect.SLOWDOWN).isPresent()) {
             title = journal.text("title.lasting", title, formatSeconds(action));
@@ -43,26 +43,19 @@ final class ScenarioTexts {
         return appendIteration(action, title);
     }
 
-    private String faultTitle(Fault fault, ScenarioAction action) {
-        return switch (fault.target) {
-            case NODE, NODE_FOR_DURATION -> fault.text(journal.words, "title", describeTarget(action.target()));
-            case MACHINES -> {
-                boolean isEveryNode = action.target().equals("all");
-                yield fault.text(
-                        journal.words,
-                        "title",
-                        isEveryNode ? journal.text("who.every") : describeTarget(action.target()));
-            }
-            case LINKS, LINKS_WITH_DELAY -> {
-                LinkTarget link = LinkTarget.parse(action.target());
-                boolean hasDelay = fault.target == Fault.Target.LINKS_WITH_DELAY;
-                String part = link.isOneWay() && !hasDelay ? "one-way-title" : "title";
-                long delayMs = hasDelay ? action.duration().toMillis() : 0;
-                yield fault.text(
-                        journal.words, part, describeTarget(link.node()), describeTarget(link.peer()), delayMs);
-            }
-            case REQUESTS, MEMBER, MEMBER_FOR_DURATION, APP -> fault.text(journal.words, "title", action.text());
-        };
+    @Override
+    public Messages words() {
+        return journal.words;
+    }
+
+    @Override
+    public String toArguments(String target) {
+        return nodes.toArguments(target);
+    }
+
+    @Override
+    public int votersToLose() {
+        return faults.votersToLose();
     }
 
     private String otherTitle(ScenarioAction action) {
@@ -73,12 +66,13 @@ final class ScenarioTexts {
             }
             case "await" -> journal.text("title.await", action.target());
             case "start", "remove-controller", "replace-controller", "upgrade" ->
-                journal.text("title." + action.keyword(), describeTarget(action.target()));
+                journal.text("title." + action.keyword(), describeNode(action.target()));
             default -> journal.text("title." + action.keyword());
         };
     }
 
-    private String describeTarget(String target) {
+    @Override
+    public String describeNode(String target) {
         Optional<List<Integer>> named = nodes.named(target);
         if (named.isPresent()) {
             String key = named.get().size() == 1 ? "who.node" : "who.nodes";
@@ -128,13 +122,11 @@ final class ScenarioTexts {
 
     /** Formats seconds as a phrase such as "2.50 s after the kill". The step's action may be null. */
     DoubleFunction<String> timeAfter(ScenarioAction stepAction) {
-        boolean isNodeFault = stepAction != null && stepAction.isFaultOn(Fault.Target::isNode);
-        if (isNodeFault && stepAction.duration() == null) {
-            return seconds -> stepAction.fault().orElseThrow().text(journal.words, "after", seconds);
+        if (stepAction != null && stepAction.fault().isPresent()) {
+            return seconds -> stepAction.fault().get().describeTimeAfter(this, stepAction.request(), seconds);
         }
 
-        boolean isStart =
-                isNodeFault || (stepAction != null && stepAction.keyword().equals("start"));
+        boolean isStart = stepAction != null && stepAction.keyword().equals("start");
         return seconds -> journal.text(isStart ? "after.start" : "after.step", seconds);
     }
 
@@ -145,7 +137,7 @@ final class ScenarioTexts {
     /** Returns the command that a user would run to perform the action by hand. */
     String command(ScenarioAction action, List<ScenarioAction> following) {
         if (action.fault().isPresent()) {
-            return faultCommand(action.fault().get(), action);
+            return action.fault().get().command(this, action.request());
         }
         if (action.changesCluster()) {
             return "cluster " + action.keyword()
@@ -160,21 +152,8 @@ final class ScenarioTexts {
                         + (stepAwaitsInSync(following) ? AWAIT_IN_SYNC_COMMAND : "");
             case "probe" -> "probe " + probeOptions.get();
             case "add-member" ->
-                "resilient-consumer --group " + nodes.groupId() + " --members 1 --ledger consumers.jsonl";
+                "resilient-consumer --group " + ScenarioNodes.roleArgument(nodes.toArguments("coordinator:lab")) + " --members 1 --ledger consumers.jsonl";
             default -> "watch-isr";
-        };
-    }
-
-    private String faultCommand(Fault fault, ScenarioAction action) {
-        return switch (fault.target) {
-            case NODE -> nodeCommand(fault, action);
-            case MACHINES -> {
-                String torn = FaultRequest.TORN.equals(action.text()) ? " --torn" : "";
-                yield fault.command(journal.words, nodes.toArguments(action.target()) + torn + " --force");
-            }
-            case REQUESTS -> fault.command(journal.words, action.text());
-            case NODE_FOR_DURATION, LINKS, LINKS_WITH_DELAY, MEMBER, MEMBER_FOR_DURATION, APP ->
-                fault.command(journal.words, "");
         };
     }
 
@@ -184,27 +163,10 @@ final class ScenarioTexts {
                 .anyMatch(next -> "in-sync".equals(next.target()));
     }
 
-    /** To lose the majority, a user would break the active controller repeatedly. */
-    private String nodeCommand(Fault fault, ScenarioAction action) {
-        boolean targetsMajority = action.target().equals("majority");
-
-        StringBuilder arguments =
-                new StringBuilder(targetsMajority ? "controller" : nodes.toArguments(action.target()));
-        if (action.duration() != null) {
-            arguments.append(" --for ").append(formatSeconds(action)).append('s');
-        }
-        if (wouldLeaveNoQuorum(action.target())) {
-            arguments.append(" --force");
-        }
-
-        String command = fault.command(journal.words, arguments.toString());
-        int repetitions = targetsMajority ? faults.votersToLose() : 1;
-        return repetitions > 1 ? journal.text("command.times", command, repetitions) : command;
-    }
-
-    /** Returns true if the cluster would have no quorum after the fault. In that case, kill-node requires --force. */
-    private boolean wouldLeaveNoQuorum(String target) {
+    @Override
+    public boolean wouldLeaveNoQuorum(String target) {
         boolean isVoter = cluster.roles().isCombined() || target.equals("controller");
         return target.equals("majority") || !faults.hasMajority() || (isVoter && faults.votersToLose() == 1);
     }
 }
+

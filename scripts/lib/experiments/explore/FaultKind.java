@@ -55,7 +55,7 @@ enum FaultKind {
     }
 
     String injectLine(String node, String peer, int durationMs) {
-        String delay = fault.target == Fault.Target.LINKS_WITH_DELAY ? " by 200ms" : "";
+        String delay = this == SLOW_LINK ? " by 200ms" : "";
         return fault.keyword() + " " + String.format(Locale.ROOT, target, node, peer, durationMs) + delay;
     }
 
@@ -72,7 +72,7 @@ enum FaultKind {
     }
 
     boolean affectsLinks() {
-        return fault.target.isLinks();
+        return fault instanceof NetworkFault;
     }
 
     @Override

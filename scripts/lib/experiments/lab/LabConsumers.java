@@ -15,6 +15,8 @@ import scripts.lib.clients.group.OffsetReset;
 import scripts.lib.clients.group.ProcessingGroup;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.OwnRoles;
+import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInGroup;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -22,7 +24,7 @@ import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.UserGroup;
 
 /** The steps of the consumer group that works beside the producer. */
-public final class LabConsumers implements Workload {
+public final class LabConsumers implements Workload, Reading, OwnRoles {
     static final String GROUP = "lab";
 
     static final int MEMBERS = 3;
@@ -124,13 +126,13 @@ public final class LabConsumers implements Workload {
     }
 
     @Override
-    public Optional<String> groupId() {
-        return Optional.of(name);
+    public Optional<String> resolveRole(String target) {
+        return Optional.of("coordinator:" + name).filter(role -> target.equals("coordinator:" + GROUP));
     }
 
     @Override
-    public Optional<BuiltInGroup> members() {
-        return Optional.ofNullable(group);
+    public List<Object> parts() {
+        return group == null ? List.of(this) : List.of(this, group);
     }
 
     @Override

@@ -12,17 +12,20 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.ScenarioWireFaults;
+import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.ProgramCommand;
 import scripts.lib.experiments.workload.ProgramExit;
 import scripts.lib.experiments.workload.ProgramReport;
 import scripts.lib.experiments.workload.UserProducer;
+import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
 
 /** The steps of the producer that runs while nodes are broken, and what its acknowledgements say about an outage. */
-public final class LabProducer implements Workload {
+public final class LabProducer implements Workload, Writing, RequestFault.Proxied, StepListener {
     /**
      * @param program the user's producer, or null for the built-in one
      * @param isWitnessed whether the scenario injects wire faults into the producer's traffic
@@ -98,11 +101,6 @@ public final class LabProducer implements Workload {
         journal.say("program.writes", client.partitions(), topic, client.acknowledged());
         journal.line(report().orElseThrow().describeSettings());
         journal.end(journal.text("program.means"));
-    }
-
-    @Override
-    public boolean acceptsWireFaults() {
-        return true;
     }
 
     @Override

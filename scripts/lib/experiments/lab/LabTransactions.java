@@ -19,12 +19,15 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.ScenarioWireFaults;
+import scripts.lib.experiments.engine.StepListener;
+import scripts.lib.experiments.engine.Transacting;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.TransactionalProducer;
+import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
 
 /** Runs a scenario's "transaction" actions with the built-in transactional producer, and checks their results. */
-public final class LabTransactions implements Workload {
+public final class LabTransactions implements Workload, Transacting, RequestFault.Proxied, StepListener {
     static final String LEDGER = "transactions.jsonl";
 
     private static final String WRITE = "write ";
@@ -58,11 +61,6 @@ public final class LabTransactions implements Workload {
     /** The producer starts only when the scenario first needs it. */
     @Override
     public void start() {}
-
-    @Override
-    public boolean acceptsWireFaults() {
-        return true;
-    }
 
     @Override
     public void injectWireFault(WireFault fault) throws Exception {

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.*;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -30,11 +29,12 @@ import scripts.lib.clients.group.GroupProtocol;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.KafkaSettings;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.workload.BuiltInGroup;
 
 /** The consumer group of one run: a process for each partition, one of which a fault may kill or pause. */
-final class MatrixGroup implements Workload, AutoCloseable {
+final class MatrixGroup implements Workload, Reading, AutoCloseable {
     private static final long SESSION_MS = 10_000;
     private static final int MOST_NAMES = 100;
 
@@ -178,8 +178,8 @@ final class MatrixGroup implements Workload, AutoCloseable {
     }
 
     @Override
-    public Optional<BuiltInGroup> members() {
-        return Optional.of(members);
+    public List<Object> parts() {
+        return List.of(this, members);
     }
 
     @Override

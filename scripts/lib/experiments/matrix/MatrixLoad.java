@@ -17,12 +17,13 @@ import scripts.ResilientProducer;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.workload.BuiltInProducer;
 import scripts.lib.experiments.workload.ProducingClient;
 import scripts.lib.experiments.workload.UserProducer;
 
 /** The topics and the producer of one run. Closing it reverts the faults and deletes the topics. */
-final class MatrixLoad implements Workload, AutoCloseable {
+final class MatrixLoad implements Workload, Writing, AutoCloseable {
     static final int PARTITIONS = 3;
 
     /** Also the beginning of the names of others that the run needs. */

@@ -15,6 +15,7 @@ import java.util.Set;
 import org.apache.kafka.clients.admin.TopicDescription;
 import scripts.KillNode;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.ProcessFault;
 
 /**
@@ -38,7 +39,7 @@ final class MatrixScenario {
 
     /** Returns the action that injects a fault into one node, or isolates the node. */
     static ScenarioAction onNode(MatrixCell.Fault fault, int node) {
-        return ScenarioAction.inject(fault.kind, fault.kind.target.isLinks() ? node + " from others" : "" + node);
+        return ScenarioAction.inject(fault.kind, fault.kind instanceof NetworkFault ? node + " from others" : "" + node);
     }
 
     List<ScenarioAction> actions() throws Exception {

@@ -14,6 +14,7 @@ import scripts.lib.checks.delivery.ConsumerVerdict;
 import scripts.lib.checks.delivery.PowerLoss;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.engine.Reading;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.experiments.workload.ProgramCommand;
@@ -24,7 +25,7 @@ import scripts.lib.experiments.workload.UserGroup;
  * Runs the user's consumer program for one cell of the matrix. The lab can't observe which records the program
  * processes, so it checks the committed offsets instead.
  */
-final class MatrixUserGroup implements Workload, AutoCloseable {
+final class MatrixUserGroup implements Workload, Reading, AutoCloseable {
     private final MatrixCluster cluster;
     private final MatrixLoad load;
     private final MatrixRun.Plan plan;

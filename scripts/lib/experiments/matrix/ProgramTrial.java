@@ -16,16 +16,18 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartitionInfo;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.wire.WireFault;
 
 /**
  * Runs several programs concurrently on a new cluster and exposes them to the same fault. Each program writes to a
  * separate topic, which is then compared with the records that the program reported as stored.
  */
-final class ProgramTrial implements Workload {
+final class ProgramTrial implements Workload, RequestFault.Proxied, StepListener {
     /** The cluster has three nodes, so each node leads one partition of every topic. */
     private static final int PARTITIONS = 3;
 
@@ -126,11 +128,6 @@ final class ProgramTrial implements Workload {
 
     private Stream<ResponseDropper> droppers() {
         return programs.stream().flatMap(program -> program.responseDropper.stream());
-    }
-
-    @Override
-    public boolean acceptsWireFaults() {
-        return true;
     }
 
     @Override

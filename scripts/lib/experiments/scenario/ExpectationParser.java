@@ -2,6 +2,7 @@ package scripts.lib.experiments.scenario;
 
 import java.util.ArrayList;
 import java.util.List;
+import scripts.lib.faults.model.ScenarioLine;
 
 /** Parses an "expect" line. The action's target is the condition, and its text is the optional explanation. */
 final class ExpectationParser {
@@ -38,7 +39,7 @@ final class ExpectationParser {
                             + " fails and hangs.");
         }
 
-        ScenarioAction action = line.newAction().withTarget(condition);
+        ScenarioAction action = ScenarioAction.of(line.number, line.keyword).withTarget(condition);
         if (line.isAtEnd()) {
             return action;
         }
@@ -60,3 +61,4 @@ final class ExpectationParser {
         }
     }
 }
+

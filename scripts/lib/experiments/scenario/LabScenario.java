@@ -17,7 +17,6 @@ import java.util.regex.*;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.*;
-import java.util.stream.Stream;
 import scripts.KillNode;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
@@ -25,7 +24,10 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.wire.WireFaultParser;
+import scripts.lib.faults.model.FaultCatalog;
+import scripts.lib.faults.model.LinkTarget;
+import scripts.lib.faults.model.NodeSyntax;
+import scripts.lib.faults.model.ScenarioLine;
 
 /**
  * What is done to the cluster under the running producer, read from a small text, one action a line
@@ -139,7 +141,7 @@ public final class LabScenario {
         List<String> ids = roles.nodes().stream().map(String::valueOf).toList();
         for (ScenarioAction action : actions) {
             List<String> named = nodesOf(action).stream()
-                    .filter(node -> node.matches(ScenarioReader.NODE_REGEX))
+                    .filter(node -> node.matches(NodeSyntax.NODE_REGEX))
                     .map(node -> node.replaceFirst("^(kafka)?0*(?=\\d)", ""))
                     .toList();
             for (String id : named) {
@@ -157,11 +159,8 @@ public final class LabScenario {
 
     /** Returns the nodes, roles and names that an action refers to. */
     static List<String> nodesOf(ScenarioAction action) {
-        if (action.isWireFault()) {
-            return Stream.ofNullable(
-                            WireFaultParser.parse(action.text()).target().nodeId())
-                    .map(String::valueOf)
-                    .toList();
+        if (action.fault().isPresent()) {
+            return action.fault().get().nodesOf(action.request());
         }
         if (action.target() == null) {
             return List.of();
@@ -247,7 +246,12 @@ public final class LabScenario {
     }
 
     public static LabScenario parse(String name, List<String> lines, Messages words, ClusterRoles roles) {
-        ScenarioReader reader = new ScenarioReader(name, roles);
+        return parse(name, lines, words, roles, FaultCatalog.all());
+    }
+
+    /** @param faults the faults that the command knows */
+    public static LabScenario parse(String name, List<String> lines, Messages words, ClusterRoles roles, List<Fault> faults) {
+        ScenarioReader reader = new ScenarioReader(name, roles, faults);
         reader.read(lines);
 
         LabScenario scenario = new LabScenario(name, words.text("scenario.title"), reader.settings);
@@ -256,3 +260,4 @@ public final class LabScenario {
         return scenario;
     }
 }
+

@@ -3,10 +3,13 @@ package scripts.lib.experiments.scenario;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
+import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.MemberFault;
+import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.model.RequestFault;
 
 /**
  * One parsed action of a scenario. Components that don't apply to the keyword are null.
@@ -18,7 +21,7 @@ import scripts.lib.faults.model.FaultCatalog;
  * @param text the free text of "step", "means" and "expect", the specification of a wire fault, or "torn"
  */
 public record ScenarioAction(
-        Position position, String keyword, String target, String name, Duration duration, String text) {
+        Position position, String keyword, String target, String name, Duration duration, String text, Optional<Fault> fault) {
     public static final ScenarioAction START_ALL = of(0, "start").withTarget("all");
     public static final ScenarioAction HEAL_ALL = of(0, "heal");
 
@@ -40,7 +43,12 @@ public record ScenarioAction(
     public record Position(int line, int iteration, int iterations) {}
 
     public static ScenarioAction of(int line, String actionKeyword) {
-        return new ScenarioAction(new Position(line, 0, 0), actionKeyword, null, null, null, null);
+        return new ScenarioAction(new Position(line, 0, 0), actionKeyword, null, null, null, null, FaultCatalog.named(actionKeyword));
+    }
+
+    static ScenarioAction of(int line, FaultRequest request) {
+        return new ScenarioAction(new Position(line, 0, 0), request.fault().name, request.target(), request.name(),
+                request.duration(), request.text(), Optional.of(request.fault()));
     }
 
     public static ScenarioAction inject(Fault fault, String faultTarget) {
@@ -56,45 +64,45 @@ public record ScenarioAction(
     }
 
     public ScenarioAction withTarget(String newTarget) {
-        return new ScenarioAction(position, keyword, newTarget, name, duration, text);
+        return new ScenarioAction(position, keyword, newTarget, name, duration, text, fault);
     }
 
     ScenarioAction withName(String newName) {
-        return new ScenarioAction(position, keyword, target, newName, duration, text);
+        return new ScenarioAction(position, keyword, target, newName, duration, text, fault);
     }
 
     ScenarioAction withDuration(Duration newDuration) {
-        return new ScenarioAction(position, keyword, target, name, newDuration, text);
+        return new ScenarioAction(position, keyword, target, name, newDuration, text, fault);
     }
 
     public ScenarioAction withText(String newText) {
-        return new ScenarioAction(position, keyword, target, name, duration, newText);
+        return new ScenarioAction(position, keyword, target, name, duration, newText, fault);
     }
 
     ScenarioAction withIteration(int iteration, int iterations) {
         return new ScenarioAction(
-                new Position(position.line, iteration, iterations), keyword, target, name, duration, text);
+                new Position(position.line, iteration, iterations), keyword, target, name, duration, text, fault);
     }
 
-    public Optional<Fault> fault() {
-        return FaultCatalog.named(keyword);
+    /** Returns the arguments of an action that is a fault. */
+    public FaultRequest request() {
+        return new FaultRequest(fault.orElseThrow(), target, name, duration, text);
     }
 
-    /** Returns true if the action is a fault whose target satisfies the condition. */
-    public boolean isFaultOn(Predicate<Fault.Target> condition) {
-        return fault().filter(fault -> condition.test(fault.target)).isPresent();
+    public boolean isFaultOf(Class<? extends Fault> family) {
+        return fault.filter(family::isInstance).isPresent();
     }
 
     public boolean affectsLinks() {
-        return keyword.equals("heal") || isFaultOn(Fault.Target::isLinks);
+        return keyword.equals("heal") || isFaultOf(NetworkFault.class);
     }
 
     public boolean affectsMembers() {
-        return keyword.equals("add-member") || isFaultOn(Fault.Target::isMember);
+        return keyword.equals("add-member") || isFaultOf(MemberFault.class);
     }
 
     public boolean affectsApp() {
-        return isFaultOn(Fault.Target.APP::equals);
+        return isFaultOf(AppFault.class);
     }
 
     /** Returns true if the action concerns the leader to which the application of crash-test is writing. */
@@ -103,7 +111,7 @@ public record ScenarioAction(
     }
 
     public boolean isWireFault() {
-        return isFaultOn(Fault.Target.REQUESTS::equals);
+        return isFaultOf(RequestFault.class);
     }
 
     public boolean changesCluster() {
@@ -111,7 +119,7 @@ public record ScenarioAction(
     }
 
     public boolean needs(Fault.Need need) {
-        return fault().map(fault -> fault.needs(need)).orElseGet(() -> switch (need) {
+        return fault.map(kind -> kind.needs(need)).orElseGet(() -> switch (need) {
             case EMBEDDED_NODES -> changesCluster() || affectsLinks();
             case LINKS -> affectsLinks();
             case NODE_SIGNALS -> keyword.equals("upgrade");

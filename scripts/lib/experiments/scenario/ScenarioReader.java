@@ -1,12 +1,9 @@
 package scripts.lib.experiments.scenario;
 
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -15,32 +12,14 @@ import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.NodeName;
-import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.model.FaultCatalog;
-import scripts.lib.faults.model.FaultRequest;
-import scripts.lib.faults.wire.WireFaultParser;
+import scripts.lib.faults.model.LinkTarget;
+import scripts.lib.faults.model.NodeSyntax;
+import scripts.lib.faults.model.ScenarioLine;
+import scripts.lib.faults.model.Typos;
 
 /** Parses the lines of a scenario into a flat list of actions, and expands its repeat blocks. */
 final class ScenarioReader {
-    static final String NODE_REGEX = "\\d+|kafka\\d\\d";
-
-    /** Matches the roles that identify one specific node. */
-    private static final String SINGLE_ROLE_REGEX =
-            "controller|leader:app|(leader|follower):[A-Za-z0-9._-]+-\\d+|coordinator:[A-Za-z0-9._-]+";
-
-    private static final String ROLE_REGEX = "majority|random|" + SINGLE_ROLE_REGEX;
-    private static final String NAME_REGEX = "[a-z][a-z0-9-]*";
-    private static final String MEMBER_REGEX = "m-\\d+";
-
-    private static final String MAJORITY = "majority";
-
-    /**
-     * Scenarios for releases without the "majority" role may use that word as a node name. The reader substitutes this
-     * name, so that those scenarios keep working.
-     */
-    private static final String NODE_NAMED_MAJORITY = "named-majority";
-
     /** Inside a "repeat nodes" block, this name refers to the current node. */
     private static final String CURRENT_NODE = "node";
 
@@ -56,7 +35,8 @@ final class ScenarioReader {
 
     private final String file;
     private final ClusterRoles roles;
-    private final Set<String> definedNames = new HashSet<>();
+    private final List<Fault> faults;
+    private final NodeSyntax nodes = new NodeSyntax();
 
     /** Maps each keyword to its parser. {@code ScenarioRun} performs the actions. */
     private final Map<String, Consumer<ScenarioLine>> handlers = new LinkedHashMap<>();
@@ -68,19 +48,20 @@ final class ScenarioReader {
     private int repeatLineNumber;
     private int repeatCount;
 
-    ScenarioReader(String file, ClusterRoles roles) {
+    ScenarioReader(String file, ClusterRoles roles, List<Fault> faults) {
+        this.faults = faults;
         this.file = file;
         this.roles = roles;
 
         // The error message for an unknown keyword lists the keywords in this order.
-        FaultCatalog.all().forEach(fault -> registerAction(fault.keyword(), this::parseFault));
+        faults.forEach(fault -> registerAction(fault.keyword(), this::parseFault));
         ScenarioAction.CLUSTER_ACTIONS.forEach(keyword -> registerAction(keyword, this::parseClusterChange));
         registerAction("heal", this::parseHeal);
         registerAction("start", this::parseStart);
-        registerAction("add-member", ScenarioLine::newAction);
+        registerAction("add-member", ScenarioReader::newAction);
         registerAction("await", ScenarioReader::parseAwait);
         registerAction("wait", ScenarioReader::parseWait);
-        registerAction("probe", ScenarioLine::newAction);
+        registerAction("probe", ScenarioReader::newAction);
         registerAction("expect", line -> ExpectationParser.parse(line, hasProbe()));
         registerAction(ScenarioAction.TRANSACTION, this::parseTransaction);
         registerAction("name", this::parseName);
@@ -101,7 +82,7 @@ final class ScenarioReader {
         for (int i = 0; i < lines.size(); i++) {
             String text = stripComment(lines.get(i));
             if (!text.isEmpty()) {
-                readLine(new ScenarioLine(file, i + 1, text));
+                readLine(new ScenarioLine(file, i + 1, text, nodes));
             }
         }
 
@@ -169,7 +150,7 @@ final class ScenarioReader {
 
         repeatCount = count.equals("nodes") ? ONCE_PER_NODE : Integer.parseInt(count);
         if (repeatCount == ONCE_PER_NODE) {
-            definedNames.add(CURRENT_NODE);
+            nodes.definedNames.add(CURRENT_NODE);
         }
         repeatBody = new ArrayList<>();
         repeatLineNumber = line.number;
@@ -185,7 +166,7 @@ final class ScenarioReader {
 
         if (repeatCount == ONCE_PER_NODE) {
             roles.nodes().forEach(this::expandForNode);
-            definedNames.remove(CURRENT_NODE);
+            nodes.definedNames.remove(CURRENT_NODE);
         } else {
             for (int iteration = 1; iteration <= repeatCount; iteration++) {
                 for (ScenarioAction action : repeatBody) {
@@ -215,188 +196,36 @@ final class ScenarioReader {
         }
     }
 
+    /** Several faults may share a keyword. The last one that claims the line parses it, or else the first one. */
     private ScenarioAction parseFault(ScenarioLine line) {
-        Fault fault = FaultCatalog.all().stream()
-                .filter(candidate -> candidate.keyword().equals(line.keyword))
-                .max(Comparator.comparing(candidate -> targetFits(candidate.target, line)))
-                .orElseThrow();
-
-        ScenarioAction action = ScenarioAction.of(line.number, fault.name);
-        return switch (fault.target) {
-            case NODE -> parseNodeFault(line, action);
-            case MACHINES -> parseMachineFault(line, action);
-            case NODE_FOR_DURATION -> requireDuration(line, parseNodeFault(line, action));
-            case LINKS -> parseModifiers(line, action.withTarget(parseLink(line)));
-            case LINKS_WITH_DELAY -> parseDelay(line, action.withTarget(parseLink(line)));
-            case REQUESTS -> parseWireFault(line, action);
-            case MEMBER -> parseMember(line, action);
-            case MEMBER_FOR_DURATION -> parseDuration(line, parseMember(line, action));
-            case APP -> AppFaultParser.parse(line);
-        };
+        List<Fault> candidates = faults.stream().filter(fault -> fault.keyword().equals(line.keyword)).toList();
+        Fault chosen = candidates.stream()
+                .filter(fault -> fault.claims(line))
+                .reduce((first, second) -> second)
+                .orElse(candidates.get(0));
+        return ScenarioAction.of(line.number, chosen.parse(line));
     }
 
-    /** Distinguishes the faults that share a keyword. A node that the scenario has named "app" takes precedence. */
-    private boolean targetFits(Fault.Target target, ScenarioLine line) {
-        boolean isApp = line.peek().equals(AppFault.APP) && !definedNames.contains(AppFault.APP);
-        return isApp == (target == Fault.Target.APP)
-                && line.hasRemaining("by") == (target == Fault.Target.LINKS_WITH_DELAY);
-    }
-
-    private ScenarioAction parseNodeFault(ScenarioLine line, ScenarioAction fault) {
-        String hint = "a node ID, controller, random, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION,"
-                + " coordinator:GROUP, or a name defined earlier with 'as'";
-        return parseModifiers(line, fault.withTarget(parseNode(line, hint, NODE_REGEX + "|" + ROLE_REGEX)));
-    }
-
-    private ScenarioAction parseMachineFault(ScenarioLine line, ScenarioAction fault) {
-        String hint = "a node ID, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name defined earlier"
-                + " with 'as'";
-        String target = parseNode(line, hint, "all|rack:\\S+|random|" + NODE_REGEX + "|" + SINGLE_ROLE_REGEX);
-
-        ScenarioAction action = fault.withTarget(target);
-        if (line.peek().equals(FaultRequest.TORN)) {
-            action = action.withText(line.take());
-        }
-        return parseModifiers(line, action);
-    }
-
-    /** Parses the optional "as NAME" and "for DURATION" modifiers, in either order. */
-    private ScenarioAction parseModifiers(ScenarioLine line, ScenarioAction fault) {
-        ScenarioAction action = fault;
-        while (!line.isAtEnd()) {
-            String modifier = line.take();
-            if (modifier.equals("for") && action.duration() == null) {
-                action = action.withDuration(line.takeDurationAfter("for"));
-            } else if (modifier.equals("as") && action.name() == null) {
-                action = action.withName(defineName(line));
-            } else {
-                throw line.error("'" + modifier
-                        + "' isn't expected here. Only 'as NAME' and 'for DURATION' are allowed, each at most once.");
-            }
-        }
-        return action;
-    }
-
-    private String defineName(ScenarioLine line) {
-        String name = line.takeAfter("as", "a name");
-        if (name.equals(MAJORITY)) {
-            name = NODE_NAMED_MAJORITY;
-        }
-
-        boolean isReserved = name.matches("all|" + NODE_REGEX + "|" + ROLE_REGEX);
-        if (!name.matches(NAME_REGEX) || isReserved) {
-            throw line.error("'" + name + "' isn't a valid name. Use lowercase letters, digits and dashes, start with"
-                    + " a letter, and don't use the name of a node or a role.");
-        }
-
-        definedNames.add(name);
-        return name;
+    private static ScenarioAction newAction(ScenarioLine line) {
+        return ScenarioAction.of(line.number, line.keyword);
     }
 
     private ScenarioAction parseHeal(ScenarioLine line) {
-        return line.isAtEnd() ? line.newAction() : line.newAction().withTarget(parseLink(line));
-    }
-
-    /** Returns the link in the form that {@link ScenarioAction#target()} stores. */
-    private String parseLink(ScenarioLine line) {
-        return LinkTarget.read(line, this::isLinkEndpoint)
-                .mapNodes(this::normalizeNode)
-                .toString();
-    }
-
-    private boolean isLinkEndpoint(String node) {
-        return normalizeNode(node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX) || definedNames.contains(node);
-    }
-
-    private static ScenarioAction requireDuration(ScenarioLine line, ScenarioAction action) {
-        if (action.duration() == null) {
-            throw line.error("'" + line.keyword + "' needs a duration. Add 'for DURATION'.");
-        }
-        return action;
-    }
-
-    private static ScenarioAction parseDelay(ScenarioLine line, ScenarioAction action) {
-        String token = line.take("a link and 'by DURATION'");
-        if (!token.equals("by")) {
-            throw line.error("'" + token + "' isn't expected here. Put 'by DURATION' after the link.");
-        }
-        return action.withDuration(line.takeDurationAfter("by"));
-    }
-
-    /** Wire faults use the same syntax as {@code witness --fault}. */
-    private static ScenarioAction parseWireFault(ScenarioLine line, ScenarioAction action) {
-        String specification = line.isAtEnd() ? line.keyword : line.keyword + " " + line.takeText();
-        try {
-            return action.withText(WireFaultParser.parse(specification).text());
-        } catch (Cli.Exit e) {
-            throw line.error(e.getMessage());
-        }
+        return line.isAtEnd() ? newAction(line) : newAction(line).withTarget(nodes.parseLink(line));
     }
 
     private ScenarioAction parseClusterChange(ScenarioLine line) {
         if (List.of("add-controller", "upgrade-features").contains(line.keyword)) {
-            return line.newAction();
+            return newAction(line);
         }
 
         String hint = "a node ID, controller, or a name defined earlier with 'as'";
-        return line.newAction().withTarget(parseNode(line, hint, "controller|" + NODE_REGEX));
+        return newAction(line).withTarget(nodes.parseNode(line, hint, "controller|" + NodeSyntax.NODE_REGEX));
     }
 
     private ScenarioAction parseStart(ScenarioLine line) {
         String hint = "a node ID, all, or a name defined earlier with 'as'";
-        return line.newAction().withTarget(parseNode(line, hint, "all|" + NODE_REGEX));
-    }
-
-    /**
-     * Parses a target that either matches {@code allowedRegex} or is a defined name.
-     *
-     * @param hint describes the allowed targets in error messages
-     */
-    private String parseNode(ScenarioLine line, String hint, String allowedRegex) {
-        String node = line.take(hint);
-        if (node.equals(MAJORITY) && definedNames.contains(NODE_NAMED_MAJORITY)) {
-            return NODE_NAMED_MAJORITY;
-        }
-
-        String normalized = normalizeNode(node);
-        if (!normalized.matches(allowedRegex) && !definedNames.contains(node)) {
-            throw line.error("'" + node + "' isn't a valid target for '" + line.keyword + "'."
-                    + Typos.suggest(node, knownTargets(allowedRegex)) + " Use " + hint + ".");
-        }
-        return normalized;
-    }
-
-    private List<String> knownTargets(String allowedRegex) {
-        Stream<String> fixed =
-                Stream.of("controller", MAJORITY, "random", "all").filter(role -> role.matches(allowedRegex));
-        return Stream.concat(fixed, definedNames.stream()).toList();
-    }
-
-    /** Converts spellings such as "KAFKA1" and "node1" to a node ID, unless the scenario defined that name. */
-    private String normalizeNode(String node) {
-        return definedNames.contains(node) || node.matches(NODE_REGEX) ? node : NodeName.toId(node);
-    }
-
-    private static ScenarioAction parseMember(ScenarioLine line, ScenarioAction action) {
-        if (!line.peek().matches("(?i)[a-z_-]*\\d+")) {
-            return action;
-        }
-
-        String member = line.take();
-        if (!member.matches(MEMBER_REGEX)) {
-            throw line.error("'" + member + "' isn't the name of a group member. Did you mean 'm-"
-                    + member.replaceAll("\\D", "") + "'?");
-        }
-        return action.withTarget(member);
-    }
-
-    private static ScenarioAction parseDuration(ScenarioLine line, ScenarioAction action) {
-        String token = line.take("'for DURATION'");
-        if (!token.equals("for")) {
-            throw line.error(
-                    "'" + token + "' isn't expected here. The '" + line.keyword + "' action needs 'for DURATION'.");
-        }
-        return action.withDuration(line.takeDurationAfter("for"));
+        return newAction(line).withTarget(nodes.parseNode(line, hint, "all|" + NodeSyntax.NODE_REGEX));
     }
 
     private boolean hasProbe() {
@@ -414,7 +243,7 @@ final class ScenarioReader {
                 throw line.error("'" + partition + "' isn't a valid partition. Use a number from 0 to 7.");
             }
             isTransactionOpen = true;
-            return line.newAction().withTarget("write " + partition);
+            return newAction(line).withTarget("write " + partition);
         }
 
         if (!operation.matches("commit|abort")) {
@@ -424,19 +253,19 @@ final class ScenarioReader {
             throw line.error("No transaction is open here. Add a 'transaction write' line first.");
         }
         isTransactionOpen = false;
-        return line.newAction().withTarget(operation);
+        return newAction(line).withTarget(operation);
     }
 
     private ScenarioAction parseName(ScenarioLine line) {
         String hint =
                 "a node ID, another, controller, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION or coordinator:GROUP";
-        String target = parseNode(line, hint, ScenarioAction.ANOTHER + "|" + NODE_REGEX + "|" + SINGLE_ROLE_REGEX);
+        String target = nodes.parseNode(line, hint, ScenarioAction.ANOTHER + "|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX);
 
         String token = line.takeAfter(target, "'as NAME'");
         if (!token.equals("as")) {
             throw line.error("'" + token + "' isn't expected here. The 'name' action needs 'as NAME'.");
         }
-        return line.newAction().withTarget(target).withName(defineName(line));
+        return newAction(line).withTarget(target).withName(nodes.defineName(line));
     }
 
     private static ScenarioAction parseAwait(ScenarioLine line) {
@@ -448,15 +277,16 @@ final class ScenarioReader {
                     + Typos.suggest(condition, List.of(conditions.split(", "))) + " Valid conditions are " + conditions
                     + ".");
         }
-        return line.newAction().withTarget(condition);
+        return newAction(line).withTarget(condition);
     }
 
     private static ScenarioAction parseWait(ScenarioLine line) {
-        ScenarioAction action = line.newAction();
+        ScenarioAction action = newAction(line);
         return line.isAtEnd() ? action : action.withDuration(line.takeDurationAfter(line.keyword));
     }
 
     private static ScenarioAction parseText(ScenarioLine line) {
-        return line.newAction().withText(line.takeText());
+        return newAction(line).withText(line.takeText());
     }
 }
+

@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRequest;
+import scripts.lib.faults.model.ScenarioLine;
+import scripts.lib.faults.model.Typos;
 
 /** The topology and the settings that a scenario declares with "set" lines. Command-line options take precedence. */
 public final class ScenarioSettings {
@@ -63,3 +65,4 @@ public final class ScenarioSettings {
         return get(name).map(Integer::valueOf).orElse(null);
     }
 }
+

@@ -9,7 +9,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.MemberFault;
+import scripts.lib.faults.model.PowerFault;
+import scripts.lib.faults.model.ScenarioLine;
+import scripts.lib.faults.model.Typos;
 import scripts.lib.faults.power.PowerCut;
 
 /** Finds the targets of a scenario that can't exist, so that the error appears before the cluster starts. */
@@ -64,7 +67,7 @@ public final class ScenarioTargets {
     /** Throws {@link Cli.Exit} if a step cuts the power of a rack that the cluster doesn't have. */
     public static void requireRacks(LabScenario scenario, ClusterShape cluster) {
         for (ScenarioAction action : scenario.actions) {
-            if (action.isFaultOn(Fault.Target.MACHINES::equals)
+            if (action.isFaultOf(PowerFault.class)
                     && action.target().startsWith(PowerCut.RACK)) {
                 try {
                     PowerCut.nodesOf(action.target(), cluster);
@@ -100,7 +103,7 @@ public final class ScenarioTargets {
                             "The group won't have a member " + member + " here. Its members are m-1 to m-"
                                     + started.size() + ".");
                 }
-                if (action.isFaultOn(Fault.Target.MEMBER::equals)) {
+                if (action.fault().orElseThrow() != MemberFault.PAUSE_MEMBER) {
                     running.remove(member);
                 }
             }
@@ -115,3 +118,4 @@ public final class ScenarioTargets {
         return ScenarioLine.error(file, action.position().line(), problem);
     }
 }
+

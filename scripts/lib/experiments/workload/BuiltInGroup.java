@@ -16,6 +16,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.MemberEvent;
+import scripts.lib.faults.model.MemberFault;
 
 /**
  * Runs the lab's built-in consumer group with resilient-consumer. A member can be killed or paused only if the options
@@ -24,7 +25,7 @@ import scripts.lib.core.events.MemberEvent;
  * <p>The methods that act on a member return that member's name. If their argument is null, they choose the first
  * running member.
  */
-public final class BuiltInGroup implements ConsumingGroup {
+public final class BuiltInGroup implements ConsumingGroup, MemberFault.Group {
     /** Reassigns a dead member's partitions after 10 seconds instead of Kafka's default of 45 seconds. */
     public static final String SESSION_TIMEOUT_PROPERTY = "session.timeout.ms=10000";
 
@@ -119,10 +120,12 @@ public final class BuiltInGroup implements ConsumingGroup {
         }
     }
 
+    @Override
     public String addMember() throws Exception {
         return group.members().add();
     }
 
+    @Override
     public String killMember(String member) throws Exception {
         MemberProcess process = findProcess(member);
         process.kill();
@@ -130,6 +133,7 @@ public final class BuiltInGroup implements ConsumingGroup {
     }
 
     /** Makes a member leave the group gracefully. */
+    @Override
     public String stopMember(String member) throws Exception {
         String id = findProcess(member).id;
         group.members().leave(id);
@@ -137,6 +141,7 @@ public final class BuiltInGroup implements ConsumingGroup {
     }
 
     /** Pauses a member's process until {@link #resumeMember()} is called. */
+    @Override
     public String pauseMember(String member) throws Exception {
         pausedMember = findProcess(member);
         pausedMember.signal("STOP");
@@ -144,6 +149,7 @@ public final class BuiltInGroup implements ConsumingGroup {
         return pausedMember.id;
     }
 
+    @Override
     public String resumeMember() throws Exception {
         String id = pausedMember.id;
 

@@ -1,12 +1,20 @@
 package scripts.lib.faults.model;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Collectors;
 import scripts.lib.faults.model.AppChange.Kind;
 
 /** The faults on the application that {@code crash-test} runs. */
 public final class AppFault extends Fault {
+    /** Runs the application. */
+    public interface Runner {
+        /** Returns once the affected instance has been restarted, resumed, added or removed. */
+        void changeApp(AppChange request) throws Exception;
+    }
+
     /** The target in a scenario. A number after it selects an instance. */
     public static final String APP = "app";
 
@@ -27,7 +35,7 @@ public final class AppFault extends Fault {
     public final Kind kind;
 
     private AppFault(String name, Kind kind, Need... needs) {
-        super(name, Target.APP, Effect.CLIENT, needs);
+        super(name, Effect.CLIENT, needs);
         this.kind = kind;
     }
 
@@ -46,10 +54,52 @@ public final class AppFault extends Fault {
         return kind.keyword;
     }
 
+    /** A node that the scenario has named "app" takes precedence. */
+    @Override
+    public boolean claims(ScenarioLine line) {
+        return line.peek().equals(APP) && !line.nodes.definedNames.contains(APP);
+    }
+
+    /** Parses a line such as "crash app 2 with writes held for 10s". The aim selects one of the keyword's faults. */
+    @Override
+    public FaultRequest parse(ScenarioLine line) {
+        String target = line.take("the word 'app'");
+        if (!target.equals(APP)) {
+            throw line.error("'" + target + "' isn't a valid target for '" + line.keyword + "'. Use 'app'.");
+        }
+        if (line.peek().matches("[1-9]") && kind != Kind.ADD) {
+            target += " " + line.take();
+        }
+
+        AppFault fault = parseAim(line);
+        FaultRequest request = FaultRequest.of(fault, target);
+        return fault.kind.acceptsDuration() && line.peek().equals("for")
+                ? request.withDuration(line.takeDurationAfter(line.take()))
+                : request;
+    }
+
+    private static AppFault parseAim(ScenarioLine line) {
+        List<String> words = new ArrayList<>();
+        while (!line.isAtEnd() && !line.peek().equals("for")) {
+            words.add(line.take());
+        }
+
+        String aim = String.join(" ", words);
+        List<AppFault> candidates = ALL.stream().filter(fault -> fault.keyword().equals(line.keyword)).toList();
+        String choices = candidates.stream()
+                .map(fault -> "'" + (line.keyword + " app " + fault.kind.aim).strip() + "'")
+                .collect(Collectors.joining(" or "));
+        return candidates.stream()
+                .filter(fault -> fault.kind.aim.equals(aim))
+                .findFirst()
+                .orElseThrow(() -> line.error("'" + aim + "' isn't expected here. Use " + choices + "."));
+    }
+
     @Override
     public Injection inject(FaultSite site, FaultRequest request) throws Exception {
-        site.changeApp(new AppChange(kind, instanceOf(request.target()), Optional.ofNullable(request.duration())));
-        return Injection.onClient(List.of());
+        site.require(Runner.class)
+                .changeApp(new AppChange(kind, instanceOf(request.target()), Optional.ofNullable(request.duration())));
+        return Injection.onClient();
     }
 
     @Override

@@ -2,50 +2,17 @@
 
 package scripts.lib.faults.model;
 
+import java.util.List;
 import java.util.Set;
 import scripts.lib.core.cli.Messages;
 
 /**
  * A kind of fault. Scenarios, random schedules, the matrix, mysteries and reports know a fault only through this class.
+ * A family of faults parses its own lines, gives its own titles, and asks the {@link FaultSite} for what it needs.
  * {@link FaultCatalog} lists the built-in faults.
  */
 public abstract class Fault {
     public static final String MESSAGES = "fault-messages";
-
-    /** What a fault acts on. This determines its syntax in a scenario. */
-    public enum Target {
-        /** A node, until the scenario starts it again: {@code kill controller as first for 5s}. */
-        NODE,
-        /** One node, a rack or all nodes: {@code power-off rack:a torn}. */
-        MACHINES,
-        /** A node, for a fixed time: {@code slow 2 for 20s}. */
-        NODE_FOR_DURATION,
-        /** Links between nodes, until the scenario heals them: {@code cut 1 from others}. */
-        LINKS,
-        /** Links between nodes, with a delay: {@code slow 1-2 by 200ms}. */
-        LINKS_WITH_DELAY,
-        /** The requests of a client: {@code drop produce once}. */
-        REQUESTS,
-        /** A member of the consumer group: {@code kill-member m-1}. */
-        MEMBER,
-        /** A member of the consumer group, for a fixed time: {@code pause-member for 15s}. */
-        MEMBER_FOR_DURATION,
-        /** An instance of the application under {@code crash-test}: {@code crash app 2 before commit}. */
-        APP;
-
-        /** Returns true if the fault lasts until a "start" step, and emits a {@code fault} event with its name. */
-        public boolean isNode() {
-            return this == NODE || this == MACHINES;
-        }
-
-        public boolean isLinks() {
-            return this == LINKS || this == LINKS_WITH_DELAY;
-        }
-
-        public boolean isMember() {
-            return this == MEMBER || this == MEMBER_FOR_DURATION;
-        }
-    }
 
     /** How a fault appears to the rest of the cluster. The outage analysis chooses its explanations by the effect. */
     public enum Effect {
@@ -84,13 +51,11 @@ public abstract class Fault {
     /** Identifies the fault in events and in message keys. */
     public final String name;
 
-    public final Target target;
     public final Effect effect;
     private final Set<Need> needs;
 
-    protected Fault(String name, Target target, Effect effect, Need... needs) {
+    protected Fault(String name, Effect effect, Need... needs) {
         this.name = name;
-        this.target = target;
         this.effect = effect;
         this.needs = Set.of(needs);
     }
@@ -112,16 +77,39 @@ public abstract class Fault {
         return effect != Effect.POWER_LOSS;
     }
 
+    /** Returns true if the rest of the line shows that it is meant for this fault, and not for another with its keyword. */
+    public boolean claims(ScenarioLine line) {
+        return false;
+    }
+
+    /** Consumes the arguments after the keyword. Throws the line's error if they are invalid. */
+    public abstract FaultRequest parse(ScenarioLine line);
+
+    /** Returns the nodes, roles and names that the request refers to, so that they can be checked in advance. */
+    public List<String> nodesOf(FaultRequest request) {
+        return List.of();
+    }
+
     public abstract Injection inject(FaultSite site, FaultRequest request) throws Exception;
 
-    /** Ends the fault once its "for" clause has elapsed. */
-    public void revert(FaultSite site, Injection injection) throws Exception {
-        site.startNodes(injection.nodes());
+    /** Performs the whole step. A family overrides this if its step also waits, as for a "for" clause. */
+    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
+        return site.record(this, inject(site, request));
+    }
+
+    /** The engine appends the duration. */
+    public String title(FaultTexts texts, FaultRequest request) {
+        return text(texts.words(), "title", request.text());
     }
 
     /** Returns the shell command that injects the fault by hand, or a note if there is none. */
-    public String command(Messages language, String arguments) {
-        return Messages.of(language.language, MESSAGES).text("command.none");
+    public String command(FaultTexts texts, FaultRequest request) {
+        return Messages.of(texts.words().language, MESSAGES).text("command.none");
+    }
+
+    /** Returns a phrase such as "2.50 s after the kill", for the waits in the fault's step. */
+    public String describeTimeAfter(FaultTexts texts, FaultRequest request, double seconds) {
+        return texts.words().text("after.step", seconds);
     }
 
     /** Returns one of the fault's messages, such as its "title", in the same language as the given messages. */

@@ -1,18 +1,29 @@
 package scripts.lib.faults.model;
 
 import java.time.Duration;
-import java.util.Set;
-import scripts.lib.cluster.network.Link;
 
 /**
- * The arguments of a fault, after the scenario has resolved its names. A component is null or empty if the fault's
- * {@link Fault.Target} doesn't have it.
+ * The arguments of a fault, as the scenario states them. A component is null if the fault doesn't have it.
  *
- * @param target a node or a role as {@code kill-node} accepts it, or the name of a group member
+ * @param target what the fault acts on, such as a node, a role, a link or a group member
+ * @param name the name that "as NAME" gives to the affected nodes
  * @param duration how long the fault lasts, or the delay on a link
- * @param text the specification of a wire fault, or {@link #TORN}
+ * @param text any further argument, such as the specification of a wire fault
  */
-public record FaultRequest(String target, Set<Link> links, Duration duration, String text) {
-    /** Makes a power cut leave a part of the first lost batch on the disk. */
-    public static final String TORN = "torn";
+public record FaultRequest(Fault fault, String target, String name, Duration duration, String text) {
+    public static FaultRequest of(Fault fault, String target) {
+        return new FaultRequest(fault, target, null, null, null);
+    }
+
+    FaultRequest withName(String newName) {
+        return new FaultRequest(fault, target, newName, duration, text);
+    }
+
+    public FaultRequest withDuration(Duration newDuration) {
+        return new FaultRequest(fault, target, name, newDuration, text);
+    }
+
+    public FaultRequest withText(String newText) {
+        return new FaultRequest(fault, target, name, duration, newText);
+    }
 }

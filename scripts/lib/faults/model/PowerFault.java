@@ -1,22 +1,38 @@
 package scripts.lib.faults.model;
 
-import scripts.lib.core.cli.Messages;
-
-/** Kills nodes, and removes the data that they haven't flushed to disk. */
-public final class PowerFault extends Fault {
+/** Kills a node, a rack or all nodes, and removes the data that they haven't flushed: {@code power-off rack:a torn}. */
+public final class PowerFault extends NodeFault {
     public static final Fault POWER_OFF = new PowerFault();
 
+    /** Makes a power cut leave a part of the first lost batch on the disk. */
+    private static final String TORN = "torn";
+
     private PowerFault() {
-        super("power-off", Target.MACHINES, Effect.POWER_LOSS, Need.EMBEDDED_NODES);
+        super("power-off", Effect.POWER_LOSS, Need.EMBEDDED_NODES);
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
-        return site.powerOff(request.target(), FaultRequest.TORN.equals(request.text()));
+    public FaultRequest parse(ScenarioLine line) {
+        String hint = "a node ID, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name defined earlier with 'as'";
+        String allowed = "all|rack:\\S+|random|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX;
+        FaultRequest request = FaultRequest.of(this, line.nodes.parseNode(line, hint, allowed));
+        return line.nodes.parseModifiers(line, line.peek().equals(TORN) ? request.withText(line.take()) : request);
     }
 
     @Override
-    public String command(Messages language, String arguments) {
-        return name + " " + arguments;
+    protected Injection breakNodes(ClusterSite cluster, FaultRequest request) throws Exception {
+        return cluster.powerOff(request.target(), TORN.equals(request.text()));
+    }
+
+    @Override
+    public String title(FaultTexts texts, FaultRequest request) {
+        return request.target().equals("all")
+                ? text(texts.words(), "title", texts.words().text("who.every"))
+                : super.title(texts, request);
+    }
+
+    @Override
+    public String command(FaultTexts texts, FaultRequest request) {
+        return name + " " + texts.toArguments(request.target()) + (TORN.equals(request.text()) ? " --torn" : "") + " --force";
     }
 }

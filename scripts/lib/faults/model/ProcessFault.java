@@ -1,10 +1,10 @@
 package scripts.lib.faults.model;
 
-import scripts.lib.core.cli.Messages;
-import scripts.lib.faults.model.FaultSite.Signal;
+import java.math.BigDecimal;
+import scripts.lib.faults.model.ClusterSite.Signal;
 
 /** The faults that {@code kill-node} injects. */
-public final class ProcessFault extends Fault {
+public final class ProcessFault extends NodeFault {
     public static final Fault KILL = new ProcessFault("kill", Signal.KILL, Effect.CRASH);
     public static final Fault STOP = new ProcessFault("stop", Signal.STOP, Effect.SHUTDOWN, Need.NODE_SIGNALS);
     public static final Fault PAUSE = new ProcessFault("pause", Signal.PAUSE, Effect.UNRESPONSIVE, Need.NODE_SIGNALS);
@@ -14,17 +14,31 @@ public final class ProcessFault extends Fault {
     private final Signal signal;
 
     private ProcessFault(String name, Signal signal, Effect effect, Need... needs) {
-        super(name, Target.NODE, effect, needs);
+        super(name, effect, needs);
         this.signal = signal;
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
-        return site.signalNodes(request.target(), signal);
+    protected Injection breakNodes(ClusterSite cluster, FaultRequest request) throws Exception {
+        return cluster.signalNodes(request.target(), signal);
     }
 
+    /** To lose the majority, a user would break the active controller repeatedly. */
     @Override
-    public String command(Messages language, String arguments) {
-        return "kill-node " + (signal == Signal.KILL ? "" : "--mode " + name + " ") + arguments;
+    public String command(FaultTexts texts, FaultRequest request) {
+        boolean targetsMajority = request.target().equals(NodeSyntax.MAJORITY);
+        StringBuilder command = new StringBuilder("kill-node ")
+                .append(signal == Signal.KILL ? "" : "--mode " + name + " ")
+                .append(targetsMajority ? "controller" : texts.toArguments(request.target()));
+        if (request.duration() != null) {
+            BigDecimal seconds = BigDecimal.valueOf(request.duration().toMillis(), 3).stripTrailingZeros();
+            command.append(" --for ").append(seconds.toPlainString()).append('s');
+        }
+        if (texts.wouldLeaveNoQuorum(request.target())) {
+            command.append(" --force");
+        }
+
+        int repetitions = targetsMajority ? texts.votersToLose() : 1;
+        return repetitions > 1 ? texts.words().text("command.times", command.toString(), repetitions) : command.toString();
     }
 }

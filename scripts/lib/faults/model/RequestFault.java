@@ -1,11 +1,21 @@
 package scripts.lib.faults.model;
 
 import java.util.List;
-import scripts.lib.core.cli.Messages;
+import java.util.stream.Stream;
+import scripts.lib.core.cli.Cli;
+import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
 
 /** The wire faults. Each one ends as its own specification says, and all of them share their messages. */
 public final class RequestFault extends Fault {
+    /** A workload whose requests go through a proxy. */
+    public interface Proxied {
+        void injectWireFault(WireFault fault) throws Exception;
+
+        /** Waits until a request that a fault is delaying has reached its broker. */
+        default void awaitLateRequest() throws Exception {}
+    }
+
     static final List<Fault> ALL =
             WireFaultParser.keywords().stream().<Fault>map(RequestFault::new).toList();
 
@@ -14,7 +24,7 @@ public final class RequestFault extends Fault {
     public static final Fault REFUSE = named("refuse");
 
     private RequestFault(String keyword) {
-        super(keyword, Target.REQUESTS, Effect.CLIENT);
+        super(keyword, Effect.CLIENT);
     }
 
     private static Fault named(String keyword) {
@@ -24,16 +34,32 @@ public final class RequestFault extends Fault {
                 .orElseThrow();
     }
 
+    /** The syntax is that of {@code witness --fault}. */
+    @Override
+    public FaultRequest parse(ScenarioLine line) {
+        String specification = line.isAtEnd() ? line.keyword : line.keyword + " " + line.takeText();
+        try {
+            return FaultRequest.of(this, null).withText(WireFaultParser.parse(specification).text());
+        } catch (Cli.Exit e) {
+            throw line.error(e.getMessage());
+        }
+    }
+
+    @Override
+    public List<String> nodesOf(FaultRequest request) {
+        return Stream.ofNullable(WireFaultParser.parse(request.text()).target().nodeId()).map(String::valueOf).toList();
+    }
+
     @Override
     public Injection inject(FaultSite site, FaultRequest request) throws Exception {
-        Injection injection = Injection.onClient(List.of());
-        site.injectIntoRequests(WireFaultParser.parse(request.text()));
+        Injection injection = Injection.onClient();
+        site.require(Proxied.class).injectWireFault(WireFaultParser.parse(request.text()));
         return injection;
     }
 
     @Override
-    public String command(Messages language, String arguments) {
-        return "witness --fault '" + arguments + "'";
+    public String command(FaultTexts texts, FaultRequest request) {
+        return "witness --fault '" + request.text() + "'";
     }
 
     @Override

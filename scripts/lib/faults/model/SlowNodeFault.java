@@ -3,8 +3,6 @@ package scripts.lib.faults.model;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
-import scripts.lib.core.cli.Messages;
 
 /** Slows a node down with short pauses. A replication throttle wouldn't work, because it spares in-sync replicas. */
 public final class SlowNodeFault extends Fault {
@@ -16,24 +14,51 @@ public final class SlowNodeFault extends Fault {
     private static final Duration REST = Duration.ofMillis(250);
 
     private SlowNodeFault() {
-        super("slow", Target.NODE_FOR_DURATION, Effect.SLOWDOWN, Need.NODE_SIGNALS);
+        super("slow", Effect.SLOWDOWN, Need.NODE_SIGNALS);
+    }
+
+    @Override
+    public FaultRequest parse(ScenarioLine line) {
+        FaultRequest request = NodeFault.parseNode(this, line);
+        if (request.duration() == null) {
+            throw line.error("'" + line.keyword + "' needs a duration. Add 'for DURATION'.");
+        }
+        return request;
+    }
+
+    @Override
+    public List<String> nodesOf(FaultRequest request) {
+        return List.of(request.target());
     }
 
     /** Returns only after the fault has ended. */
     @Override
     public Injection inject(FaultSite site, FaultRequest request) throws Exception {
-        int node = site.nodeId(request.target());
+        ClusterSite cluster = site.require(ClusterSite.class);
+        int node = cluster.nodeId(request.target());
         long startNanos = System.nanoTime();
         Instant start = Instant.now();
-        int pauses = site.pauseRepeatedly(node, PAUSE, REST, request.duration());
+        int pauses = cluster.pauseRepeatedly(node, PAUSE, REST, request.duration());
 
         double periodSeconds = PAUSE.plus(REST).toMillis() / 1e3;
-        List<Object> report = List.of(site.nodeName(node), PAUSE.toMillis() / 1e3, periodSeconds, pauses, start);
-        return new Injection(List.of(node), Set.of(), startNanos, List.of(report));
+        List<Object> report = List.of(cluster.nodeName(node), PAUSE.toMillis() / 1e3, periodSeconds, pauses, start);
+        return new Injection(List.of(node), startNanos, List.of(report));
     }
 
     @Override
-    public String command(Messages language, String arguments) {
-        return text(language, "command");
+    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
+        Injection injection = super.perform(site, request);
+        site.require(ClusterSite.class).reportSlowdown();
+        return injection;
+    }
+
+    @Override
+    public String title(FaultTexts texts, FaultRequest request) {
+        return text(texts.words(), "title", texts.describeNode(request.target()));
+    }
+
+    @Override
+    public String command(FaultTexts texts, FaultRequest request) {
+        return text(texts.words(), "command");
     }
 }

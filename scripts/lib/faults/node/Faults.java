@@ -32,6 +32,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.Platform;
+import scripts.lib.faults.model.ClusterSite;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.power.CutOptions;
@@ -116,7 +117,7 @@ public class Faults {
     // ---- Breaking ----
 
     /** Injects a fault with kill-node into the nodes that a target names. */
-    public Injection signal(String target, FaultSite.Signal signal) throws Exception {
+    public Injection signal(String target, ClusterSite.Signal signal) throws Exception {
         Instant before = Instant.now();
         long beganNanos = System.nanoTime();
         List<KillNode.Done> done = breakNodes(signal, target);
@@ -135,10 +136,10 @@ public class Faults {
         }
 
         long startNanos = monotonic(done.get(0).at(), before, beganNanos, System.nanoTime());
-        return new Injection(done.stream().map(fault -> fault.node().id()).toList(), Set.of(), startNanos, reports);
+        return new Injection(done.stream().map(fault -> fault.node().id()).toList(), startNanos, reports);
     }
 
-    /** See {@link FaultSite#breakNode}. */
+    /** See {@link ClusterSite#breakNode}. */
     public Injection breakNode(int id, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception {
         KillNode.NodeRuntime runtime = cluster.nodeRuntime();
         KillNode.Target node = node(id);
@@ -149,7 +150,7 @@ public class Faults {
         return endNode(id, mode, inject);
     }
 
-    /** See {@link FaultSite#endNode}. */
+    /** See {@link ClusterSite#endNode}. */
     public Injection endNode(int id, String mode, FaultSite.Task inject) throws Exception {
         KillNode.NodeRuntime runtime = cluster.nodeRuntime();
         KillNode.Target node = node(id);
@@ -158,7 +159,7 @@ public class Faults {
         inject.run();
         Instant at = Instant.now();
         cluster.emit(new FaultEvent(id, node.name(), mode, runtime.name(), at));
-        return new Injection(List.of(id), Set.of(), System.nanoTime(), List.of(List.of(node.name(), at)));
+        return new Injection(List.of(id), System.nanoTime(), List.of(List.of(node.name(), at)));
     }
 
     /**
@@ -170,7 +171,7 @@ public class Faults {
         return Math.max(began, Math.min(done, nanoTime));
     }
 
-    private List<KillNode.Done> breakNodes(FaultSite.Signal signal, String target) throws Exception {
+    private List<KillNode.Done> breakNodes(ClusterSite.Signal signal, String target) throws Exception {
         KillNode script = cluster.killNode(List.of(target));
         script.mode = KillNode.Mode.valueOf(signal.name());
         script.force = true;
@@ -187,7 +188,7 @@ public class Faults {
             return script.breakNodes(runtime);
         } catch (Exception e) {
             // A shutdown that times out is still a fault, but kill-node reports a fault only once it is complete.
-            if (signal == FaultSite.Signal.STOP
+            if (signal == ClusterSite.Signal.STOP
                     && !script.broken.isEmpty()
                     && cluster.common.exit(e).code == Cli.MISSED) {
                 KillNode.Target node = script.broken.get(script.broken.size() - 1);
@@ -201,7 +202,7 @@ public class Faults {
         }
     }
 
-    private String means(FaultSite.Signal signal) {
+    private String means(ClusterSite.Signal signal) {
         if (cluster.isExternal()) return "--kill-command";
         return switch (signal) {
             case KILL -> cluster.dataDir().isPresent() ? Platform.killMechanism() : "SIGKILL";

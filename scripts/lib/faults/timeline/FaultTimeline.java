@@ -15,7 +15,6 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.RestoredEvent;
-import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.PowerFault;
 import scripts.lib.faults.model.ProcessFault;
 
@@ -144,7 +143,7 @@ public final class FaultTimeline {
         if (stepStart != null) {
             return stepStart.equals(stepStarts.floor(first.at()));
         }
-        return next.kind().filter(kind -> kind.target == Fault.Target.MACHINES).isPresent()
+        return next.kind().filter(PowerFault.class::isInstance).isPresent()
                 && next.at() - first.at() <= SIMULTANEOUS_MICROS;
     }
 

@@ -7,6 +7,7 @@ import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.Fault.Effect;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.model.NodeFault;
 
 /**
  * One occurrence of a fault, on one node or on a set of links.
@@ -30,7 +31,7 @@ public record InjectedFault(int node, String mode, long at, LinkFault links) {
     /** The result is empty if the mode is unknown, for example because a later release wrote the event. */
     public Optional<Fault> kind() {
         return links == null
-                ? FaultCatalog.named(mode).filter(kind -> kind.target.isNode())
+                ? FaultCatalog.named(mode).filter(NodeFault.class::isInstance)
                 : Optional.of(links.kind());
     }
 

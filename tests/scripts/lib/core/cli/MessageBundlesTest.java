@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
+import scripts.lib.faults.model.NetworkFault;
+import scripts.lib.faults.model.NodeFault;
 import support.Repository;
 
 /** Checks that every message that the code can ask for exists in both languages, with the same placeholders. */
@@ -100,7 +102,7 @@ class MessageBundlesTest {
     void faultsHaveTheMessagesForReports(String language) {
         Messages messages = Messages.of(language);
         for (Fault fault : FaultCatalog.all()) {
-            if (fault.target.isNode() || fault.target.isLinks()) {
+            if (fault instanceof NodeFault || fault instanceof NetworkFault) {
                 assertTrue(fault.text(messages, "outage", "1, 3", 2, 200).contains("1, 3"), fault.name);
                 assertFalse(fault.text(messages, "summary", 2).isBlank(), fault.name);
             }

@@ -1,6 +1,5 @@
 package scripts.lib.faults.model;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -12,27 +11,29 @@ import scripts.lib.core.cli.Messages;
 /** The code builds the keys of a fault's messages at run time, so a search for literal keys can't check them. */
 class FaultCatalogTest {
     private static List<String> requiredParts(Fault fault) {
-        return switch (fault.target) {
-            case NODE, MACHINES -> List.of("title", "question", "done", "usual", "after", "outage", "summary");
-            case NODE_FOR_DURATION -> List.of("title", "question", "done");
-            case LINKS -> List.of("title", "one-way-title", "question", "done", "usual", "outage");
-            case LINKS_WITH_DELAY -> List.of("title", "question", "done", "usual", "outage");
-            case REQUESTS, APP -> List.of("title", "question", "usual");
-            case MEMBER, MEMBER_FOR_DURATION -> List.of("title", "question", "done", "usual");
-        };
+        if (fault instanceof NodeFault) {
+            return List.of("title", "question", "done", "usual", "after", "outage", "summary");
+        }
+        if (fault instanceof NetworkFault) {
+            return List.of("title", fault == NetworkFault.CUT ? "one-way-title" : "title", "question", "done", "usual", "outage");
+        }
+        if (fault instanceof MemberFault) {
+            return List.of("title", "question", "done", "usual", "command");
+        }
+        return fault instanceof SlowNodeFault
+                ? List.of("title", "question", "done", "command")
+                : List.of("title", "question", "usual");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"en", "ru"})
-    void everyFaultHasTheMessagesThatItsTargetNeeds(String language) {
-        Messages messages = Messages.of(language, Fault.MESSAGES);
+    void everyFaultHasTheMessagesThatItsFamilyNeeds(String language) {
         for (Fault fault : FaultCatalog.all()) {
             Set<String> keys =
                     Messages.of(language, fault.bundle()).templates("").keySet();
             for (String part : requiredParts(fault)) {
                 assertTrue(keys.contains(fault.messageKey(part)), fault.messageKey(part) + " is missing");
             }
-            assertDoesNotThrow(() -> fault.command(messages, ""), fault.name);
         }
     }
 }

@@ -4,13 +4,13 @@ import scripts.lib.cluster.embedded.LocalCluster;
 import scripts.lib.core.cli.OperatingSystem;
 
 /** A fault that only {@link NewFaultTest} knows. It is the example for "Add a fault" in docs/developing.md. */
-final class HangFault extends Fault {
+final class HangFault extends NodeFault {
     HangFault() {
-        super("hang", Target.NODE, Effect.UNRESPONSIVE, Need.EMBEDDED_NODES, Need.NODE_SIGNALS);
+        super("hang", Effect.UNRESPONSIVE, Need.EMBEDDED_NODES, Need.NODE_SIGNALS);
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    protected Injection breakNodes(ClusterSite site, FaultRequest request) throws Exception {
         int node = site.nodeId(request.target());
         ProcessHandle process = new LocalCluster(site.dataDir().orElseThrow())
                 .node(node)

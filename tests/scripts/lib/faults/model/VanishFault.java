@@ -3,13 +3,13 @@ package scripts.lib.faults.model;
 import scripts.lib.cluster.embedded.LocalCluster;
 
 /** A fault that only {@link NewFaultTest} knows, and that ends the node's process. */
-final class VanishFault extends Fault {
+final class VanishFault extends NodeFault {
     VanishFault() {
-        super("vanish", Target.NODE, Effect.CRASH, Need.EMBEDDED_NODES);
+        super("vanish", Effect.CRASH, Need.EMBEDDED_NODES);
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    protected Injection breakNodes(ClusterSite site, FaultRequest request) throws Exception {
         int node = site.nodeId(request.target());
         ProcessHandle process = new LocalCluster(site.dataDir().orElseThrow())
                 .node(node)

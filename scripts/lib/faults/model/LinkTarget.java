@@ -1,4 +1,4 @@
-package scripts.lib.experiments.scenario;
+package scripts.lib.faults.model;
 
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -42,11 +42,11 @@ public record LinkTarget(String node, String peer, boolean isOneWay) {
         return new LinkTarget(token, peer, false);
     }
 
-    LinkTarget mapNodes(UnaryOperator<String> mapper) {
+    public LinkTarget mapNodes(UnaryOperator<String> mapper) {
         return new LinkTarget(mapper.apply(node), mapper.apply(peer), isOneWay);
     }
 
-    /** Parses the output of {@link #toString()}, which is the form that {@link ScenarioAction#target()} stores. */
+    /** Parses the output of {@link #toString()}, which is the form that {@link FaultRequest#target()} stores. */
     public static LinkTarget parse(String target) {
         String[] tokens = target.split(" ");
         return new LinkTarget(tokens[0], tokens[2], tokens[1].equals("to"));
@@ -57,3 +57,4 @@ public record LinkTarget(String node, String peer, boolean isOneWay) {
         return node + (isOneWay ? " to " : " from ") + peer;
     }
 }
+

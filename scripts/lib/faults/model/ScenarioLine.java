@@ -1,4 +1,4 @@
-package scripts.lib.experiments.scenario;
+package scripts.lib.faults.model;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,17 +10,21 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
 
 /** Splits one line of a scenario into a keyword and argument tokens, which the reader consumes from left to right. */
-final class ScenarioLine {
+public final class ScenarioLine {
     private static final String DURATION_UNIT_REGEX = "(?i)ms|s|sec|m|min|h";
     private static final String LONG_UNIT_REGEX = "(?i)(millisecond|milli|msec|second|sec|minute|min|hour|hr)s?";
 
-    final int number;
-    final String keyword;
+    public final int number;
+    public final String keyword;
+
+    /** Reads the targets that are nodes or links. It is shared by all lines of a scenario. */
+    public final NodeSyntax nodes;
 
     private final String file;
     private final Deque<String> tokens;
 
-    ScenarioLine(String file, int number, String text) {
+    public ScenarioLine(String file, int number, String text, NodeSyntax nodes) {
+        this.nodes = nodes;
         this.file = file;
         this.number = number;
         tokens = new ArrayDeque<>(List.of(text.split("\\s+")));
@@ -28,44 +32,39 @@ final class ScenarioLine {
     }
 
     /** Creates a usage error that names the file and the line. */
-    static Cli.Exit error(String file, int lineNumber, String problem) {
+    public static Cli.Exit error(String file, int lineNumber, String problem) {
         return new Cli.Exit(Cli.USAGE, file + ", line " + lineNumber + ": " + problem);
     }
 
-    Cli.Exit error(String problem) {
+    public Cli.Exit error(String problem) {
         return error(file, number, problem);
     }
 
-    /** Creates an action with this line's keyword and no arguments. */
-    ScenarioAction newAction() {
-        return ScenarioAction.of(number, keyword);
-    }
-
-    boolean isAtEnd() {
+    public boolean isAtEnd() {
         return tokens.isEmpty();
     }
 
-    boolean hasRemaining(String token) {
+    public boolean hasRemaining(String token) {
         return tokens.contains(token);
     }
 
     /** Returns the next token without consuming it, or an empty string at the end of the line. */
-    String peek() {
+    public String peek() {
         return isAtEnd() ? "" : tokens.peek();
     }
 
     /** Consumes the next token. The caller must already have checked that there is one. */
-    String take() {
+    public String take() {
         return tokens.remove();
     }
 
     /** Consumes a required argument of the keyword. If it is missing, the error message includes {@code expected}. */
-    String take(String expected) {
+    public String take(String expected) {
         return takeAfter(keyword, expected);
     }
 
     /** Consumes the required argument of the token {@code previous}, such as the duration after "for". */
-    String takeAfter(String previous, String expected) {
+    public String takeAfter(String previous, String expected) {
         if (tokens.isEmpty()) {
             throw error("'" + previous + "' must be followed by " + expected + ".");
         }
@@ -73,14 +72,14 @@ final class ScenarioLine {
     }
 
     /** Consumes the rest of the line, which must not be empty. */
-    String takeText() {
+    public String takeText() {
         String text = take("some text") + " " + String.join(" ", tokens);
         tokens.clear();
         return text.strip();
     }
 
     /** Consumes the duration after the token {@code previous}. The unit may be a separate token, as in "30 s". */
-    Duration takeDurationAfter(String previous) {
+    public Duration takeDurationAfter(String previous) {
         String text = takeAfter(previous, "a duration");
         if (peek().matches(DURATION_UNIT_REGEX)) {
             text += take();
@@ -98,9 +97,18 @@ final class ScenarioLine {
         }
     }
 
-    void requireEnd() {
+    /** Consumes a word that must come next. */
+    public void takeWord(String word, String example) {
+        if (!peek().equals(word)) {
+            throw error("'" + keyword + "' needs '" + word + "' here, as in '" + example + "'.");
+        }
+        take();
+    }
+
+    public void requireEnd() {
         if (!tokens.isEmpty()) {
             throw error("'" + tokens.peek() + "' isn't expected here. Remove it.");
         }
     }
 }
+

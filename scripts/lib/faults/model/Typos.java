@@ -1,4 +1,4 @@
-package scripts.lib.experiments.scenario;
+package scripts.lib.faults.model;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -6,13 +6,13 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /** Finds the word that a user most likely meant. */
-final class Typos {
+public final class Typos {
     private static final int MAX_EDITS = 2;
 
     private Typos() {}
 
     /** Returns " Did you mean 'x'?", or an empty string. A command such as kill-node suggests its first word. */
-    static String suggest(String typed, Collection<String> words) {
+    public static String suggest(String typed, Collection<String> words) {
         String lowerCase = typed.toLowerCase(Locale.ROOT);
         int allowedEdits = Math.min(MAX_EDITS, lowerCase.length() / 2);
         return words.stream()
@@ -37,3 +37,4 @@ final class Typos {
         return previous[second.length()];
     }
 }
+

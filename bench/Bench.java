@@ -1,7 +1,7 @@
 ///usr/bin/env jbang "$0" "$@" ; exit $?
 //JAVA 17+
 //SOURCES Accuracy.java Loads.java Commands.java LabTime.java ProducerComparison.java StubBroker.java WitnessCost.java
-//SOURCES CrashTestCost.java
+//SOURCES CrashTestCost.java ProxyLatency.java ScenarioTimes.java ../scripts/CrashTest.java
 //SOURCES ../scripts/Cluster.java ../scripts/PerfTest.java ../scripts/WatchIsr.java ../tests/support/KnownServer.java
 //DESCRIPTION Side by side with what people use today: starting three brokers, asking for the controller, loading a topic
 
@@ -47,6 +47,8 @@ import scripts.lib.core.cli.Cli;
  * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
  * <p>{@code crash-test}: the time of its default scenario, and its memory with ten times as many records (Linux only).
+ * {@code crash-scenarios}: the times of its other scenarios, with PostgreSQL. {@code dependency-proxy}: the latency that
+ * its proxy adds to a call.
  *
  * <p>{@code ledger}: the JVM of {@code resilient-producer} with and without --ledger, at --rate: records/s over the
  * time that it prints, and CPU of the process.
@@ -87,7 +89,7 @@ import scripts.lib.core.cli.Cli;
 class Bench implements Callable<Integer> {
     private static final String BENCHMARKS =
             "lab, start, command, perf, librdkafka, stub, ledger, consumer-ledger, check, consumer, witness, scale,"
-                    + " accuracy, paused-broker, crash-test or soak";
+                    + " accuracy, paused-broker, crash-test, crash-scenarios, dependency-proxy or soak";
 
     @Parameters(paramLabel = "BENCHMARK", description = "One of " + BENCHMARKS + ".")
     String what;
@@ -151,6 +153,8 @@ class Bench implements Callable<Integer> {
                 case "command" -> compareCommand();
                 case "lab" -> new LabTime(commands, labOptions).compare(rounds);
                 case "crash-test" -> new CrashTestCost(commands, application).compare(rounds);
+                case "crash-scenarios" -> new ScenarioTimes(commands).measure(rounds);
+                case "dependency-proxy" -> ProxyLatency.compare(rounds);
                 case "perf" -> producers(loads("perf")).withApacheOnCluster();
                 case "librdkafka" -> producers(loads("perf")).withLibrdkafkaOnCluster();
                 case "stub" ->

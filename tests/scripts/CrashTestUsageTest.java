@@ -52,6 +52,17 @@ class CrashTestUsageTest {
         --output out --instances 2 --listen 19092 -- sh | only with one instance
         --output out --listen 70000 -- sh | Cannot listen on port 70000
         --output out --allow-address db -- sh | Write HOST:PORT
+        --output out --dependency localhost:5432 -- sh | needs NAME=HOST:PORT
+        --output out --dependency state=localhost:5432 -- sh | isn't a valid name
+        --output out --dependency a.b=localhost:5432 -- sh | isn't a valid name
+        --output out --dependency db=localhost -- sh | Write HOST:PORT
+        --output out --dependency db=127.0.0.1:1 --dependency db=127.0.0.1:1 -- sh | declared twice
+        --output out --dependency db=127.0.0.1:1 -- sh | Cannot reach the dependency db
+        --output out --scenario dependencies -- sh | needs a dependency
+        --output out --scenario crashpoints -- sh | Did you mean 'crash-points'?
+        --output out --keys 0 -- sh | --keys must be between
+        --output out --ignore-field time -- sh | Add --compare records
+        --output out --max-stall 0s -- sh | must be greater than 0
         --output out --input-value x -- sh | must contain {id}
         --output out --input-file absent.txt -- sh | Cannot read absent.txt
         --output out --id-in-value id -- sh | needs a capturing group
@@ -72,6 +83,11 @@ class CrashTestUsageTest {
         add app;remove app;stop app 2 | line 3: Instance 2 isn't running here
         remove app | would remove the last instance
         crash app;probe | line 2: Only 'lab' supports this step
+        down db for 3s | 'db' isn't a dependency
+        hang db | needs 'for' here
+        drop db response | as in 'drop NAME responses'
+        feed garbage | 'feed tombstone'
+        crash app at every call | as in 'crash app at each call'
         kill 4 | has no node 4
         drop join topic in | only with produce, fetch and commit
         """)

@@ -1,6 +1,7 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ import support.Terminal;
 import support.TestCluster;
 import toolkit.DocumentsTest;
 
-/** Runs the guide's command for each framework. The applications are correct, so every run must pass. */
+/** Runs the guide's command for each framework. The correct applications must pass. */
 @Tag("records")
 @Tag("nightly")
 class FrameworksTest {
@@ -79,6 +80,13 @@ class FrameworksTest {
     }
 
     @Test
+    void python() throws Exception {
+        Examples.assumePythonModule("confluent_kafka");
+
+        assertPasses(documented("python_invoicer.py"), SYSTEM_PYTHON);
+    }
+
+    @Test
     void pythonWithPostgres() throws Exception {
         Examples.assumePythonModule("confluent_kafka");
         Examples.assumePythonModule("psycopg2");
@@ -89,6 +97,44 @@ class FrameworksTest {
             CrashTestOutcome run = assertPasses(documented("postgres_sink.py"), variables);
 
             assertEquals(run.verdict().whole("input"), Long.parseLong(database.query("SELECT count(*) FROM orders")));
+        }
+    }
+
+    private CrashTestOutcome runOutboxExample(Postgres database, String scenario, String... switches) throws Exception {
+        List<String> arguments = documented("SpringBootOutbox.java");
+        arguments.replaceAll(word -> word.replace("localhost:5432", database.address()));
+        arguments.set(arguments.indexOf("crash-points"), scenario);
+        arguments.remove("--dual-write");
+        arguments.addAll(List.of(switches));
+        return CrashTestOutcome.run(directory.resolve("run"), arguments, database.environment());
+    }
+
+    @Test
+    void crashPointsShowTheGapOfADualWrite() throws Exception {
+        try (Postgres database = new Postgres()) {
+            CrashTestOutcome run =
+                    runOutboxExample(database, "crash-points", "--dual-write").exits(Cli.ANOMALY);
+
+            assertTrue(run.text().contains("(db: COMMIT) and call 3 (Kafka: write to invoices) loses"), run.text());
+            assertTrue(
+                    run.report().contains("class=\"sequence\"") && run.report().contains(">LOST<"));
+            assertEquals(1, run.verdict().whole("lost"));
+            String lost = run.verdict().list("firstLost").get(0).toString();
+            assertEquals(lost, database.query("SELECT id FROM orders WHERE id = '" + lost + "'"));
+        }
+    }
+
+    @Test
+    void aTransactionalOutboxPassesEveryFault() throws Exception {
+        try (Postgres database = new Postgres()) {
+            CrashTestOutcome run = runOutboxExample(database, "all").exits(Cli.OK);
+
+            assertTrue(
+                    run.verdict().objects("faults").stream()
+                            .allMatch(row -> row.text("result").equals("pass")),
+                    run.text());
+            assertTrue(run.text().contains("db: INSERT INTO outbox"), run.text());
+            assertEquals("0", database.query("SELECT count(*) FROM outbox"));
         }
     }
 }

@@ -3,6 +3,8 @@ package support;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,13 +14,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import scripts.lib.core.os.OwnFiles;
 
-/** A PostgreSQL server from Debian's package, which listens only on a socket in a temporary directory. */
+/** A PostgreSQL server from Debian's package, which listens on a socket in a temporary directory and on a loopback port. */
 public final class Postgres implements AutoCloseable {
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
     private static final String USER = "postgres";
 
     private final Path programs;
     private final Path directory;
+    private final int port;
 
     public Postgres() throws IOException, InterruptedException {
         assumeTrue(Files.isDirectory(VERSIONS), "Debian's package postgresql isn't installed");
@@ -26,6 +29,9 @@ public final class Postgres implements AutoCloseable {
             programs = versions.max(Comparator.naturalOrder()).orElseThrow().resolve("bin");
         }
 
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
         directory = Files.createTempDirectory(Path.of("/tmp"), "kraft-lab-postgres");
         if (isRoot()) {
             Examples.run("chown", USER, directory.toString());
@@ -38,7 +44,7 @@ public final class Postgres implements AutoCloseable {
                 "--log",
                 directory + "/server.log",
                 "-o",
-                "-c listen_addresses= -k " + directory);
+                "-c listen_addresses=127.0.0.1 -c fsync=off -p " + port + " -k " + directory);
     }
 
     /** PostgreSQL refuses to run as root. */
@@ -56,11 +62,17 @@ public final class Postgres implements AutoCloseable {
 
     /** Returns the variables that point psql and other clients to this server. */
     public Map<String, String> environment() {
-        return Map.of("PGHOST", directory.toString(), "PGUSER", USER, "PGDATABASE", USER);
+        return Map.of(
+                "PGHOST", directory.toString(), "PGPORT", String.valueOf(port), "PGUSER", USER, "PGDATABASE", USER);
+    }
+
+    public String address() {
+        return "127.0.0.1:" + port;
     }
 
     public String query(String sql) throws IOException, InterruptedException {
-        return Examples.run("psql", "-At", "-h", directory.toString(), "-U", USER, "-c", sql)
+        return Examples.run(
+                        "psql", "-At", "-h", directory.toString(), "-p", String.valueOf(port), "-U", USER, "-c", sql)
                 .strip();
     }
 

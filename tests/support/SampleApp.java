@@ -2,6 +2,7 @@ package support;
 
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,13 +155,34 @@ public final class SampleApp {
 
     private void process(ConsumerRecords<String, String> records) throws Exception {
         for (ConsumerRecord<String, String> record : records) {
-            if (traits.contains("marks-first")) {
+            if (traits.contains("needs-value") && record.value() == null) {
+                throw new IllegalArgumentException("The record has no value.");
+            }
+            if (traits.contains("drops-batch") && record.value() == null) {
+                return;
+            }
+
+            if (traits.contains("calls-server")) {
+                callServer(record.key());
+            } else if (traits.contains("marks-first")) {
                 storeUnlessMarked(record.key());
             } else if (traits.contains("sink")) {
                 append("rows", record.key());
             } else if (!traits.contains("filter") || record.value().hashCode() % 2 == 0) {
                 write(outputFor(record));
             }
+        }
+    }
+
+    /** Only logs an error, so an outage of the server loses records. */
+    private static void callServer(String id) {
+        try {
+            URI.create("http://" + System.getenv("SERVER") + "/orders/" + id)
+                    .toURL()
+                    .openStream()
+                    .close();
+        } catch (IOException e) {
+            System.out.println("Dropped " + id);
         }
     }
 

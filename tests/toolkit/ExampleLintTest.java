@@ -24,8 +24,10 @@ import support.Terminal;
 @Tag("slow")
 @Tag("processes")
 class ExampleLintTest {
-    private static final List<String> PYTHON_FILES =
-            List.of("examples/frameworks/postgres_sink.py", "examples/test-suites/test_broker_failure.py");
+    private static final List<String> PYTHON_FILES = List.of(
+            "examples/frameworks/postgres_sink.py",
+            "examples/frameworks/python_invoicer.py",
+            "examples/test-suites/test_broker_failure.py");
 
     static List<Path> scripts() throws IOException {
         return Examples.scripts("your-application", "published-bugs", "frameworks", "test-suites");

@@ -135,7 +135,7 @@ final class CrashTestChart {
                 .with("height", height);
     }
 
-    private static Html line(String style, long x1, int y1, long x2, int y2) {
+    static Html line(String style, long x1, int y1, long x2, int y2) {
         return Html.of("line")
                 .with("class", style)
                 .with("x1", x1)
@@ -144,7 +144,7 @@ final class CrashTestChart {
                 .with("y2", y2);
     }
 
-    private static Html text(String content, long x, int y, String anchor) {
+    static Html text(String content, long x, int y, String anchor) {
         return Html.of("text", content).with("x", x).with("y", y).with("text-anchor", anchor);
     }
 }

@@ -50,6 +50,7 @@ final class CrashTestModel {
         // These calls throw if the event is damaged, so that the rest of the report can still be shown.
         candidate.verdict();
         candidate.table();
+        candidate.crashPointTable();
         candidate.examples(0);
         result = Optional.of(candidate);
     }

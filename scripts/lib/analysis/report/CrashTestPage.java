@@ -45,6 +45,15 @@ final class CrashTestPage {
     String html(String style) {
         Html main = Html.of("main").add(Html.of("h1", result.sentence()).with("class", result.verdict()));
         result.causes().forEach(cause -> main.add(Html.of("p", cause)));
+        if (!result.crashPoints().isEmpty()) {
+            main.add(Html.of("h2", "Crash points"))
+                    .add(new CrashPointChart(result).draw())
+                    .add(Html.of(
+                                    "p",
+                                    "The arrows are the application's calls for one record. It was killed at each dot,"
+                                            + " with a new record each time.")
+                            .with("class", "note"));
+        }
         if (!model.samples.isEmpty()) {
             main.add(Html.of("h2", "Timeline"))
                     .add(new CrashTestChart(model).draw(result.faults()))

@@ -36,6 +36,38 @@ public record CrashTestResult(Event event) {
         return texts("notes");
     }
 
+    List<Event> crashPoints() {
+        return event.objects("crashPoints");
+    }
+
+    /** Returns the headings, followed by one row for each crash point. The result is empty if there were none. */
+    public List<List<String>> crashPointTable() {
+        Stream<List<String>> rows = crashPoints().stream()
+                .map(point -> List.of(point.text("target") + ": " + point.text("call"), describeResult(point)));
+        return crashPoints().isEmpty()
+                ? List.of()
+                : Stream.concat(Stream.of(List.of("CRASH BEFORE", "RESULT")), rows)
+                        .toList();
+    }
+
+    /** Capitals mark the results that fail the run. */
+    String describeResult(Event point) {
+        String text = switch (point.text("result")) {
+            case "once" -> "stored once";
+            case "lost" -> "lost";
+            case "duplicated" -> "stored " + (point.whole("copies") == 2 ? "twice" : point.whole("copies") + " times");
+            case "not-reached" -> "not reached";
+            default -> "not traceable without IDs";
+        };
+        return isFailing(point) ? text.toUpperCase(Locale.ROOT) : text;
+    }
+
+    boolean isFailing(Event point) {
+        return point.text("result").equals("lost")
+                || (point.text("result").equals("duplicated")
+                        && event.text("guarantee").equals("exactly-once"));
+    }
+
     /** Returns what a PASS doesn't cover. */
     public List<String> untested() {
         return texts("untested");

@@ -70,6 +70,11 @@ final class Causes {
     List<Finding> explain(Differences differences) {
         List<Finding> causes = new ArrayList<>();
         for (Period period : history.periods()) {
+            // The sequence of crash points is the more precise explanation.
+            if (!period.all(Entry.CrashPoint.class).isEmpty()) {
+                continue;
+            }
+
             List<Optional<String>> texts =
                     new ArrayList<>(explainLoss(period, differences.inputs(period.number, Differences.Kind.LOST)));
             if (history.header.guarantee().forbidsDuplicates()) {
@@ -113,7 +118,7 @@ final class Causes {
         Range range = firstRange(lost, index -> state(index) == furthest).orElseThrow();
         return switch (furthest) {
             case NOT_SENT, UNACKNOWLEDGED ->
-                explainEarlyCommit(period, lost).or(() -> explainMissingWrite(furthest, range));
+                explainEarlyCommit(period, lost).or(() -> explainMissingWrite(period, furthest, range));
             case REJECTED ->
                 Optional.of("Kafka rejected the output for " + range + ", but the application committed past it."
                         + " Check the result of each write, and retry it or stop before you commit.");
@@ -174,8 +179,18 @@ final class Causes {
         return index < crash.inputs() && !inputs.isCommitted(index, crash.committed());
     }
 
-    /** The proxy doesn't see the writes to a database. */
-    private Optional<String> explainMissingWrite(WriteState state, Range range) {
+    /** The proxy doesn't see what a database stores, so a sink is explained only if its fault leaves no other reason. */
+    private Optional<String> explainMissingWrite(Period period, WriteState state, Range range) {
+        boolean hasOnlyDependencyFaults = period.hasFault()
+                && period.faults().stream().allMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY);
+        if (hasOnlyDependencyFaults && state == WriteState.NOT_SENT) {
+            return Optional.of("The application committed past " + range + ", although there is no output for "
+                    + range.pronoun() + ". If a call to a dependency fails, retry it or stop before you commit.");
+        }
+        if (!period.all(Entry.BadRecord.class).isEmpty() && state == WriteState.NOT_SENT) {
+            return Optional.of("The application committed past " + range + " without any output, although only one"
+                    + " record was bad. Handle each record of a batch on its own.");
+        }
         if (history.header.sink()) {
             return Optional.empty();
         }

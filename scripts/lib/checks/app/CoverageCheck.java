@@ -3,6 +3,7 @@ package scripts.lib.checks.app;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import scripts.lib.checks.history.Entry;
@@ -27,6 +28,9 @@ final class CoverageCheck implements HistoryCheck {
 
     private static List<String> untested(History history) {
         List<String> untested = new ArrayList<>();
+        if (history.header.faultless()) {
+            return List.of("Any fault. Remove --scenario none.");
+        }
         if (history.all(Entry.Crash.class).isEmpty()) {
             untested.add("A crash of the application. Add 'crash app' to the scenario.");
         }
@@ -47,7 +51,10 @@ final class CoverageCheck implements HistoryCheck {
 
     private static boolean writesWithoutAllAcks(History history) {
         AtomicBoolean isFound = new AtomicBoolean();
-        history.replay(Entry.Write.class, (write, period) -> isFound.compareAndSet(false, write.acks() >= 0));
+        history.replay(
+                Entry.Write.class,
+                (write, period) -> isFound.compareAndSet(
+                        false, write.acks() >= 0 && history.header.outputs().contains(write.topic())));
         return isFound.get();
     }
 
@@ -65,12 +72,14 @@ final class CoverageCheck implements HistoryCheck {
             if (!connections.visible()) {
                 notes.add("This system doesn't show which other servers the application connected to.");
             } else if (!connections.others().isEmpty()) {
-                notes.add("The application also connected to " + String.join(", ", connections.others()) + ".");
+                notes.add("The application also connected to " + String.join(", ", connections.others())
+                        + ". To test the failures of a database or an API, add --dependency NAME="
+                        + connections.others().get(0) + ".");
             }
         });
 
-        boolean hitApp =
-                history.all(Entry.Fault.class).stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.APP);
+        boolean hitApp = history.all(Entry.Instance.class).stream()
+                .anyMatch(change -> Set.of("crashed", "paused").contains(change.state()));
         if (history.header.shortTimeouts() && hitApp) {
             notes.add("crash-test ended the sessions and transactions of dead or paused instances early, so recovery"
                     + " takes longer in production. Use --timeouts default to wait for Kafka's timeouts.");

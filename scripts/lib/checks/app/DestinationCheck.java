@@ -44,7 +44,7 @@ final class DestinationCheck implements HistoryCheck {
         return findings;
     }
 
-    private static boolean isForDeadLetters(String destination) {
+    static boolean isForDeadLetters(String destination) {
         return DEAD_LETTERS.matcher(destination).find();
     }
 
@@ -66,6 +66,12 @@ final class DestinationCheck implements HistoryCheck {
 
     /** A dead-letter topic that is used only during a fault probably gets valid records. */
     private static List<Finding> findDiversions(History history, String destination, long[] counts) {
+        // A bad record belongs there, and has its own note.
+        history.periods()
+                .forEach(period -> counts[period.number] = Math.max(
+                        0,
+                        counts[period.number]
+                                - period.all(Entry.BadRecord.class).size()));
         long duringFaults = LongStream.of(counts).sum();
         boolean isMain = destination.equals(history.header.destinations().get(0)) && !isForDeadLetters(destination);
         if (isMain || counts[0] > 0 || duringFaults <= 0) {

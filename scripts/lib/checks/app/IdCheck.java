@@ -27,6 +27,7 @@ final class IdCheck implements HistoryCheck {
 
         private final History history;
         private final IdCopies copies;
+        private final BadRecords badRecords;
         private final Causes causes;
         private final Differences differences;
         private final String destination;
@@ -40,12 +41,15 @@ final class IdCheck implements HistoryCheck {
         Comparison(History history) {
             this.history = history;
             copies = new IdCopies(history);
+            badRecords = new BadRecords(history);
             causes = new Causes(history, copies);
             destination = String.join(" or ", history.header.destinations());
             truncatedInput = history.inputs.truncated();
 
             int[] acknowledged = IntStream.range(0, history.drainedInputs())
                     .filter(history.inputs::isAcknowledged)
+                    .filter(index ->
+                            !badRecords.isBad(index) && !(badRecords.wasSkipped(index) && copies.copies(index) == 0))
                     .toArray();
             differences = new Differences(acknowledged.length);
             IntStream.of(acknowledged)
@@ -86,7 +90,14 @@ final class IdCheck implements HistoryCheck {
         }
 
         private void addDuplicates(int index) {
-            for (int period : copies.duplicatePeriods(index)) {
+            List<Integer> periods =
+                    new ArrayList<>(badRecords.isBad(index) ? List.of() : copies.duplicatePeriods(index));
+
+            // An event that was fed twice may be passed on twice.
+            if (badRecords.wasFedTwice(index) && !periods.isEmpty()) {
+                periods.remove(0);
+            }
+            for (int period : periods) {
                 differences.addInput(Differences.Kind.DUPLICATED, period, index, history.inputs.id(index));
             }
         }

@@ -18,8 +18,12 @@ public final class Judgement {
     /** The first failure, or else the first doubt, becomes the last line. */
     private static final List<HistoryCheck> CHECKS = List.of(
             new EndingCheck(),
+            new DependencyCheck(),
             new IdCheck(),
             new ReferenceCheck(),
+            new OrderCheck(),
+            new CrashPointCheck(),
+            new BadRecordCheck(),
             new StallCheck(),
             new DestinationCheck(),
             new RestartCheck(),
@@ -56,7 +60,10 @@ public final class Judgement {
      */
     public static boolean isHopeless(History history, boolean isInputUniform) {
         Judgement first = new Judgement(
-                history, isInputUniform ? List.of(new IdCheck(), new DestinationCheck()) : List.of(new IdCheck()));
+                history,
+                isInputUniform
+                        ? List.of(new DependencyCheck(), new IdCheck(), new DestinationCheck())
+                        : List.of(new DependencyCheck(), new IdCheck()));
         return first.doubt().isPresent()
                 || first.differences()
                         .filter(found -> found.total(Differences.Kind.LOST) > 0)
@@ -118,6 +125,10 @@ public final class Judgement {
 
     private String describePass() {
         Finding.Counts counts = all(Finding.Counts.class).get(0);
+        if (history.header.faultless()) {
+            return counts.subject() + ", so the options fit the application. No fault was injected.";
+        }
+
         String sentence = counts.subject() + " despite "
                 + Quantity.of(history.all(Entry.Injected.class).size(), "fault");
         if (history.header.compare() == Compare.FINAL_VALUES) {

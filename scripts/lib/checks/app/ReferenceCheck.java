@@ -1,14 +1,18 @@
 package scripts.lib.checks.app;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
+import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.cli.Invocation;
 
 /**
  * Compares the output with that of a run without faults. If the two are the same, one reference run is enough.
@@ -66,9 +70,11 @@ public final class ReferenceCheck implements HistoryCheck {
             RecordCounts first = reference;
             reference = new RecordCounts(history.references.get(1));
             if (!reference.compareWith(first, false).isEmpty()) {
-                return notDeterministic("Either the application loses records even without a fault, or its output"
-                        + " contains times or random values. In both cases, use --compare ids. For an aggregation, use"
-                        + " --compare final-values.");
+                return notDeterministic(
+                        history,
+                        reference.compareWith(first, false),
+                        "If the application loses records even without a fault, use --compare ids. For an aggregation,"
+                                + " use --compare final-values.");
             }
             byPeriod &= reference.compareWith(first, true).isEmpty();
         }
@@ -137,7 +143,8 @@ public final class ReferenceCheck implements HistoryCheck {
             FinalValues first = reference;
             reference = new FinalValues(history.references.get(1));
             if (!reference.compareWith(first).isEmpty()) {
-                return notDeterministic("The final values must depend only on the input.");
+                return notDeterministic(
+                        history, reference.compareWith(first), "The final values must depend only on the input.");
             }
         }
         return reportValues(history, actual.compareWith(reference));
@@ -179,8 +186,41 @@ public final class ReferenceCheck implements HistoryCheck {
                 "The application produced no output even without faults. Check --output and the input records."));
     }
 
-    private static List<Finding> notDeterministic(String advice) {
-        return List.of(new Finding.Doubt(
-                "Two runs without faults produced different output, so there is nothing to compare with. " + advice));
+    private static List<Finding> notDeterministic(History history, Differences differences, String advice) {
+        String example = Stream.of(Differences.Kind.values())
+                .flatMap(kind -> differences.examples(kind).stream())
+                .findFirst()
+                .orElseThrow();
+        String explanation = describeFields(history.references.get(0), history.references.get(1))
+                .orElse("The first difference is '" + example + "'. To leave out a JSON field with a time or a random"
+                        + " value, add --ignore-field NAME. " + advice);
+        return List.of(new Finding.Doubt("Two runs without faults produced different output. " + explanation));
+    }
+
+    /** Finds the first record that both runs wrote with different fields. */
+    private static Optional<String> describeFields(History first, History second) {
+        Map<String, String> secondValues = firstSamples(second);
+        for (var sample : firstSamples(first).entrySet()) {
+            var fields = IgnoredFields.compare(sample.getValue(), secondValues.getOrDefault(sample.getKey(), ""));
+            if (!fields.isEmpty()) {
+                return Optional.of("In '" + sample.getKey() + "', the field '"
+                        + fields.get(0).path() + "' was "
+                        + fields.get(0).first() + " in one and " + fields.get(0).second()
+                        + " in the other. If that is expected, add "
+                        + fields.stream()
+                                .map(field -> "--ignore-field " + Invocation.quote(field.path()))
+                                .collect(Collectors.joining(" "))
+                        + ".");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the first value of each key. Records without a key can't be paired. */
+    private static Map<String, String> firstSamples(History history) {
+        Map<String, String> values = new LinkedHashMap<>();
+        history.all(Entry.Sample.class).forEach(sample -> values.putIfAbsent(sample.place(), sample.value()));
+        values.keySet().removeIf(place -> place.endsWith("(null)") || place.endsWith("input " + Entry.NO_INPUT));
+        return values;
     }
 }

@@ -69,6 +69,7 @@ final class StallCheck implements HistoryCheck {
             return switch (stall.kind()) {
                 case STUCK, WAITS_FOR_INPUT, TOO_LONG ->
                     "The application made no progress for " + time + ", and is stuck" + place + ".";
+                case BAD_RECORD -> "The application stopped at a bad record" + place + ".";
                 case CRASH_LOOP -> "The application is in a crash loop" + place + ".";
                 case NOT_STARTED ->
                     "The application didn't read its input again within " + time + " of a restart, and is stuck" + place
@@ -92,6 +93,9 @@ final class StallCheck implements HistoryCheck {
     private static Optional<String> excuse(History history, Entry.Stall stall) {
         if (stall.kind() == StallKind.INTERMEDIATE_TOPIC || !history.inputs.isAcknowledged(stall.input())) {
             return Optional.of("");
+        }
+        if (stall.kind() == StallKind.BAD_RECORD) {
+            return Optional.of("That may be by design, but its offset couldn't be moved past the record.");
         }
         if (!stall.kafkaHealthy()) {
             return Optional.of("A fault was still active, or a partition had no leader.");
@@ -136,7 +140,8 @@ final class StallCheck implements HistoryCheck {
                 + Quantity.of(stall.unhandled(), "record") + ".";
         return unhandled + " "
                 + switch (stall.kind()) {
-                    case STUCK, INTERMEDIATE_TOPIC -> "If it only needs more time, allow that with --max-stall.";
+                    case STUCK, INTERMEDIATE_TOPIC, BAD_RECORD ->
+                        "If it only needs more time, allow that with --max-stall.";
                     case WAITS_FOR_INPUT ->
                         "It continued only when much more input arrived, so the last records of a quiet topic"
                                 + " stay unhandled. If it buffers records, flush them on a timer too.";

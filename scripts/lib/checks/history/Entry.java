@@ -20,7 +20,11 @@ public sealed interface Entry {
     /** Marks output that doesn't carry the ID of any input record. */
     int NO_INPUT = -1;
 
-    /** @param compareChosen true if the user passed --compare */
+    /**
+     * @param compareChosen true if the user passed --compare
+     * @param keys the number of keys over which the input is spread in turn, if their order is checked
+     * @param faultless true if the run only checks whether the options fit the application
+     */
     record Header(
             int format,
             Compare compare,
@@ -29,7 +33,9 @@ public sealed interface Entry {
             List<String> outputs,
             boolean sink,
             boolean repeatedIds,
-            boolean shortTimeouts)
+            boolean shortTimeouts,
+            Optional<Integer> keys,
+            boolean faultless)
             implements Entry {
         public static final int FORMAT = 1;
         public static final String SINK = "the sink";
@@ -110,7 +116,8 @@ public sealed interface Entry {
     enum FaultTarget {
         APP,
         REQUESTS,
-        CLUSTER
+        CLUSTER,
+        DEPENDENCY
     }
 
     /**
@@ -153,6 +160,8 @@ public sealed interface Entry {
         /** The application exceeded --max-stall. */
         TOO_LONG,
         CRASH_LOOP,
+        /** The application stops at a bad record, and can't be moved past it. */
+        BAD_RECORD,
         /** An instance doesn't read its input again after a restart. */
         NOT_STARTED,
         /** Records remain in a topic that the application both writes and reads. */
@@ -170,6 +179,35 @@ public sealed interface Entry {
             return new Stall(otherKind, durationMs, input, unhandled, kafkaHealthy);
         }
     }
+
+    /** @param used true if the application connected to the dependency's proxy before the first fault */
+    record DependencyUse(String name, boolean used) implements Entry {}
+
+    /**
+     * A single input record was fed, so that the application could be killed before one of its calls.
+     *
+     * @param reached false if the application never made that call, and wasn't killed
+     */
+    record CrashPoint(String target, String call, int input, boolean reached) implements Entry {}
+
+    /** Only the first calls for a record were used as crash points. */
+    record CrashPointLimit(int tested, int calls) implements Entry {}
+
+    /**
+     * An input record is invalid on purpose, and needn't reach the output.
+     *
+     * @param copyOf the input record that it repeats
+     */
+    record BadRecord(int input, Optional<Integer> copyOf) implements Entry {}
+
+    /** The application stopped at a bad record, so its group was moved past that record and past these earlier ones. */
+    record Unblocked(int input, List<Integer> skipped) implements Entry {}
+
+    /** The input records in the order in which the output command finally printed them. */
+    record SinkOrder(List<Integer> inputs) implements Entry {}
+
+    /** A whole value from the beginning of the output, which can show how two runs differ. */
+    record Sample(String place, String value) implements Entry {}
 
     /** Suggests the option that would fit the output, if IDs are missing even without a fault. */
     record Hint(String text) implements Entry {}

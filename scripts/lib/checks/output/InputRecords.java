@@ -26,6 +26,11 @@ public interface InputRecords {
         return Optional.empty();
     }
 
+    /** Returns true if the record is invalid on purpose, so that the application may skip it. */
+    default boolean isAltered(int index) {
+        return false;
+    }
+
     /** Returns true if two records have the same key and the same value. */
     default boolean hasEqualRecords() {
         return false;

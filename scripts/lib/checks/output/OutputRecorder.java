@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
@@ -26,6 +28,8 @@ import scripts.lib.core.util.Secrets;
  */
 public final class OutputRecorder {
     private static final int MAX_UNMATCHED_SAMPLES = 200;
+    private static final int SAMPLES_PER_PARTITION = 50;
+    private static final int MAX_SAMPLE_BYTES = 2_000;
 
     /** In a line from --output-command, the first of these characters ends the key. */
     private static final Pattern KEY_SEPARATOR = Pattern.compile("[\\s|,:]");
@@ -33,6 +37,7 @@ public final class OutputRecorder {
     private final InputRecords input;
     private final RecordId location;
     private final Compare compare;
+    private final IgnoredFields ignoredFields;
     private final Secrets secrets;
     private final Consumer<Entry> history;
 
@@ -41,6 +46,10 @@ public final class OutputRecorder {
     private final List<AppRecord> unmatched = new ArrayList<>();
     private long topicRecords;
     private long sinkRecords;
+    private final Map<String, Integer> sampleCounts = new HashMap<>();
+
+    /** The input record of each line of the sink, in their order. */
+    private int[] sinkOrder = new int[0];
 
     /** Maps each line of the sink, with a change of 0, to its number of copies. */
     private Map<Entry.SinkChange, Integer> sinkLines = Map.of();
@@ -50,12 +59,15 @@ public final class OutputRecorder {
 
     private boolean hasEqualRecords;
 
-    public OutputRecorder(
-            InputRecords input, RecordId location, Compare compare, Secrets secrets, Consumer<Entry> history) {
+    /** Says how to read the output. */
+    public record Rules(RecordId location, Compare compare, IgnoredFields ignoredFields, Secrets secrets) {}
+
+    public OutputRecorder(InputRecords input, Rules rules, Consumer<Entry> history) {
         this.input = input;
-        this.location = location;
-        this.compare = compare;
-        this.secrets = secrets;
+        location = rules.location;
+        compare = rules.compare;
+        ignoredFields = rules.ignoredFields;
+        secrets = rules.secrets;
         this.history = history;
         firstRecords = compare == Compare.RECORDS ? Optional.of(new HashSet<>()) : Optional.empty();
     }
@@ -73,6 +85,7 @@ public final class OutputRecorder {
     public synchronized void add(TopicPartition partition, long offset, AppRecord record) {
         Entry.Output output = describe(false, partition, offset, record);
         history.accept(output);
+        sample(partition.toString(), partition.topic() + ": " + output.key(), record.value());
         topicRecords += count(record, output.input(), inTopics);
         firstRecords.ifPresent(
                 known -> hasEqualRecords |= !known.add(partition.topic() + " " + output.key() + " " + output.value()));
@@ -81,6 +94,16 @@ public final class OutputRecorder {
     /** Adds a record that was read at the end of the run. */
     public void addReread(TopicPartition partition, long offset, AppRecord record) {
         history.accept(describe(true, partition, offset, record));
+    }
+
+    /** A summary may end before the field in which two runs differ, so the first values are also stored whole. */
+    private void sample(String partition, String place, byte[] value) {
+        if (!tracksIds() && value != null && sampleCounts.merge(partition, 1, Integer::sum) <= SAMPLES_PER_PARTITION) {
+            byte[] compared = ignoredFields.removeFrom(value);
+            if (compared.length <= MAX_SAMPLE_BYTES) {
+                history.accept(new Entry.Sample(place, secrets.hide(new String(compared, UTF_8))));
+            }
+        }
     }
 
     private Entry.Output describe(boolean isReread, TopicPartition partition, long offset, AppRecord record) {
@@ -97,7 +120,9 @@ public final class OutputRecorder {
     /** Kafka Streams writes a count as eight bytes, of which the first is zero. */
     private String summarizeValue(byte[] value) {
         boolean isBinaryCount = value.length == Long.BYTES && value[0] == 0;
-        return isBinaryCount ? ByteBuffer.wrap(value).getLong() + " (binary)" : summarize(value);
+        return isBinaryCount
+                ? ByteBuffer.wrap(value).getLong() + " (binary)"
+                : summarize(ignoredFields.removeFrom(value));
     }
 
     private String summarize(byte[] bytes) {
@@ -122,8 +147,16 @@ public final class OutputRecorder {
         inSink.clear();
         sinkRecords = 0;
         Map<Entry.SinkChange, Integer> current = new LinkedHashMap<>();
+        IntStream.Builder order = IntStream.builder();
         lines.forEachRemaining(text -> {
             Entry.SinkChange line = describeLine(text);
+            order.add(line.input());
+            if (!sinkLines.containsKey(line)) {
+                sample(
+                        Entry.Header.SINK,
+                        Entry.Header.SINK + ": " + line.key().orElse("input " + line.input()),
+                        text.getBytes(UTF_8));
+            }
             sinkRecords += count(AppRecord.ofLine(text), line.input(), inSink);
             hasEqualRecords |= current.merge(line, 1, Integer::sum) > 1 && firstRecords.isPresent();
         });
@@ -134,18 +167,29 @@ public final class OutputRecorder {
         sinkLines.forEach((line, copies) -> addChange(line, Math.min(0, current.getOrDefault(line, 0) - copies)));
         current.forEach((line, copies) -> addChange(line, Math.max(0, copies - sinkLines.getOrDefault(line, 0))));
         sinkLines = current;
+
+        int[] printed = order.build().filter(index -> index != Entry.NO_INPUT).toArray();
+        sinkOrder = isAfterStop && printed.length < sinkOrder.length ? sinkOrder : printed;
+    }
+
+    public synchronized void recordSinkOrder() {
+        history.accept(new Entry.SinkOrder(IntStream.of(sinkOrder).boxed().toList()));
     }
 
     private Entry.SinkChange describeLine(String text) {
         int index = input.sourceOfLine(text, location);
         if (compare != Compare.FINAL_VALUES) {
-            return new Entry.SinkChange(0, index, Optional.empty(), summarize(text.getBytes(UTF_8)));
+            return new Entry.SinkChange(
+                    0, index, Optional.empty(), summarize(ignoredFields.removeFrom(text.getBytes(UTF_8))));
         }
 
         String[] parts = KEY_SEPARATOR.split(text, 2);
         String value = parts.length == 1 ? "" : parts[1].strip();
         return new Entry.SinkChange(
-                0, index, Optional.of(summarize(parts[0].getBytes(UTF_8))), summarize(value.getBytes(UTF_8)));
+                0,
+                index,
+                Optional.of(summarize(parts[0].getBytes(UTF_8))),
+                summarize(ignoredFields.removeFrom(value.getBytes(UTF_8))));
     }
 
     private void addChange(Entry.SinkChange line, int change) {
@@ -158,6 +202,11 @@ public final class OutputRecorder {
     /** Returns true if the output is known to contain the input record with this index. */
     public synchronized boolean contains(int inputIndex) {
         return tracksIds() && (inTopics.get(inputIndex) || inSink.get(inputIndex));
+    }
+
+    /** Returns true if there is no reason to wait for an input record's output. */
+    public boolean isSettled(int inputIndex) {
+        return contains(inputIndex) || input.isAltered(inputIndex);
     }
 
     /** Returns the number of output records. If IDs are compared, it counts only the records with a known ID. */

@@ -10,6 +10,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
 
 /** Generates any number of records by cycling through templates, and replaces {id} with a new number in each. */
@@ -29,6 +30,9 @@ public final class TemplateInput implements InputRecords {
     private final List<AppRecord> templates;
     private volatile long firstId = ThreadLocalRandom.current().nextLong(LOWEST_ID, ID_LIMIT);
     private volatile int issued;
+
+    /** The number of keys that the records get in turn, or 0 if they keep the keys of their templates. */
+    private int keys;
 
     TemplateInput(List<AppRecord> templates) {
         this.templates = templates;
@@ -64,6 +68,34 @@ public final class TemplateInput implements InputRecords {
                 List.of(new AppRecord(PLACEHOLDER.getBytes(UTF_8), template.getBytes(UTF_8), new RecordHeaders())));
     }
 
+    /** Gives the records the keys "key-0", "key-1" and so on, in turn. Call this before the first record is fed. */
+    public void spreadOver(int keyCount) {
+        if (!templates.stream()
+                .allMatch(template -> hasPlaceholder(new AppRecord(null, template.value(), template.headers())))) {
+            throw new Cli.Exit(Cli.USAGE, "--keys replaces the records' keys, so each value must contain {id}.");
+        }
+        keys = keyCount;
+    }
+
+    public static String keyName(int index, int keyCount) {
+        return "key-" + index % keyCount;
+    }
+
+    /** If the keys repeat, the ID is in the value. Other numbers there, such as a time, may look like one. */
+    @Override
+    public int sourceOf(AppRecord output, RecordId location) {
+        if (keys == 0 || !location.equals(RecordId.KEY) || output.value() == null) {
+            return InputRecords.super.sourceOf(output, location);
+        }
+        return POSSIBLE_ID
+                .matcher(new String(output.value(), ISO_8859_1))
+                .results()
+                .mapToInt(match -> indexOf(match.group()))
+                .filter(index -> index != NOT_FOUND)
+                .findFirst()
+                .orElseGet(() -> InputRecords.super.sourceOf(output, location));
+    }
+
     static boolean hasPlaceholder(AppRecord record) {
         Stream<byte[]> headerValues = Stream.of(record.headers().toArray()).map(header -> header.value());
         return Stream.concat(Stream.of(record.key(), record.value()), headerValues)
@@ -83,7 +115,8 @@ public final class TemplateInput implements InputRecords {
         String id = id(index);
         Headers headers = new RecordHeaders();
         template.headers().forEach(header -> headers.add(header.key(), fill(header.value(), id)));
-        return new AppRecord(fill(template.key(), id), fill(template.value(), id), headers);
+        byte[] key = keys == 0 ? fill(template.key(), id) : keyName(index, keys).getBytes(UTF_8);
+        return new AppRecord(key, fill(template.value(), id), headers);
     }
 
     /** Latin-1 maps each byte to one character and back, so binary data stays intact. */

@@ -6,26 +6,31 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Copies bytes in one direction of a forwarded connection, optionally with a delay. It never blocks. */
 final class Flow {
     /** When this much is queued, the flow stops reading, so the sender has to wait. */
     private static final int MAX_QUEUED_BYTES = 4 << 20;
 
-    /** All flows can share one buffer, because the forwarder has only one thread. */
-    private static final ByteBuffer READ_BUFFER = ByteBuffer.allocateDirect(256 << 10);
+    /** All flows of a forwarder share one buffer, because it has only one thread. */
+    private static final ThreadLocal<ByteBuffer> READ_BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(256 << 10));
 
     /** Bytes that must not be written before {@link System#nanoTime()} reaches {@code dueNanos}. */
     private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
     private final SocketChannel source;
     private final SocketChannel sink;
+    private final Predicate<ByteBuffer> mayPass;
     private final Deque<Chunk> queue = new ArrayDeque<>();
     private int queuedBytes;
     private boolean sourceEnded;
     private boolean finished;
 
-    Flow(SocketChannel source, SocketChannel sink) {
+    /** @param mayPass sees all bytes before they are forwarded, and returns false to break the connection instead */
+    Flow(SocketChannel source, SocketChannel sink, Predicate<ByteBuffer> mayPass) {
+        this.mayPass = mayPass;
         this.source = source;
         this.sink = sink;
     }
@@ -52,16 +57,19 @@ final class Flow {
     }
 
     private void read(int delayMs) throws IOException {
-        READ_BUFFER.clear();
-        sourceEnded = source.read(READ_BUFFER) < 0;
-        READ_BUFFER.flip();
-
-        if (delayMs == 0 && queue.isEmpty()) {
-            sink.write(READ_BUFFER);
+        ByteBuffer bytes = READ_BUFFER.get().clear();
+        sourceEnded = source.read(bytes) < 0;
+        bytes.flip();
+        if (bytes.hasRemaining() && !mayPass.test(bytes.asReadOnlyBuffer())) {
+            throw new IOException("a fault breaks the connection");
         }
 
-        if (READ_BUFFER.hasRemaining()) {
-            enqueue(READ_BUFFER, delayMs);
+        if (delayMs == 0 && queue.isEmpty()) {
+            sink.write(bytes);
+        }
+
+        if (bytes.hasRemaining()) {
+            enqueue(bytes, delayMs);
         }
     }
 
@@ -86,8 +94,7 @@ final class Flow {
             return hadQueuedBytes;
         }
 
-        READ_BUFFER.clear();
-        int bytesRead = source.read(READ_BUFFER);
+        int bytesRead = source.read(READ_BUFFER.get().clear());
         sourceEnded = bytesRead < 0;
         return hadQueuedBytes || bytesRead != 0;
     }

@@ -13,6 +13,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.Collection;
+import java.util.function.Predicate;
 
 /**
  * Forwards one TCP connection from a caller, which is a node or a client, to a node. While the link is cut, all traffic
@@ -33,6 +34,18 @@ final class ForwardedConnection implements Runnable {
     ForwardedConnection(
             SocketChannel caller, LinkState link, Selector selector, Collection<ForwardedConnection> delayedConnections)
             throws IOException {
+        this(caller, link, selector, delayedConnections, request -> true, response -> true);
+    }
+
+    /** The predicates see the traffic in each direction, and return false to reset the connection. */
+    ForwardedConnection(
+            SocketChannel caller,
+            LinkState link,
+            Selector selector,
+            Collection<ForwardedConnection> delayedConnections,
+            Predicate<ByteBuffer> onRequest,
+            Predicate<ByteBuffer> onResponse)
+            throws IOException {
         this.caller = caller;
         this.link = link;
         this.delayedConnections = delayedConnections;
@@ -40,8 +53,8 @@ final class ForwardedConnection implements Runnable {
         node = SocketChannel.open();
         callerKey = register(caller, selector);
         nodeKey = register(node, selector);
-        requests = new Flow(caller, node);
-        responses = new Flow(node, caller);
+        requests = new Flow(caller, node, onRequest);
+        responses = new Flow(node, caller, onResponse);
     }
 
     private SelectionKey register(SocketChannel channel, Selector selector) throws IOException {
@@ -145,12 +158,16 @@ final class ForwardedConnection implements Runnable {
         }
     }
 
+    boolean hasLostTraffic() {
+        return lostTraffic;
+    }
+
     boolean isOpen() {
         return caller.isOpen() || node.isOpen();
     }
 
     /** Closes both sockets with a TCP reset, so that both sides get an error, as after a network failure. */
-    private void reset() {
+    void reset() {
         for (SocketChannel channel : new SocketChannel[] {caller, node}) {
             try {
                 channel.setOption(StandardSocketOptions.SO_LINGER, 0);

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * of {@link LinkRules} to learn which links to cut or delay, and it exits when that file is deleted.
  */
 public final class LinkForwarder {
-    /** The forwarder runs from a copy of these class files, so every class in this package must be listed. */
+    /** The forwarder runs from a copy of these class files, so every class that it uses must be listed. */
     public static final List<String> CLASSES = List.of(
             "FirstRequest",
             "Flow",

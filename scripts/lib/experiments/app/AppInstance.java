@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -46,6 +47,7 @@ public final class AppInstance {
             AppSetup setup,
             AppSession.Directories directories,
             AppEnvironment environment,
+            Map<String, ServerAddress> dependencyProxies,
             ConnectionGuard guard,
             TimeoutShortcut shortcut,
             Consumer<Entry.Instance> changes) {}
@@ -64,6 +66,7 @@ public final class AppInstance {
 
     private volatile boolean isWanted;
     private volatile boolean isPaused;
+    private volatile boolean isBeingCrashed;
     private volatile boolean isClosed;
 
     AppInstance(int number, Context context, InstanceTraffic traffic, WitnessProxy proxy) {
@@ -89,7 +92,7 @@ public final class AppInstance {
         ProcessBuilder builder = context.setup
                 .command()
                 .toProcess(
-                        context.setup.placeholders(bootstrap(), number, state),
+                        context.setup.placeholders(bootstrap(), number, state, context.dependencyProxies),
                         context.environment.variables(bootstrap(), state, context.guard.isSinkASecondCluster()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
@@ -115,6 +118,7 @@ public final class AppInstance {
     /** Returns the process if the supervisor may judge it. It isn't paused, and no crash is aimed at it. */
     Optional<ProcessTree> undisturbedProcess() {
         boolean isDisturbed = isPaused
+                || isBeingCrashed
                 || isClosed
                 || traffic.trigger.filter(CrashTrigger::hasFired).isPresent();
         return isDisturbed ? Optional.empty() : Optional.ofNullable(process);
@@ -137,7 +141,10 @@ public final class AppInstance {
     }
 
     boolean isProxy(InetSocketAddress address) {
-        return address.getAddress().isLoopbackAddress() && proxy.listensOn(address.getPort());
+        return address.getAddress().isLoopbackAddress()
+                && (proxy.listensOn(address.getPort())
+                        || context.dependencyProxies.values().stream()
+                                .anyMatch(other -> other.port() == address.getPort()));
     }
 
     /** Returns false once the instance has closed the consumer of its input. */
@@ -175,6 +182,12 @@ public final class AppInstance {
         traffic.trigger = Optional.empty();
     }
 
+    /** Sends SIGKILL without any delay or lock, so that a proxy's thread can call this. {@link #crash} must follow. */
+    public void killAtOnce() {
+        isBeingCrashed = true;
+        Optional.ofNullable(process).ifPresent(ProcessTree::killKnown);
+    }
+
     /** Kills the instance. Its held requests are discarded, and its other requests still reach the brokers. */
     public synchronized void crash(AppChange.Kind kind) throws InterruptedException {
         endProcess("crashed", OptionalInt.empty());
@@ -182,6 +195,7 @@ public final class AppInstance {
             proxy.awaitClients(DELIVERY_TIMEOUT);
         }
         disarm();
+        isBeingCrashed = false;
     }
 
     /** Returns false if the instance didn't exit in time after SIGTERM, and was killed. */

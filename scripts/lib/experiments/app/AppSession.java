@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +21,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,10 +40,14 @@ import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.InputProgress;
 import scripts.lib.experiments.drain.StallWatch;
+import scripts.lib.faults.dependency.Call;
+import scripts.lib.faults.dependency.Dependency;
+import scripts.lib.faults.dependency.DependencyFault;
+import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.wire.WireFaults;
 
 /** The application on one cluster, together with the threads that feed it, supervise it and read its output. */
-public final class AppSession {
+public final class AppSession implements DependencyFault.Dependent {
     public static final int MAX_INSTANCES = 9;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -74,13 +82,22 @@ public final class AppSession {
     /** Is false before the first fault, and while a fault acts on the application itself. */
     public volatile boolean isStallMeasured;
 
+    /** Is true while the application may legitimately stop, because it has been fed a bad record. */
+    public volatile boolean mayStop;
+
+    /** Sees each call to Kafka or to a dependency on the proxy's thread, and returns false to discard it. */
+    public volatile Predicate<Call> callGate = call -> true;
+
+    public final Admin admin;
+
     final Cli.Common connection;
-    final Admin admin;
     final AppOffsets offsets;
     final OutputTopics outputTopics;
     final IntermediateTopics intermediateTopics;
     final Optional<SinkCommand> sink;
 
+    private final Map<String, Dependency> dependencies = new LinkedHashMap<>();
+    private final AtomicInteger exits = new AtomicInteger();
     private final AppInstance.Context context;
     private final List<AppInstance> instances = new CopyOnWriteArrayList<>();
     private final Map<Future<Void>, Optional<AppInstance>> tasks = new ConcurrentHashMap<>();
@@ -105,7 +122,10 @@ public final class AppSession {
         this.history = history;
         timeouts = new AppTimeouts(this);
         output = new OutputRecorder(
-                setup.input(), setup.idLocation(), setup.header().compare(), setup.secrets(), history);
+                setup.input(),
+                new OutputRecorder.Rules(
+                        setup.idLocation(), setup.header().compare(), setup.ignoredFields(), setup.secrets()),
+                history);
         admin = connection.admin();
         int partitionCount = createTopics();
 
@@ -127,12 +147,45 @@ public final class AppSession {
                 setup,
                 directories,
                 new AppEnvironment(setup.command()),
+                startDependencyProxies(),
                 guard,
                 new TimeoutShortcut(admin, connection.client(), traffic),
                 this::report);
     }
 
+    private Map<String, ServerAddress> startDependencyProxies() throws IOException {
+        Map<String, ServerAddress> addresses = new HashMap<>();
+        for (DeclaredDependency declared : setup.dependencies()) {
+            Dependency dependency = new Dependency(declared.name(), declared.reachable(), this::mayProceed);
+            dependencies.put(declared.name(), dependency);
+            addresses.put(
+                    declared.name(),
+                    new ServerAddress(InetAddress.getLoopbackAddress().getHostAddress(), dependency.proxyPort()));
+        }
+        return addresses;
+    }
+
+    boolean mayProceed(Call call) {
+        return callGate.test(call);
+    }
+
+    @Override
+    public Dependency dependency(String name) {
+        return dependencies.get(name);
+    }
+
+    @Override
+    public boolean isStarting() {
+        return startingInstance().isPresent();
+    }
+
+    /** Returns how often an instance has exited by itself. */
+    public int exits() {
+        return exits.get();
+    }
+
     private void report(Entry.Instance change) {
+        exits.addAndGet(change.exitCode().isPresent() ? 1 : 0);
         history.accept(change);
         EventFields fields =
                 new EventFields().with("instance", change.instance()).with("state", change.state());
@@ -255,6 +308,28 @@ public final class AppSession {
         return instances;
     }
 
+    /** Returns the instances that haven't been removed. */
+    public List<AppInstance> wantedInstances() {
+        return instances.stream().filter(AppInstance::isWanted).toList();
+    }
+
+    /** Kills instances, records what they had committed, and starts them again. */
+    public void crashAndRestart(List<AppInstance> victims, AppChange.Kind kind)
+            throws IOException, InterruptedException {
+        for (AppInstance instance : victims) {
+            instance.crash(kind);
+        }
+        int fed = feeder.count();
+        for (AppInstance instance : victims) {
+            instance.shortenTimeouts(true);
+        }
+
+        history.accept(new Entry.Crash(fed, currentInputOffsets()));
+        for (AppInstance instance : victims) {
+            instance.start();
+        }
+    }
+
     /** Returns the running instance that most recently wrote or committed. Others may have no partitions. */
     public AppInstance busiestInstance() {
         return instances.stream()
@@ -329,6 +404,7 @@ public final class AppSession {
         if (sink.isPresent()) {
             sink.get().hideSecrets(instances);
         }
+        dependencies.values().forEach(Dependency::close);
         feeder.close();
         intermediateTopics.close();
         admin.close(Duration.ZERO);

@@ -2,12 +2,15 @@ package scripts.lib.experiments.app;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.history.Entry;
-import scripts.lib.checks.output.InputRecords;
+import scripts.lib.checks.output.AlterableInput;
+import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.util.Secrets;
 
@@ -25,14 +28,16 @@ public record AppSetup(
         String inputTopic,
         List<String> outputTopics,
         Optional<String> outputCommand,
-        InputRecords input,
+        AlterableInput input,
         RecordId idLocation,
+        IgnoredFields ignoredFields,
         Entry.Header header,
         int instances,
         int listenPort,
         Duration startupTimeout,
         Optional<Duration> maxStall,
         List<ServerAddress> allowedAddresses,
+        List<DeclaredDependency> dependencies,
         Secrets secrets) {
     /** Returns the input topic, followed by the output topics. */
     public List<String> topics() {
@@ -44,8 +49,10 @@ public record AppSetup(
         return header.shortTimeouts();
     }
 
-    Map<String, String> placeholders(String bootstrap, int instance, Path state) {
-        return Map.of(
+    /** @param dependencyAddresses the address that each dependency's placeholder stands for */
+    Map<String, String> placeholders(
+            String bootstrap, int instance, Path state, Map<String, ServerAddress> dependencyAddresses) {
+        Map<String, String> values = new HashMap<>(Map.of(
                 "bootstrap",
                 bootstrap,
                 "input",
@@ -55,6 +62,18 @@ public record AppSetup(
                 "instance",
                 String.valueOf(instance),
                 "state",
-                state.toString());
+                state.toString()));
+        dependencyAddresses.forEach((name, address) -> values.putAll(Map.of(
+                name,
+                address.toString(),
+                name + ".host",
+                address.host(),
+                name + ".port",
+                String.valueOf(address.port()))));
+        return values;
+    }
+
+    Map<String, ServerAddress> realAddresses() {
+        return dependencies.stream().collect(Collectors.toMap(DeclaredDependency::name, DeclaredDependency::address));
     }
 }

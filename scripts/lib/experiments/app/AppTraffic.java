@@ -2,6 +2,7 @@ package scripts.lib.experiments.app;
 
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -124,5 +125,10 @@ public final class AppTraffic {
                 && !partitionsByGroup.isEmpty()
                 && !askedForLatest.isEmpty()
                 && askedForEarliest.isEmpty();
+    }
+
+    /** Returns the groups that commit offsets of the input. */
+    public List<String> inputGroups() {
+        return List.copyOf(inputGroups);
     }
 }

@@ -3,9 +3,11 @@ package scripts.lib.experiments.app;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
@@ -39,7 +41,7 @@ public final class InputFeeder {
     }
 
     private final AppSetup setup;
-    private final int partitionCount;
+    private volatile int partitionCount;
     private final Producer<byte[], byte[]> producer;
 
     private Pace pace = Pace.PAUSED;
@@ -118,6 +120,31 @@ public final class InputFeeder {
         while (count() < Math.min(end, setup.input().limit())) {
             send(System.currentTimeMillis());
         }
+    }
+
+    /**
+     * Feeds a bad record in place of the next one. Returns its index, or nothing at the end of an input file.
+     *
+     * @param alteration receives the index, and returns the bad record
+     */
+    public synchronized OptionalInt feedAltered(IntFunction<AppRecord> alteration) {
+        int index = count();
+        if (index >= setup.input().limit()) {
+            return OptionalInt.empty();
+        }
+
+        setup.input().replace(index, alteration.apply(index));
+        feedUpTo(index + 1);
+        return OptionalInt.of(index);
+    }
+
+    public int partitionCount() {
+        return partitionCount;
+    }
+
+    /** Call this once the topic has more partitions. */
+    public void spreadOver(int partitions) {
+        partitionCount = partitions;
     }
 
     /** Feeds the records of an earlier run with their original timestamps, so that they fall into the same windows. */

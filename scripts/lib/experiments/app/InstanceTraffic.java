@@ -36,6 +36,7 @@ import scripts.lib.clients.witness.Client;
 import scripts.lib.clients.witness.ClientActivity;
 import scripts.lib.clients.witness.ResponseHandler;
 import scripts.lib.clients.witness.TrafficObserver;
+import scripts.lib.faults.dependency.Call;
 import scripts.lib.faults.wire.WireFaults;
 
 /** Follows the requests of one instance of the application. */
@@ -334,7 +335,7 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler fireCommit() {
         productiveAtNanos = System.nanoTime();
-        if (trigger.filter(CrashTrigger::onCommit).isPresent()) {
+        if (trigger.filter(CrashTrigger::onCommit).isPresent() || !session.mayProceed(Call.toKafka("commit"))) {
             return HOLD;
         }
 

@@ -78,7 +78,7 @@ public final class LiveApp implements RunningApp {
 
     @Override
     public boolean isStarting() {
-        return session.startingInstance().isPresent();
+        return session.isStarting();
     }
 
     @Override
@@ -151,6 +151,11 @@ public final class LiveApp implements RunningApp {
         session.outputTopics.reread(session.admin, patience());
         if (session.sink.isPresent()) {
             session.sink.get().readAfterStop(session.instances());
+            boolean isOneSink =
+                    session.instances().size() == 1 || !session.sink.get().isPerInstance();
+            if (isOneSink && session.setup.header().keys().isPresent()) {
+                session.output.recordSinkOrder();
+            }
         }
     }
 

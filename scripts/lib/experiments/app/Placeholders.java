@@ -11,20 +11,26 @@ import scripts.lib.core.os.Platform;
 /** Replaces placeholders such as {state} in a command. Other text in braces stays as it is. */
 final class Placeholders {
     /** A shell variable such as ${input} isn't a placeholder. */
-    private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\$)\\{(bootstrap|input|output|instance|state)}");
+    private static final Pattern PLACEHOLDER = Pattern.compile("(?<!\\$)\\{([\\w.-]+)}");
 
     private static final char NO_QUOTE = ' ';
 
     private Placeholders() {}
 
     static String inArgument(String argument, Map<String, String> values) {
-        return PLACEHOLDER.matcher(argument).replaceAll(match -> Matcher.quoteReplacement(values.get(match.group(1))));
+        return PLACEHOLDER
+                .matcher(argument)
+                .replaceAll(match -> Matcher.quoteReplacement(values.getOrDefault(match.group(1), match.group())));
     }
 
     /** Quotes each value as its position requires, so that the shell takes it literally. */
     static String inShellLine(String line, Map<String, String> values) {
         return PLACEHOLDER.matcher(line).replaceAll(match -> {
             String value = values.get(match.group(1));
+            if (value == null) {
+                return match.group();
+            }
+
             return Matcher.quoteReplacement(
                     switch (openQuote(line.substring(0, match.start()))) {
                         case '\'' -> value.replace("'", "'\\''");

@@ -90,12 +90,15 @@ final class SinkCommand {
         });
     }
 
+    boolean isPerInstance() {
+        return line.contains("{state}") || line.contains("{instance}");
+    }
+
     /** The command runs once for each instance if it depends on the instance. */
     private synchronized Optional<String> tryRead(List<AppInstance> instances, Consumer<Stream<String>> reader)
             throws IOException, InterruptedException {
-        boolean isPerInstance = line.contains("{state}") || line.contains("{instance}");
         List<Path> results = new ArrayList<>();
-        for (AppInstance instance : isPerInstance ? instances : instances.subList(0, 1)) {
+        for (AppInstance instance : isPerInstance() ? instances : instances.subList(0, 1)) {
             Path result = resultFile(instance);
             Optional<String> problem = run(instance, result);
             if (problem.isPresent()) {
@@ -113,7 +116,8 @@ final class SinkCommand {
     private Optional<String> run(AppInstance instance, Path result) throws IOException, InterruptedException {
         Path errors = directories.run().resolve("sink-errors.log");
         String command = Placeholders.inShellLine(
-                line, setup.placeholders(connection.bootstrapServer, instance.number, instance.state));
+                line,
+                setup.placeholders(connection.bootstrapServer, instance.number, instance.state, setup.realAddresses()));
         ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(command))
                 .redirectOutput(result.toFile())
                 .redirectError(errors.toFile());

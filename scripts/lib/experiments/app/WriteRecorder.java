@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -19,6 +21,7 @@ import scripts.lib.checks.history.Entry.WriteState;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.clients.witness.ResponseHandler;
+import scripts.lib.faults.dependency.Call;
 
 /** Records which input records one Produce request contains the output for, and how the broker responds. */
 final class WriteRecorder implements ResponseHandler {
@@ -36,8 +39,10 @@ final class WriteRecorder implements ResponseHandler {
         isTransactional = request.transactionalId() != null;
 
         AppTraffic traffic = session.traffic;
+        SortedSet<String> topics = new TreeSet<>();
         for (var topic : request.topicData()) {
             String name = session.wireFaults.topicName(topic.name(), topic.topicId());
+            topics.add(name);
             traffic.writtenTopics.add(name);
             traffic.lastWriteAtNanos = System.nanoTime();
             if (session.setup.outputTopics().contains(name)) {
@@ -47,12 +52,27 @@ final class WriteRecorder implements ResponseHandler {
                     traffic.writeGate.onWrite(partition);
                     inputsByPartition.put(partition, findInputs((MemoryRecords) data.records(), session.setup));
                 }
+            } else if (session.setup.input().hasAlteredRecords()) {
+                topic.partitionData()
+                        .forEach(data ->
+                                addBadRecords(new TopicPartition(name, data.index()), (MemoryRecords) data.records()));
             }
         }
 
         List<Integer> inputs =
                 inputsByPartition.values().stream().flatMap(List::stream).toList();
-        isHeld = trigger.isPresent() && trigger.get().onWrite(inputs);
+        isHeld = (trigger.isPresent() && trigger.get().onWrite(inputs))
+                || !session.mayProceed(Call.toKafka("write to " + String.join(", ", topics)));
+    }
+
+    /** A bad record may go to a dead-letter topic that the user hasn't listed. */
+    private void addBadRecords(TopicPartition partition, MemoryRecords records) {
+        List<Integer> bad = findInputs(records, session.setup).stream()
+                .filter(session.setup.input()::isAltered)
+                .toList();
+        if (!bad.isEmpty()) {
+            inputsByPartition.put(partition, bad);
+        }
     }
 
     private static List<Integer> findInputs(MemoryRecords records, AppSetup setup) {

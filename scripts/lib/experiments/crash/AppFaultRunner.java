@@ -11,6 +11,7 @@ import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.CommitGaps;
 import scripts.lib.experiments.app.CrashTrigger;
+import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.FaultSite;
@@ -31,6 +32,8 @@ final class AppFaultRunner {
 
     /** A longer time between two commits is probably a timer, which says nothing about the work. */
     private static final Duration MAX_AIMED_GAP = Duration.ofSeconds(2);
+
+    private static final Duration BURST_INPUT = Duration.ofMillis(500);
 
     /** Without commits to aim at, the crashes are spread over this time after a burst of input. */
     private static final Duration BURST_WINDOW = Duration.ofMillis(100);
@@ -125,14 +128,14 @@ final class AppFaultRunner {
 
     /** @param fraction says how far the application should be with the work between two commits */
     private void awaitBusyMoment(CommitGaps gaps, double fraction) throws Exception {
-        pacing.feedBurst();
+        pacing.feedBurst(BURST_INPUT);
         Optional<Duration> gap = gaps.typical().filter(time -> time.compareTo(MAX_AIMED_GAP) < 0);
         if (gap.isPresent()
                 && gaps.awaitMoment(fraction, gap.get().multipliedBy(2).plus(BURST_WINDOW))) {
             return;
         }
 
-        pacing.feedBurst();
+        pacing.feedBurst(BURST_INPUT);
         Thread.sleep((long) (fraction * BURST_WINDOW.toMillis()));
     }
 
@@ -157,11 +160,7 @@ final class AppFaultRunner {
     }
 
     private void crashAndRestart(AppInstance instance, AppChange.Kind kind) throws Exception {
-        instance.crash(kind);
-        int fed = session.feeder.count();
-        instance.shortenTimeouts(true);
-        session.history.accept(new Entry.Crash(fed, session.currentInputOffsets()));
-        instance.start();
+        session.crashAndRestart(List.of(instance), kind);
     }
 
     private void stopAndRestart(AppInstance instance) throws Exception {

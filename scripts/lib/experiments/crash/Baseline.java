@@ -13,6 +13,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppStartup;
+import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.drain.AppDrain;
 
 /** Runs the period without a fault, which shows whether the options fit the application, and how fast it is. */
@@ -39,6 +40,7 @@ final class Baseline {
 
         // A JVM needs the first records to warm up, so a slow start says little about the application's speed.
         if (pacing.isReduced()
+                && !session.setup.header().faultless()
                 && processing.compareTo(MAX_WARM_UP_TIME) < 0
                 && !hasMissingIds()
                 && pacing.isUnlimited()) {
@@ -46,10 +48,14 @@ final class Baseline {
         }
         pacing.describeReduction().ifPresent(session.history);
 
+        session.setup
+                .dependencies()
+                .forEach(declared -> session.history.accept(new Entry.DependencyUse(
+                        declared.name(), session.dependency(declared.name()).isUsed())));
         requireProxiedWrites();
         if (hasMissingIds()) {
             session.history.accept(new Entry.Hint(suggest()));
-        } else {
+        } else if (!session.setup.header().faultless()) {
             new AppStartup(session).measureCommits();
             drain.drain();
         }

@@ -45,6 +45,12 @@ final class CrashReport extends RunReport {
                             .map(counts -> "\n\n" + wrap(counts))
                             .orElse(""));
         }
+        if (!result.crashPointTable().isEmpty()) {
+            List<List<String>> rows = result.crashPointTable().stream()
+                    .map(row -> row.stream().map(Cli::printable).toList())
+                    .toList();
+            paragraphs.add(TextTable.of(rows, 2).stripTrailing());
+        }
         result.causes().forEach(cause -> paragraphs.add(wrap(cause)));
         result.examples(SHOWN_EXAMPLES).forEach((heading, examples) -> paragraphs.add(lines(heading + ":", examples)));
         if (!result.notes().isEmpty()) {

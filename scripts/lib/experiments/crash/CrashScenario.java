@@ -1,62 +1,68 @@
 package scripts.lib.experiments.crash;
 
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.app.AppSetup;
-import scripts.lib.experiments.app.AppTraffic;
+import scripts.lib.experiments.app.DeclaredDependency;
+import scripts.lib.experiments.app.InputPacing;
+import scripts.lib.experiments.badinput.InputFault;
+import scripts.lib.experiments.crashpoint.CrashPointFault;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.dependency.DependencyFault;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.FaultCatalog;
+import scripts.lib.faults.model.Typos;
 
-/** The faults of a crash test: the default ones, or those in the user's file. */
+/** The faults of a crash test: built-in ones, or those in the user's file. */
 final class CrashScenario {
-    static final String DEFAULT_NAME = "default";
-
-    /** A killed node stays down until the controller has fenced it, which moves its leaders and coordinators. */
-    private static final String FAIL_OVER = "\nawait out-of-isr\nstart all\nawait caught-up\nawait in-sync";
-
-    /** The isolated leader keeps acknowledging writes after its replacement has been elected. */
-    private static final String ISOLATE_LEADER = "step Isolation of the output's leader\ncut " + AppFault.WRITTEN_LEADER
-            + " from others\nawait out-of-isr\nwait 3s\nheal\nawait in-sync";
-
-    /** The default faults that depend on the application and on the size of its input. */
-    private enum Extra {
-        BUSY_CRASHES,
-        ISOLATION
-    }
+    /** Every family of faults that crash-test knows. */
+    private static final List<Fault> FAULTS = Stream.<List<? extends Fault>>of(
+                    FaultCatalog.all(), DependencyFault.ALL, CrashPointFault.ALL, InputFault.ALL)
+            .<Fault>flatMap(List::stream)
+            .toList();
 
     private static final List<String> LAB_KEYWORDS = List.of("probe", "transaction");
 
     final LabScenario parsed;
 
     private final List<String> lines;
+    private final boolean isBuiltIn;
 
-    private CrashScenario(String name, List<String> lines, Messages words, ClusterRoles roles) {
+    private CrashScenario(String name, List<String> lines, boolean isBuiltIn, Messages words, ClusterRoles roles) {
         this.lines = lines;
-        parsed = LabScenario.parse(name, lines, words, roles);
+        this.isBuiltIn = isBuiltIn;
+        parsed = isBuiltIn && lines.isEmpty()
+                ? LabScenario.of(name, List.of())
+                : LabScenario.parse(name, lines, words, roles, FAULTS);
+    }
+
+    /** @param steps the paragraphs, each of which must be independent of the others */
+    static CrashScenario of(BuiltInScenario name, List<String> steps, Messages words) {
+        return new CrashScenario(
+                name.toString(), String.join("\n\n", steps).lines().toList(), true, words, ClusterRoles.CLASSIC);
     }
 
     /** Throws {@link Cli.Exit} if the file is invalid, or has a step that only the lab supports. */
     static CrashScenario read(String file, Messages words) {
         List<String> lines = LabScenario.readLines(file);
-        CrashScenario classic = new CrashScenario(file, lines, words, ClusterRoles.CLASSIC);
+        CrashScenario classic = new CrashScenario(file, lines, false, words, ClusterRoles.CLASSIC);
         ClusterRoles roles = ProcessCluster.rolesOf(
                 classic.parsed.settings.clusterRequest(null).toOptions().make());
 
-        CrashScenario scenario = new CrashScenario(file, lines, words, roles);
+        CrashScenario scenario = new CrashScenario(file, lines, false, words, roles);
         scenario.parsed.requireNodes(roles);
         scenario.parsed.requireNone(
                 action -> action.affectsMembers() || action.changesCluster() || LAB_KEYWORDS.contains(action.keyword()),
@@ -67,68 +73,8 @@ final class CrashScenario {
         return scenario;
     }
 
-    /** Returns the default faults that every application gets. An input file must have enough records for them. */
-    static CrashScenario minimal(AppSetup setup, Messages words) {
-        return standard(setup, new AppTraffic(), Set.of(), words);
-    }
-
-    /** Returns the most default faults that the application can get, whatever its traffic turns out to be. */
-    static CrashScenario maximal(AppSetup setup, Messages words) {
-        Set<Extra> extras = EnumSet.allOf(Extra.class);
-        if (setup.outputTopics().isEmpty()) {
-            extras.remove(Extra.ISOLATION);
-        }
-
-        CrashScenario maximal = standard(setup, new AppTraffic(), extras, words);
-        return maximal.neededRecords() <= setup.input().limit() ? maximal : minimal(setup, words);
-    }
-
-    /** Returns the default faults that fit the application's traffic. */
-    static CrashScenario standard(AppSetup setup, AppTraffic traffic, Messages words) {
-        boolean hasRoom =
-                maximal(setup, words).faultCount() > minimal(setup, words).faultCount();
-        Set<Extra> extras = EnumSet.noneOf(Extra.class);
-
-        // Without commits, the aimed crashes are skipped, which leaves their records for this one.
-        if (hasRoom || !traffic.commitsOffsets()) {
-            extras.add(Extra.BUSY_CRASHES);
-        }
-        if (hasRoom && traffic.writesWithoutAllAcks()) {
-            extras.add(Extra.ISOLATION);
-        }
-        return standard(setup, traffic, extras, words);
-    }
-
-    private static CrashScenario standard(AppSetup setup, AppTraffic traffic, Set<Extra> extras, Messages words) {
-        // A dead-letter topic gets no writes without a fault.
-        Optional<String> output = setup.outputTopics().stream()
-                .filter(traffic.writtenTopics()::contains)
-                .findFirst();
-        List<String> steps = new ArrayList<>(
-                List.of("crash app with writes held", "crash app before commit", "crash app after commit"));
-        if (extras.contains(Extra.BUSY_CRASHES)) {
-            steps.add("crash app while busy");
-        }
-        steps.addAll(List.of("stop app", "step Pause beyond the group session\npause app"));
-        if (setup.instances() > 1) {
-            steps.addAll(List.of("add app", "remove app"));
-        }
-        steps.addAll(List.of(
-                "step Lost commit response\ndrop commit after it is written once",
-                "step Rejected write\nrefuse produce"
-                        + output.map(" topic "::concat).orElse("") + " with INVALID_RECORD once"));
-        if (extras.contains(Extra.ISOLATION)) {
-            steps.add(ISOLATE_LEADER);
-        }
-        steps.addAll(List.of(
-                "step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0" + FAIL_OVER,
-                "step Death of the group coordinator\nkill coordinator:" + AppFault.APP + FAIL_OVER));
-        return new CrashScenario(
-                DEFAULT_NAME, String.join("\n\n", steps).lines().toList(), words, ClusterRoles.CLASSIC);
-    }
-
     int neededRecords() {
-        return InputPacing.periodsFor(faultCount()) * InputPacing.MIN_RECORDS_PER_PERIOD;
+        return InputPacing.recordsFor(faultCount());
     }
 
     /** Returns the action directly before one of this scenario's. */
@@ -144,6 +90,20 @@ final class CrashScenario {
         return (int) parsed.actions.stream()
                 .filter(action -> action.fault().isPresent())
                 .count();
+    }
+
+    /** Throws {@link Cli.Exit} if a step refers to a dependency that the user hasn't declared. */
+    void requireDependencies(AppSetup setup) {
+        List<String> names =
+                setup.dependencies().stream().map(DeclaredDependency::name).toList();
+        for (ScenarioAction action : parsed.actions) {
+            if (action.isFaultOf(DependencyFault.class) && !names.contains(action.target())) {
+                parsed.requireNone(
+                        action::equals,
+                        "'" + action.target() + "' isn't a dependency." + Typos.suggest(action.target(), names)
+                                + " Declare it with --dependency " + action.target() + "=HOST:PORT.");
+            }
+        }
     }
 
     /** Throws {@link Cli.Exit} if a step refers to an instance that won't be running then. */
@@ -187,11 +147,11 @@ final class CrashScenario {
     }
 
     /**
-     * Returns a scenario that repeats the fault on a line. In the default scenario, each paragraph is independent. In
+     * Returns a scenario that repeats the fault on a line. In a built-in scenario, each paragraph is independent. In
      * the user's own, a fault may depend on any earlier step.
      */
     String repeating(int lineNumber) {
-        if (!parsed.name.equals(DEFAULT_NAME)) {
+        if (!isBuiltIn) {
             return text();
         }
 

@@ -34,12 +34,15 @@ import scripts.lib.core.os.LocalPorts;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.DeclaredDependency;
+import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.ServerAddress;
 import scripts.lib.experiments.scenario.TypedOptions;
 
 /** The options of crash-test that describe the application, its records and the experiment. */
 public final class CrashTestOptions {
     private static final int MAX_RATE = 100_000;
+    private static final int MAX_KEYS = 10_000;
 
     /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
     private static final String DEFAULT_PARTITIONS = "4";
@@ -81,6 +84,13 @@ public final class CrashTestOptions {
                             + " they are repeated with new IDs.")
     Path inputFile;
 
+    @Option(
+            names = "--keys",
+            paramLabel = "N",
+            description = "Spread the input over this many keys, find the ID in the output's value, and check the order"
+                    + " of the output within each key.")
+    Integer keys;
+
     @Option(names = "--rate", paramLabel = "N", description = "Feed this many records per second (default: 200).")
     double rate = InputPacing.DEFAULT_RATE;
 
@@ -121,6 +131,14 @@ public final class CrashTestOptions {
     Compare compare;
 
     @Option(
+            names = "--ignore-field",
+            paramLabel = "NAME",
+            description =
+                    "Leave this JSON field, such as a timestamp, out of the comparison with a run without faults. You"
+                            + " can repeat this option.")
+    List<String> ignoredFields = new ArrayList<>();
+
+    @Option(
             names = "--guarantee",
             paramLabel = "at-least-once|exactly-once",
             description = "The guarantee that the application claims (default: at-least-once). Duplicates are always"
@@ -128,6 +146,14 @@ public final class CrashTestOptions {
     Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
 
     @HelpLayout.Group("Application options")
+    @Option(
+            names = "--dependency",
+            paramLabel = "NAME=HOST:PORT",
+            description = "Put a proxy in front of this server, such as a database, and test its failures. In the"
+                    + " application's command, {NAME}, {NAME.host} and {NAME.port} give the proxy's address. You can"
+                    + " repeat this option.")
+    List<String> dependencies = new ArrayList<>();
+
     @Option(
             names = "--instances",
             paramLabel = "N",
@@ -157,8 +183,9 @@ public final class CrashTestOptions {
     @HelpLayout.Group("Experiment options")
     @Option(
             names = "--scenario",
-            paramLabel = "FILE",
-            description = "Inject the faults in this file instead of the default ones.")
+            paramLabel = "FILE|NAME",
+            description = "Inject the faults in this file, or in a built-in scenario: dependencies, crash-points,"
+                    + " bad-records, all, or none, which only checks that the options fit the application.")
     String scenario;
 
     @Option(
@@ -186,6 +213,9 @@ public final class CrashTestOptions {
     @Mixin
     BrokerProperties brokerProperties = new BrokerProperties();
 
+    /** Is set by {@link #validate}. */
+    List<DeclaredDependency> declaredDependencies = List.of();
+
     /** Checks everything that doesn't depend on the scenario, and reads the input file. */
     InputRecords validate() throws IOException, InterruptedException {
         new AppCommand(command).requireProgram();
@@ -206,8 +236,27 @@ public final class CrashTestOptions {
         InputRecords records = inputFile == null
                 ? TemplateInput.withValue(Objects.requireNonNullElse(inputValue, TemplateInput.DEFAULT_VALUE))
                 : InputFile.read(inputFile, location);
+        spreadOverKeys(records);
         chooseComparison(records);
+        require(
+                ignoredFields.isEmpty() || compare != Compare.IDS,
+                "--ignore-field has no effect if only IDs are compared. Add --compare records or --compare"
+                        + " final-values.");
+        require(ignoredFields.stream().noneMatch(String::isBlank), "--ignore-field needs the name of a JSON field.");
+        declaredDependencies = DeclaredDependency.parseAll(dependencies);
         return records;
+    }
+
+    private void spreadOverKeys(InputRecords records) {
+        if (keys == null) {
+            return;
+        }
+
+        require(keys >= 1 && keys <= MAX_KEYS, "--keys must be between 1 and " + MAX_KEYS + ".");
+        require(
+                records instanceof TemplateInput,
+                "--keys needs generated records. Put {id} into each value in " + inputFile + ".");
+        ((TemplateInput) records).spreadOver(keys);
     }
 
     BrokerProperties effectiveBrokerProperties() {

@@ -17,6 +17,8 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.checks.output.AlterableInput;
+import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
@@ -32,6 +34,7 @@ import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
+import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
@@ -61,6 +64,7 @@ public final class CrashTestRun extends RecordedRun {
     private final Messages words = LabJournal.messages("en");
 
     private AppSetup setup;
+    private Optional<BuiltInScenario> builtIn;
     private CrashScenario scenario;
     private Timeouts timeouts;
     private double rate;
@@ -100,8 +104,9 @@ public final class CrashTestRun extends RecordedRun {
     @Override
     protected void prepare() throws Exception {
         InputRecords input = options.validate();
+        builtIn = BuiltInScenario.of(options.scenario);
         Optional<CrashScenario> own =
-                Optional.ofNullable(options.scenario).map(file -> CrashScenario.read(file, words));
+                builtIn.isPresent() ? Optional.empty() : Optional.of(CrashScenario.read(options.scenario, words));
         ScenarioSettings declared = own.map(file -> file.parsed.settings).orElseGet(ScenarioSettings::new);
         timeouts = Objects.requireNonNullElse(
                 options.timeouts,
@@ -117,8 +122,9 @@ public final class CrashTestRun extends RecordedRun {
                 options.input,
                 options.outputs,
                 Optional.ofNullable(options.outputCommand),
-                input,
+                new AlterableInput(input),
                 options.idLocation(),
+                new IgnoredFields(options.ignoredFields),
                 new Entry.Header(
                         Entry.Header.FORMAT,
                         options.compare,
@@ -127,15 +133,20 @@ public final class CrashTestRun extends RecordedRun {
                         options.outputs,
                         options.outputCommand != null,
                         input.repeatedId().isPresent(),
-                        timeouts == Timeouts.FAST),
+                        timeouts == Timeouts.FAST,
+                        Optional.ofNullable(options.keys),
+                        builtIn.equals(Optional.of(BuiltInScenario.NONE))),
                 options.instances,
                 options.listenPort,
                 options.startupTimeout,
                 Optional.ofNullable(options.maxStall),
                 options.allowedAddresses(),
+                options.declaredDependencies,
                 Secrets.in(commandLine.expandedArgs(), System.getenv()));
 
-        scenario = own.orElseGet(() -> CrashScenario.maximal(setup, words));
+        scenario = own.orElseGet(
+                () -> CrashScenario.of(builtIn.get(), builtIn.get().possibleSteps(setup), words));
+        scenario.requireDependencies(setup);
         scenario.requireInstances(setup);
         requireEnoughInput();
         ClusterRequest request = declared.clusterRequest(options.kafka);
@@ -217,9 +228,8 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     public LabScenario scenario() throws IOException {
-        if (options.scenario == null) {
-            scenario = CrashScenario.standard(setup, workload.session.traffic, words);
-        }
+        builtIn.ifPresent(
+                name -> scenario = CrashScenario.of(name, name.steps(setup, workload.session.traffic), words));
         workload.scenario = scenario;
         folder.write(SCENARIO_FILE, scenario.text());
         return scenario.parsed;

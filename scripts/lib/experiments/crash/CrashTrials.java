@@ -13,6 +13,7 @@ import scripts.lib.cluster.runtime.ClusterRequest;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.DeclaredDependency;
 import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.explore.ScheduleGenerator;
 import scripts.lib.experiments.explore.TrialResult;
@@ -46,7 +47,10 @@ public final class CrashTrials extends Trials {
                 seed,
                 cluster.timeouts,
                 !options.outputs.isEmpty(),
-                options.instances > 1 && options.instances < AppSession.MAX_INSTANCES);
+                options.instances > 1 && options.instances < AppSession.MAX_INSTANCES,
+                options.declaredDependencies.stream()
+                        .map(DeclaredDependency::name)
+                        .toList());
     }
 
     @Override
@@ -71,7 +75,7 @@ public final class CrashTrials extends Trials {
 
     /** The reason is the worst kind of difference, because a loss often comes with harmless duplicates. */
     static TrialResult toResult(Event verdict, int exitCode, Duration took) {
-        Set<String> reasons = Stream.of("lost", "wrong", "stall", "duplicated")
+        Set<String> reasons = Stream.of("lost", "wrong", "reordered", "stall", "duplicated")
                 .filter(kind -> kind.equals("stall") ? verdict.has(kind) : verdict.whole(kind, 0) > 0)
                 .limit(1)
                 .collect(Collectors.toSet());

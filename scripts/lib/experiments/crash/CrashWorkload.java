@@ -2,6 +2,9 @@ package scripts.lib.experiments.crash;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -12,6 +15,8 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppStartup;
 import scripts.lib.experiments.app.AppTraffic;
+import scripts.lib.experiments.app.InputPacing;
+import scripts.lib.experiments.app.SessionFault;
 import scripts.lib.experiments.app.WriteGate;
 import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.engine.LabJournal;
@@ -22,6 +27,8 @@ import scripts.lib.experiments.engine.StepListener;
 import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.engine.Writing;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.dependency.DependencyFault;
+import scripts.lib.faults.model.ActiveFault;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
@@ -34,7 +41,8 @@ import scripts.lib.faults.wire.WireFaultParser;
  * Takes the application through a scenario. Before each fault, it lets the application drain its input, so that every
  * lost or duplicated record belongs to one period.
  */
-final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepListener, RequestFault.Proxied, AppFault.Runner {
+final class CrashWorkload
+        implements Workload, Reading, Writing, OwnRoles, StepListener, RequestFault.Proxied, AppFault.Runner {
     /** The input runs for this long before a fault, so that the application is busy. */
     private static final Duration LEAD_TIME = Duration.ofMillis(500);
 
@@ -55,6 +63,8 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
     private final AppFaultRunner appFaults;
     private final AppWireFaults wireFaults;
 
+    private final Deque<ActiveFault> expiring = new ArrayDeque<>();
+
     private boolean isInPeriod;
     private boolean hasHitApp;
     private boolean hasCaughtUp;
@@ -67,7 +77,7 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
         baseline = new Baseline(session, drain, pacing);
         appFaults = new AppFaultRunner(session, pacing);
         wireFaults = new AppWireFaults(session);
-        session.isKafkaImpaired = () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting();
+        session.isKafkaImpaired = () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting() || session.mayStop;
         session.hasEndlessFault = wireFaults::isEndlessFaultActive;
     }
 
@@ -107,7 +117,7 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
     private boolean overlaps(ScenarioAction action) {
         boolean followsWireFault = action.isWireFault()
                 && scenario.before(action).filter(ScenarioAction::isWireFault).isPresent();
-        return (isLastingFaultActive() || followsWireFault) && !(hasHitApp && action.affectsApp());
+        return (isLastingFaultActive() || followsWireFault) && !(hasHitApp && hitsApp(action));
     }
 
     @Override
@@ -127,13 +137,10 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
         if (isFirst) {
             open(title);
         }
-        Entry.FaultTarget target = action.affectsApp()
-                ? Entry.FaultTarget.APP
-                : action.isWireFault() ? Entry.FaultTarget.REQUESTS : Entry.FaultTarget.CLUSTER;
         boolean hasHeading =
                 scenario.before(action).filter(ScenarioAction::isHeading).isPresent();
         String name = action.isWireFault() && !hasHeading ? action.text() : title;
-        session.history.accept(new Entry.Fault(title, name, action.keyword(), target, line));
+        session.history.accept(new Entry.Fault(title, name, action.keyword(), targetOf(action), line));
 
         if (isFirst) {
             pacing.startFault();
@@ -145,21 +152,65 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
             session.waits.withinWorkingTime(session.timeouts.triggerTimeout(), gate::isDelayingWrite);
         }
 
-        hasHitApp |= action.affectsApp();
+        hasHitApp |= hitsApp(action);
         hasCaughtUp = false;
         if (!action.affectsApp()) {
             session.history.accept(new Entry.Injected(Instant.now()));
-            session.isStallMeasured = true;
         }
+        session.isStallMeasured &= !hitsApp(action);
         return true;
+    }
+
+    private static boolean hitsApp(ScenarioAction action) {
+        return action.affectsApp() || action.isFaultOf(SessionFault.class);
+    }
+
+    private static Entry.FaultTarget targetOf(ScenarioAction action) {
+        if (hitsApp(action)) {
+            return Entry.FaultTarget.APP;
+        }
+        if (action.isFaultOf(DependencyFault.class)) {
+            return Entry.FaultTarget.DEPENDENCY;
+        }
+        return action.isWireFault() ? Entry.FaultTarget.REQUESTS : Entry.FaultTarget.CLUSTER;
+    }
+
+    @Override
+    public List<Object> parts() {
+        return List.of(this, session, drain, pacing);
     }
 
     @Override
     public void onFault(Injection injection) {
         session.traffic.writeGate.open();
+        session.isStallMeasured = true;
+        injection.lasting().filter(ActiveFault::expires).ifPresent(expiring::add);
+    }
+
+    /** Waits until the faults that end by themselves have done so. */
+    private void awaitEffects() throws Exception {
+        wireFaults.awaitEffects();
+        while (!expiring.isEmpty()) {
+            ActiveFault fault = expiring.remove();
+            while (fault.isActive()) {
+                session.waits.withinWorkingTime(session.timeouts.triggerTimeout(), () -> !fault.isActive());
+            }
+            fault.miss().ifPresent(reason -> session.history.accept(new Entry.Missed(reason)));
+        }
+    }
+
+    @Override
+    public void onLastStep() throws Exception {
+        if (!expiring.isEmpty()) {
+            awaitEffects();
+        }
     }
 
     private Optional<String> whyInapplicable(ScenarioAction action) {
+        if (action.fault().orElseThrow() instanceof SessionFault fault) {
+            return fault.whyInapplicable(session);
+        }
+
         AppTraffic traffic = session.traffic;
         AppChange.Kind kind = action.fault().orElseThrow() instanceof AppFault fault ? fault.kind : null;
         Set<ApiKeys> apis = action.isWireFault()
@@ -178,8 +229,7 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
         if (needsCommits && !traffic.commitsOffsets()) {
             return Optional.of("the application doesn't commit offsets");
         }
-        if (COORDINATOR.equals(action.target())
-                && traffic.group().isEmpty()) {
+        if (COORDINATOR.equals(action.target()) && traffic.group().isEmpty()) {
             return Optional.of("the application has no group");
         }
         boolean needsSignals = action.needs(Fault.Need.CLIENT_SIGNALS) || action.needs(Fault.Need.NODE_SIGNALS);
@@ -195,7 +245,7 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
     /** Ends the last fault's period, and feeds the rest of an input file. */
     void finishScenario() throws Exception {
         if (isInPeriod) {
-            wireFaults.awaitEffects();
+            awaitEffects();
             session.wireFaults.stopAll();
             finishPeriod();
         }
@@ -211,7 +261,7 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
     @Override
     public void awaitCaughtUp(LabJournal.Since since) throws Exception {
         if (isInPeriod && !hasCaughtUp) {
-            wireFaults.awaitEffects();
+            awaitEffects();
             drain.awaitCaughtUp();
             hasCaughtUp = !isLastingFaultActive();
         }
@@ -229,9 +279,7 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
 
     @Override
     public void changeApp(AppChange request) throws Exception {
-        session.isStallMeasured = false;
         appFaults.inject(request);
-        session.isStallMeasured = true;
     }
 
     @Override
@@ -243,7 +291,8 @@ final class CrashWorkload implements Workload, Reading, Writing, OwnRoles, StepL
     public Optional<String> resolveRole(String target) {
         return switch (target) {
             case COORDINATOR -> session.traffic.group().map(group -> "coordinator:" + group);
-            case AppFault.WRITTEN_LEADER -> session.traffic.writeGate.partition().map(partition -> "leader:" + partition);
+            case AppFault.WRITTEN_LEADER ->
+                session.traffic.writeGate.partition().map(partition -> "leader:" + partition);
             default -> Optional.empty();
         };
     }

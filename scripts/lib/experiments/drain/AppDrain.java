@@ -168,6 +168,6 @@ public final class AppDrain {
 
     /** Checks only the records since the previous drain. */
     private boolean isAllInOutput() {
-        return IntStream.range(drainedCount, progress.fed()).allMatch(output::contains);
+        return IntStream.range(drainedCount, progress.fed()).allMatch(output::isSettled);
     }
 }

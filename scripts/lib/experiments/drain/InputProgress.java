@@ -70,8 +70,8 @@ public final class InputProgress {
         return inputs.offset(index) < committedOffsets.applyAsLong(inputs.partition(index));
     }
 
-    private boolean isHandled(int index) {
-        return output.contains(index) || isCommitted(index);
+    public boolean isHandled(int index) {
+        return output.isSettled(index) || isCommitted(index);
     }
 
     /** Returns when the output last changed, or nothing if it is empty. */
@@ -123,7 +123,7 @@ public final class InputProgress {
         for (int index = fed - 1; index >= handledPrefix; index--) {
             if (output.contains(index)) {
                 withLaterOutput.add(inputs.partition(index));
-            } else if (!withLaterOutput.contains(inputs.partition(index))) {
+            } else if (!output.isSettled(index) && !withLaterOutput.contains(inputs.partition(index))) {
                 return false;
             }
         }

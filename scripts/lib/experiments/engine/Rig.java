@@ -6,7 +6,13 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.node.Faults;
 
 /** The cluster of an experiment, with the objects that break it, watch it and record what happens to it. */
-public record Rig(ExperimentCluster cluster, Faults faults, ClusterWatch watch, LabJournal journal, LabAlarm alarm, ActiveFaults activeFaults) {
+public record Rig(
+        ExperimentCluster cluster,
+        Faults faults,
+        ClusterWatch watch,
+        LabJournal journal,
+        LabAlarm alarm,
+        ActiveFaults activeFaults) {
     public Rig(ExperimentCluster cluster, Faults faults, ClusterWatch watch, LabJournal journal, LabAlarm alarm) {
         this(cluster, faults, watch, journal, alarm, new ActiveFaults());
     }

@@ -50,7 +50,8 @@ final class ScenarioNodes {
         return Workload.with(OwnRoles.class, workloads).stream()
                 .flatMap(workload -> workload.resolveRole(target).stream())
                 .findFirst()
-                .or(() -> named(target).map(ids -> ids.stream().map(String::valueOf).collect(Collectors.joining(" "))))
+                .or(() -> named(target)
+                        .map(ids -> ids.stream().map(String::valueOf).collect(Collectors.joining(" "))))
                 .orElse(target);
     }
 
@@ -138,4 +139,3 @@ final class ScenarioNodes {
         return List.of(node.matches("\\d+") ? Integer.parseInt(node) : faults.idOf(node));
     }
 }
-

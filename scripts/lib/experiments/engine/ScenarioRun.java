@@ -220,7 +220,8 @@ public final class ScenarioRun implements FaultSite {
 
     void perform(ScenarioAction action) throws Exception {
         if (action.fault().isPresent()) {
-            nodes.remember(action, action.fault().get().perform(this, action.request()).nodes());
+            nodes.remember(
+                    action, action.fault().get().perform(this, action.request()).nodes());
             return;
         }
 

@@ -152,7 +152,8 @@ final class ScenarioTexts implements FaultTexts {
                         + (stepAwaitsInSync(following) ? AWAIT_IN_SYNC_COMMAND : "");
             case "probe" -> "probe " + probeOptions.get();
             case "add-member" ->
-                "resilient-consumer --group " + ScenarioNodes.roleArgument(nodes.toArguments("coordinator:lab")) + " --members 1 --ledger consumers.jsonl";
+                "resilient-consumer --group " + ScenarioNodes.roleArgument(nodes.toArguments("coordinator:lab"))
+                        + " --members 1 --ledger consumers.jsonl";
             default -> "watch-isr";
         };
     }
@@ -169,4 +170,3 @@ final class ScenarioTexts implements FaultTexts {
         return target.equals("majority") || !faults.hasMajority() || (isVoter && faults.votersToLose() == 1);
     }
 }
-

@@ -3,6 +3,7 @@ package scripts.lib.experiments.explore;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import scripts.lib.faults.dependency.DependencyFault;
 import scripts.lib.faults.model.AppChange.Kind;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
@@ -12,7 +13,7 @@ import scripts.lib.faults.model.ProcessFault;
 import scripts.lib.faults.model.RequestFault;
 
 /**
- * The faults that a random schedule can contain. In a target, 1 is the affected node, 2 is its peer, and 3 is
+ * The faults that a random schedule can contain. In a target, 1 is the affected node or dependency, 2 is its peer, and 3 is
  * the duration in milliseconds.
  */
 enum FaultKind {
@@ -36,7 +37,12 @@ enum FaultKind {
     BLOCK_WRITES(RequestFault.REFUSE, "produce with NOT_ENOUGH_REPLICAS for %3$dms", 3),
     LOSE_WRITE_RESPONSE(RequestFault.DROP, "produce after it is written once", 3),
     LOSE_COMMIT_RESPONSE(RequestFault.DROP, "commit after it is written once", 3),
-    SLOW_COMMITS(RequestFault.DELAY, "commit by 500ms for %3$dms", 3);
+    SLOW_COMMITS(RequestFault.DELAY, "commit by 500ms for %3$dms", 3),
+    DEPENDENCY_DOWN(DependencyFault.DOWN, "%1$s for %3$dms", 6),
+    DEPENDENCY_RESET(DependencyFault.RESET, "%1$s", 3),
+    DEPENDENCY_SLOW(DependencyFault.SLOW, "%1$s by 200ms for %3$dms", 2),
+    DEPENDENCY_HANG(DependencyFault.HANG, "%1$s for %3$dms", 3),
+    DEPENDENCY_LOSES_RESPONSES(DependencyFault.DROP, "%1$s responses", 5);
 
     static final Set<FaultKind> ON_WRITES =
             Set.of(CRASH_WITH_WRITES_HELD, REJECT_WRITE, BLOCK_WRITES, LOSE_WRITE_RESPONSE);
@@ -69,6 +75,10 @@ enum FaultKind {
 
     boolean affectsCluster() {
         return fault.effect != Fault.Effect.CLIENT;
+    }
+
+    boolean affectsDependency() {
+        return fault instanceof DependencyFault;
     }
 
     boolean affectsLinks() {

@@ -36,7 +36,7 @@ public record Schedule(List<Fault> faults) {
         private boolean isStalledBy(Fault other) {
             Effect effect = other.kind.fault.effect;
             boolean overlaps = startMs <= other.endMs && other.startMs <= endMs;
-            return kind.fault instanceof AppFault
+            return (kind.fault instanceof AppFault || kind.affectsDependency())
                     && overlaps
                     && (effect == Effect.UNRESPONSIVE || effect == Effect.PARTITION);
         }

@@ -26,11 +26,17 @@ public final class ScheduleGenerator {
 
     private final SplittableRandom random;
     private final Predicate<Schedule> isAllowed;
+    private final List<String> dependencies;
     private final int tickMs;
     private final List<FaultKind> weightedKinds = new ArrayList<>();
 
     private ScheduleGenerator(
-            long seed, Timeouts timeouts, Predicate<FaultKind> isUsed, Predicate<Schedule> isAllowed) {
+            long seed,
+            Timeouts timeouts,
+            Predicate<FaultKind> isUsed,
+            Predicate<Schedule> isAllowed,
+            List<String> dependencies) {
+        this.dependencies = dependencies;
         random = new SplittableRandom(seed);
         this.isAllowed = isAllowed;
         tickMs = timeouts == Timeouts.FAST ? TICK_MS : TICK_MS * DEFAULT_TIMEOUTS_SCALE;
@@ -46,19 +52,21 @@ public final class ScheduleGenerator {
 
     static ScheduleGenerator forCluster(long seed, Timeouts timeouts, boolean includesUnsafe) {
         return new ScheduleGenerator(
-                seed, timeouts, FaultKind::affectsCluster, schedule -> includesUnsafe || schedule.isSafe());
+                seed, timeouts, FaultKind::affectsCluster, schedule -> includesUnsafe || schedule.isSafe(), List.of());
     }
 
     /**
      * The schedules affect at most one node or link, so that Kafka stays available to the application.
      *
      * @param canScale false if the application may not support a second instance
+     * @param dependencies without any, a seed gives the same schedules as in the releases that didn't know them
      */
     public static ScheduleGenerator forApplication(
-            long seed, Timeouts timeouts, boolean writesToKafka, boolean canScale) {
-        Predicate<FaultKind> applies = kind ->
-                (writesToKafka || !FaultKind.ON_WRITES.contains(kind)) && (canScale || kind != FaultKind.ADD_APP);
-        return new ScheduleGenerator(seed, timeouts, applies, schedule -> schedule.clusterFaults() <= 1);
+            long seed, Timeouts timeouts, boolean writesToKafka, boolean canScale, List<String> dependencies) {
+        Predicate<FaultKind> applies = kind -> (writesToKafka || !FaultKind.ON_WRITES.contains(kind))
+                && (canScale || kind != FaultKind.ADD_APP)
+                && (!dependencies.isEmpty() || !kind.affectsDependency());
+        return new ScheduleGenerator(seed, timeouts, applies, schedule -> schedule.clusterFaults() <= 1, dependencies);
     }
 
     Schedule next() {
@@ -95,7 +103,9 @@ public final class ScheduleGenerator {
 
         int startMs = isFirst ? 0 : random.nextInt(1, MAX_START_TICKS + 1) * tickMs;
         int durationMs = random.nextInt(MIN_DURATION_TICKS, MAX_DURATION_TICKS + 1) * tickMs;
-        return new Schedule.Fault(
-                kind, Schedule.NODES.get(node), Schedule.NODES.get(peer), startMs, startMs + durationMs);
+        String target = kind.affectsDependency()
+                ? dependencies.get(random.nextInt(dependencies.size()))
+                : Schedule.NODES.get(node);
+        return new Schedule.Fault(kind, target, Schedule.NODES.get(peer), startMs, startMs + durationMs);
     }
 }

@@ -39,7 +39,8 @@ final class MatrixScenario {
 
     /** Returns the action that injects a fault into one node, or isolates the node. */
     static ScenarioAction onNode(MatrixCell.Fault fault, int node) {
-        return ScenarioAction.inject(fault.kind, fault.kind instanceof NetworkFault ? node + " from others" : "" + node);
+        return ScenarioAction.inject(
+                fault.kind, fault.kind instanceof NetworkFault ? node + " from others" : "" + node);
     }
 
     List<ScenarioAction> actions() throws Exception {

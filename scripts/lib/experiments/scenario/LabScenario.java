@@ -250,7 +250,8 @@ public final class LabScenario {
     }
 
     /** @param faults the faults that the command knows */
-    public static LabScenario parse(String name, List<String> lines, Messages words, ClusterRoles roles, List<Fault> faults) {
+    public static LabScenario parse(
+            String name, List<String> lines, Messages words, ClusterRoles roles, List<Fault> faults) {
         ScenarioReader reader = new ScenarioReader(name, roles, faults);
         reader.read(lines);
 
@@ -260,4 +261,3 @@ public final class LabScenario {
         return scenario;
     }
 }
-

@@ -21,7 +21,13 @@ import scripts.lib.faults.model.RequestFault;
  * @param text the free text of "step", "means" and "expect", the specification of a wire fault, or "torn"
  */
 public record ScenarioAction(
-        Position position, String keyword, String target, String name, Duration duration, String text, Optional<Fault> fault) {
+        Position position,
+        String keyword,
+        String target,
+        String name,
+        Duration duration,
+        String text,
+        Optional<Fault> fault) {
     public static final ScenarioAction START_ALL = of(0, "start").withTarget("all");
     public static final ScenarioAction HEAL_ALL = of(0, "heal");
 
@@ -43,12 +49,19 @@ public record ScenarioAction(
     public record Position(int line, int iteration, int iterations) {}
 
     public static ScenarioAction of(int line, String actionKeyword) {
-        return new ScenarioAction(new Position(line, 0, 0), actionKeyword, null, null, null, null, FaultCatalog.named(actionKeyword));
+        return new ScenarioAction(
+                new Position(line, 0, 0), actionKeyword, null, null, null, null, FaultCatalog.named(actionKeyword));
     }
 
     static ScenarioAction of(int line, FaultRequest request) {
-        return new ScenarioAction(new Position(line, 0, 0), request.fault().name, request.target(), request.name(),
-                request.duration(), request.text(), Optional.of(request.fault()));
+        return new ScenarioAction(
+                new Position(line, 0, 0),
+                request.fault().name,
+                request.target(),
+                request.name(),
+                request.duration(),
+                request.text(),
+                Optional.of(request.fault()));
     }
 
     public static ScenarioAction inject(Fault fault, String faultTarget) {

@@ -198,7 +198,9 @@ final class ScenarioReader {
 
     /** Several faults may share a keyword. The last one that claims the line parses it, or else the first one. */
     private ScenarioAction parseFault(ScenarioLine line) {
-        List<Fault> candidates = faults.stream().filter(fault -> fault.keyword().equals(line.keyword)).toList();
+        List<Fault> candidates = faults.stream()
+                .filter(fault -> fault.keyword().equals(line.keyword))
+                .toList();
         Fault chosen = candidates.stream()
                 .filter(fault -> fault.claims(line))
                 .reduce((first, second) -> second)
@@ -259,7 +261,8 @@ final class ScenarioReader {
     private ScenarioAction parseName(ScenarioLine line) {
         String hint =
                 "a node ID, another, controller, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION or coordinator:GROUP";
-        String target = nodes.parseNode(line, hint, ScenarioAction.ANOTHER + "|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX);
+        String target = nodes.parseNode(
+                line, hint, ScenarioAction.ANOTHER + "|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX);
 
         String token = line.takeAfter(target, "'as NAME'");
         if (!token.equals("as")) {
@@ -289,4 +292,3 @@ final class ScenarioReader {
         return newAction(line).withText(line.takeText());
     }
 }
-

@@ -65,4 +65,3 @@ public final class ScenarioSettings {
         return get(name).map(Integer::valueOf).orElse(null);
     }
 }
-

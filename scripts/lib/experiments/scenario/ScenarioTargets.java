@@ -67,8 +67,7 @@ public final class ScenarioTargets {
     /** Throws {@link Cli.Exit} if a step cuts the power of a rack that the cluster doesn't have. */
     public static void requireRacks(LabScenario scenario, ClusterShape cluster) {
         for (ScenarioAction action : scenario.actions) {
-            if (action.isFaultOf(PowerFault.class)
-                    && action.target().startsWith(PowerCut.RACK)) {
+            if (action.isFaultOf(PowerFault.class) && action.target().startsWith(PowerCut.RACK)) {
                 try {
                     PowerCut.nodesOf(action.target(), cluster);
                 } catch (Cli.Exit e) {
@@ -118,4 +117,3 @@ public final class ScenarioTargets {
         return ScenarioLine.error(file, action.position().line(), problem);
     }
 }
-

@@ -85,7 +85,9 @@ public final class AppFault extends Fault {
         }
 
         String aim = String.join(" ", words);
-        List<AppFault> candidates = ALL.stream().filter(fault -> fault.keyword().equals(line.keyword)).toList();
+        List<AppFault> candidates = ALL.stream()
+                .filter(fault -> fault.keyword().equals(line.keyword))
+                .toList();
         String choices = candidates.stream()
                 .map(fault -> "'" + (line.keyword + " app " + fault.kind.aim).strip() + "'")
                 .collect(Collectors.joining(" or "));

@@ -10,7 +10,8 @@ import java.util.Optional;
  * @param reports the arguments for the fault's "done" message, which is printed once for each entry
  * @param lasting reverts the fault; it is empty if the fault is already over
  */
-public record Injection(List<Integer> nodes, long startNanos, List<List<Object>> reports, Optional<ActiveFault> lasting) {
+public record Injection(
+        List<Integer> nodes, long startNanos, List<List<Object>> reports, Optional<ActiveFault> lasting) {
     public Injection(List<Integer> nodes, long startNanos, List<List<Object>> reports) {
         this(nodes, startNanos, reports, Optional.empty());
     }

@@ -57,4 +57,3 @@ public record LinkTarget(String node, String peer, boolean isOneWay) {
         return node + (isOneWay ? " to " : " from ") + peer;
     }
 }
-

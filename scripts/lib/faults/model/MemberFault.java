@@ -45,7 +45,8 @@ public final class MemberFault extends Fault {
 
         String token = line.take("'for DURATION'");
         if (!token.equals("for")) {
-            throw line.error("'" + token + "' isn't expected here. The '" + line.keyword + "' action needs 'for DURATION'.");
+            throw line.error(
+                    "'" + token + "' isn't expected here. The '" + line.keyword + "' action needs 'for DURATION'.");
         }
         return FaultRequest.of(this, member).withDuration(line.takeDurationAfter("for"));
     }

@@ -69,7 +69,8 @@ public final class NetworkFault extends Fault {
 
         List<Object> report = List.of(Link.format(links), Instant.now(), delayMs(request));
         return new Injection(List.of(node), startNanos, List.of(report))
-                .lastingAs(ActiveFault.of(() -> links.stream().anyMatch(cluster::hasFault), () -> cluster.healLinks(links)));
+                .lastingAs(ActiveFault.of(
+                        () -> links.stream().anyMatch(cluster::hasFault), () -> cluster.healLinks(links)));
     }
 
     private long delayMs(FaultRequest request) {
@@ -91,6 +92,11 @@ public final class NetworkFault extends Fault {
     public String title(FaultTexts texts, FaultRequest request) {
         LinkTarget link = LinkTarget.parse(request.target());
         String part = link.isOneWay() && !isDelay ? "one-way-title" : "title";
-        return text(texts.words(), part, texts.describeNode(link.node()), texts.describeNode(link.peer()), delayMs(request));
+        return text(
+                texts.words(),
+                part,
+                texts.describeNode(link.node()),
+                texts.describeNode(link.peer()),
+                delayMs(request));
     }
 }

@@ -38,7 +38,8 @@ public abstract class NodeFault extends Fault {
         ClusterSite cluster = site.require(ClusterSite.class);
         Injection injection = breakNodes(cluster, request);
         return injection.lastingAs(ActiveFault.of(
-                () -> injection.nodes().stream().anyMatch(cluster::isBroken), () -> cluster.startNodes(injection.nodes())));
+                () -> injection.nodes().stream().anyMatch(cluster::isBroken),
+                () -> cluster.startNodes(injection.nodes())));
     }
 
     @Override
@@ -59,7 +60,8 @@ public abstract class NodeFault extends Fault {
     private Injection injectUntilQuorumIsLost(FaultSite site, ClusterSite cluster) throws Exception {
         List<Integer> nodes = new ArrayList<>();
         while (cluster.hasMajority()) {
-            nodes.addAll(super.perform(site, FaultRequest.of(this, "controller")).nodes());
+            nodes.addAll(
+                    super.perform(site, FaultRequest.of(this, "controller")).nodes());
         }
         return new Injection(nodes, System.nanoTime(), List.of());
     }

@@ -13,7 +13,8 @@ public final class PowerFault extends NodeFault {
 
     @Override
     public FaultRequest parse(ScenarioLine line) {
-        String hint = "a node ID, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name defined earlier with 'as'";
+        String hint =
+                "a node ID, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name defined earlier with 'as'";
         String allowed = "all|rack:\\S+|random|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX;
         FaultRequest request = FaultRequest.of(this, line.nodes.parseNode(line, hint, allowed));
         return line.nodes.parseModifiers(line, line.peek().equals(TORN) ? request.withText(line.take()) : request);
@@ -33,6 +34,7 @@ public final class PowerFault extends NodeFault {
 
     @Override
     public String command(FaultTexts texts, FaultRequest request) {
-        return name + " " + texts.toArguments(request.target()) + (TORN.equals(request.text()) ? " --torn" : "") + " --force";
+        return name + " " + texts.toArguments(request.target()) + (TORN.equals(request.text()) ? " --torn" : "")
+                + " --force";
     }
 }

@@ -31,7 +31,8 @@ public final class ProcessFault extends NodeFault {
                 .append(signal == Signal.KILL ? "" : "--mode " + name + " ")
                 .append(targetsMajority ? "controller" : texts.toArguments(request.target()));
         if (request.duration() != null) {
-            BigDecimal seconds = BigDecimal.valueOf(request.duration().toMillis(), 3).stripTrailingZeros();
+            BigDecimal seconds =
+                    BigDecimal.valueOf(request.duration().toMillis(), 3).stripTrailingZeros();
             command.append(" --for ").append(seconds.toPlainString()).append('s');
         }
         if (texts.wouldLeaveNoQuorum(request.target())) {
@@ -39,6 +40,8 @@ public final class ProcessFault extends NodeFault {
         }
 
         int repetitions = targetsMajority ? texts.votersToLose() : 1;
-        return repetitions > 1 ? texts.words().text("command.times", command.toString(), repetitions) : command.toString();
+        return repetitions > 1
+                ? texts.words().text("command.times", command.toString(), repetitions)
+                : command.toString();
     }
 }

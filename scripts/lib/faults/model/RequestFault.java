@@ -39,7 +39,8 @@ public final class RequestFault extends Fault {
     public FaultRequest parse(ScenarioLine line) {
         String specification = line.isAtEnd() ? line.keyword : line.keyword + " " + line.takeText();
         try {
-            return FaultRequest.of(this, null).withText(WireFaultParser.parse(specification).text());
+            return FaultRequest.of(this, null)
+                    .withText(WireFaultParser.parse(specification).text());
         } catch (Cli.Exit e) {
             throw line.error(e.getMessage());
         }
@@ -47,7 +48,9 @@ public final class RequestFault extends Fault {
 
     @Override
     public List<String> nodesOf(FaultRequest request) {
-        return Stream.ofNullable(WireFaultParser.parse(request.text()).target().nodeId()).map(String::valueOf).toList();
+        return Stream.ofNullable(WireFaultParser.parse(request.text()).target().nodeId())
+                .map(String::valueOf)
+                .toList();
     }
 
     @Override

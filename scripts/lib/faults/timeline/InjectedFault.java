@@ -30,9 +30,7 @@ public record InjectedFault(int node, String mode, long at, LinkFault links) {
 
     /** The result is empty if the mode is unknown, for example because a later release wrote the event. */
     public Optional<Fault> kind() {
-        return links == null
-                ? FaultCatalog.named(mode).filter(NodeFault.class::isInstance)
-                : Optional.of(links.kind());
+        return links == null ? FaultCatalog.named(mode).filter(NodeFault.class::isInstance) : Optional.of(links.kind());
     }
 
     /** An isolated node looks like any other unresponsive node to the rest of the cluster. */

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -249,6 +251,128 @@ class JudgementTest {
                 .judge();
 
         assertSays(verdict, "text", "INCOMPLETE: Several lines of the output command have the key 'user'");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        f e h g | PASS |
+        e f g e g h | PASS |
+        g e f h g | FAIL: 1 of 8 records first appeared after a later | For key-0, ID e first appeared in out-0 after the later ID g.
+        e f g h f | FAIL: 1 of 2 keys ended with an old record | key-1 ends with ID f, although ID h is newer.
+        """)
+    void theOrderWithinAKeyAllowsOnlyRepeatedRuns(String output, String result, String cause) {
+        Event verdict = ids("out").withKeys(2).periods(4, "a b c d", output).judge();
+
+        assertSays(verdict, "text", result);
+        assertSays(verdict, "causes", Objects.requireNonNullElse(cause, "[]"));
+    }
+
+    @Test
+    void theOrderOfASinkIsThatOfItsLines() {
+        PlantedHistory history = ids("sink")
+                .withKeys(1)
+                .feed(1)
+                .sink("a")
+                .drain()
+                .feed(2)
+                .sink("a", "c", "b")
+                .drain();
+
+        assertSays(
+                history.add(new Entry.SinkOrder(List.of(0, 2, 1))).judge(),
+                "causes",
+                "ID b first appeared in the sink");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"out, b, passed on", "dlq, b, dead-lettered to dlq", "out, no-id, passed on", "out, a, skipped"})
+    void aBadRecordMayGoAnywhere(String topic, String output, String note) {
+        Event verdict = ids("out", "dlq")
+                .periods(1, "a")
+                .feed(2)
+                .add(new Entry.BadRecord(1, Optional.empty()))
+                .write(topic, output)
+                .write("out", "c")
+                .drain()
+                .judge();
+
+        assertSays(verdict, "text", "PASS: All 2 input records");
+        assertEquals(note, verdict.objects("faults").get(1).text("note"));
+    }
+
+    @Test
+    void aStopAtABadRecordExcusesOnlyTheRecordsThatCrashTestSkipped() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .feed(4)
+                .add(new Entry.BadRecord(2, Optional.empty()))
+                .add(new Entry.Unblocked(2, List.of(1)))
+                .write("out", "e")
+                .drain()
+                .judge();
+
+        assertEquals(List.of("d"), verdict.list("firstLost"));
+        assertSays(verdict, "text", "stopped at 1 bad record.");
+    }
+
+    @Test
+    void anEventThatWasFedTwiceMayAppearTwice() {
+        Entry copy = new Entry.BadRecord(2, Optional.of(1));
+
+        assertEquals(
+                1,
+                ids("out")
+                        .periods(1, "a")
+                        .feed(2)
+                        .add(copy)
+                        .write("out", "b b b")
+                        .drain()
+                        .judge()
+                        .whole("duplicated"));
+    }
+
+    @Test
+    void crashPointsShowTheGapInWhichARecordIsLost() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .feed(4)
+                .add(new Entry.CrashPoint("db", "COMMIT", 1, true))
+                .add(new Entry.CrashPoint("Kafka", "write to out", 2, true))
+                .add(new Entry.CrashPoint("Kafka", "commit", 3, true))
+                .add(new Entry.CrashPoint("db", "DELETE", 4, false))
+                .add(new Entry.CrashPointLimit(4, 30))
+                .write("out", "b d d e")
+                .drain()
+                .judge();
+
+        assertEquals(
+                List.of("once", "lost", "duplicated", "not-reached"),
+                verdict.objects("crashPoints").stream()
+                        .map(point -> point.text("result"))
+                        .toList());
+        assertSays(verdict, "causes", "after 'db: COMMIT' and before 'Kafka: write to out' loses the record");
+        assertSays(verdict, "notes", "only the first 4 of 30 calls");
+    }
+
+    @Test
+    void anUnusedDependencyIsIncomplete() {
+        Event verdict = ids("out")
+                .periods(1, "a", "b")
+                .add(new Entry.DependencyUse("db", false))
+                .judge();
+
+        assertSays(verdict, "text", "INCOMPLETE: The application never connected to the proxy of the dependency db");
+    }
+
+    @Test
+    void differingReferenceRunsNameTheFieldToIgnore() {
+        Function<Integer, PlantedHistory> run = time -> new PlantedHistory(Compare.RECORDS, "out")
+                .periods(1, "a={\"text\":\"" + "x".repeat(100) + "\",\"meta\":{\"time\":" + time + "}}");
+
+        Event verdict = run.apply(1).against(run.apply(2), run.apply(3)).judge();
+
+        assertSays(verdict, "text", "the field 'meta.time' was 2 in one and 3 in the other");
+        assertSays(verdict, "text", "--ignore-field meta.time");
     }
 
     @Test

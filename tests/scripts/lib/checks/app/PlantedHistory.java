@@ -14,6 +14,7 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.checks.reported.RecordId;
@@ -41,7 +42,16 @@ final class PlantedHistory {
                 Stream.of(destinations).filter(name -> !name.equals("sink")).toList();
         boolean hasSink = topics.size() < destinations.length;
         entries.add(new Entry.Header(
-                Entry.Header.FORMAT, compare, isChosen, Guarantee.AT_LEAST_ONCE, topics, hasSink, false, true));
+                Entry.Header.FORMAT,
+                compare,
+                isChosen,
+                Guarantee.AT_LEAST_ONCE,
+                topics,
+                hasSink,
+                false,
+                true,
+                Optional.empty(),
+                false));
         records = new InputRecords() {
             @Override
             public int limit() {
@@ -63,7 +73,11 @@ final class PlantedHistory {
                 return id.matches("[a-z]") && id.charAt(0) - 'a' < inputs ? id.charAt(0) - 'a' : NOT_FOUND;
             }
         };
-        output = new OutputRecorder(records, RecordId.KEY, compare, Secrets.in(List.of(), Map.of()), entries::add);
+        output = new OutputRecorder(
+                records,
+                new OutputRecorder.Rules(
+                        RecordId.KEY, compare, new IgnoredFields(List.of()), Secrets.in(List.of(), Map.of())),
+                entries::add);
     }
 
     /** Without "=", the record has the value "v". An empty value is a tombstone. */
@@ -84,6 +98,25 @@ final class PlantedHistory {
         for (int end = inputs + count; inputs < end; inputs++) {
             entries.add(new Entry.Input(inputs, records.id(inputs), "in", 0, inputs, 0, Entry.Outcome.ACKNOWLEDGED));
         }
+        return this;
+    }
+
+    /** Checks the order of the input, whose records get this many keys in turn. */
+    PlantedHistory withKeys(int keys) {
+        Entry.Header old = (Entry.Header) entries.get(0);
+        entries.set(
+                0,
+                new Entry.Header(
+                        old.format(),
+                        old.compare(),
+                        false,
+                        old.guarantee(),
+                        old.outputs(),
+                        old.sink(),
+                        false,
+                        true,
+                        Optional.of(keys),
+                        false));
         return this;
     }
 
@@ -117,6 +150,11 @@ final class PlantedHistory {
     PlantedHistory against(PlantedHistory reference) {
         History history = reference.end(Entry.Ending.COMPLETE);
         references.addAll(List.of(history, history));
+        return this;
+    }
+
+    PlantedHistory against(PlantedHistory first, PlantedHistory second) {
+        references.addAll(List.of(first.end(Entry.Ending.COMPLETE), second.end(Entry.Ending.COMPLETE)));
         return this;
     }
 

@@ -71,4 +71,24 @@ class InputIdsTest {
 
         assertNull(InputFile.read(file, RecordId.KEY).get(0).value());
     }
+
+    @Test
+    void withKeysTheIdIsFoundAmongOtherNumbersInTheValue() {
+        TemplateInput input = (TemplateInput) TemplateInput.withValue("{id}");
+        input.spreadOver(3);
+
+        assertEquals("key-1", new String(input.get(4).key(), UTF_8));
+        assertEquals(4, input.sourceOf(record("key-1", "time=2147000000 id=" + input.id(4)), RecordId.KEY));
+    }
+
+    @Test
+    void anIgnoredFieldIsRemovedAtAnyDepthOrByItsPath() {
+        IgnoredFields fields = new IgnoredFields(List.of("time", "meta.id"));
+        String value = "{\"id\":1.50,\"time\":1,\"meta\":{\"id\":2},\"items\":[{\"time\":3,\"n\":null}]}";
+
+        assertEquals(
+                "{\"id\":1.50,\"meta\":{},\"items\":[{\"n\":null}]}",
+                new String(fields.removeFrom(value.getBytes(UTF_8)), UTF_8));
+        assertEquals("{time", new String(fields.removeFrom("{time".getBytes(UTF_8)), UTF_8));
+    }
 }

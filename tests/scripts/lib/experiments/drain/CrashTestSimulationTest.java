@@ -100,7 +100,17 @@ class CrashTestSimulationTest {
                     List.of(0, 0, 200, 4_000).get(random.nextInt(4)));
             Guarantee guarantee = random.nextInt(3) == 0 ? Guarantee.EXACTLY_ONCE : Guarantee.AT_LEAST_ONCE;
             List<String> outputs = isSink ? List.of() : List.of("out", "in.DLT");
-            header = new Entry.Header(Entry.Header.FORMAT, compare, false, guarantee, outputs, isSink, false, true);
+            header = new Entry.Header(
+                    Entry.Header.FORMAT,
+                    compare,
+                    false,
+                    guarantee,
+                    outputs,
+                    isSink,
+                    false,
+                    true,
+                    Optional.empty(),
+                    false);
             app = new SimulatedApp(traits, header, records);
             drain = new AppDrain(app);
         }

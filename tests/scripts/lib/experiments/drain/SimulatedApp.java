@@ -22,6 +22,7 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.InputTable;
 import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.checks.reported.RecordId;
@@ -86,7 +87,10 @@ final class SimulatedApp implements RunningApp {
         this.records = records;
         entries.add(header);
         output = new OutputRecorder(
-                records, RecordId.KEY, traits.compare, Secrets.in(List.of(), Map.of()), entries::add);
+                records,
+                new OutputRecorder.Rules(
+                        RecordId.KEY, traits.compare, new IgnoredFields(List.of()), Secrets.in(List.of(), Map.of())),
+                entries::add);
         progress = new InputProgress(inputs, this::committedOffset, output);
     }
 

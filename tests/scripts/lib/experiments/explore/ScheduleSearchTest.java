@@ -21,6 +21,9 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.lab.LabRun;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.dependency.DependencyFault;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.FaultCatalog;
 
 /** Tests how schedules are generated and shrunk, without a cluster. */
 class ScheduleSearchTest {
@@ -101,7 +104,7 @@ class ScheduleSearchTest {
             boolean writes, boolean canScale, int expectedKinds) {
         Messages english = LabRun.messages("en");
         List<Schedule> schedules = Stream.generate(
-                        ScheduleGenerator.forApplication(1, Timeouts.FAST, writes, canScale)::next)
+                        ScheduleGenerator.forApplication(1, Timeouts.FAST, writes, canScale, List.of())::next)
                 .limit(SCHEDULES)
                 .toList();
         for (Schedule schedule : schedules) {
@@ -128,6 +131,40 @@ class ScheduleSearchTest {
                         .flatMap(schedule -> schedule.kinds().stream())
                         .distinct()
                         .count());
+    }
+
+    @Test
+    void aSeedKeepsItsSchedulesForAnApplicationWithoutDependencies() {
+        ScheduleGenerator generator = ScheduleGenerator.forApplication(1, Timeouts.FAST, true, true, List.of());
+
+        assertEquals(
+                "[[crash-app, lose-write-response, crash-after-commit], [crash-before-commit, stop-app],"
+                        + " [crash-with-writes-held, slow-link, stop-app]]",
+                Stream.generate(generator::next)
+                        .limit(3)
+                        .map(Schedule::kinds)
+                        .toList()
+                        .toString());
+    }
+
+    @Test
+    void schedulesUseEveryFaultOnEveryDependency() {
+        List<Fault> known = Stream.concat(FaultCatalog.all().stream(), DependencyFault.ALL.stream())
+                .toList();
+        Messages english = LabRun.messages("en");
+
+        Set<String> steps = Stream.generate(
+                        ScheduleGenerator.forApplication(1, Timeouts.FAST, true, true, List.of("db", "api"))::next)
+                .limit(SCHEDULES)
+                .flatMap(schedule ->
+                        LabScenario.parse("f", schedule.toScenario(), english, ClusterRoles.CLASSIC, known)
+                                .actions
+                                .stream())
+                .filter(action -> action.isFaultOf(DependencyFault.class))
+                .map(action -> action.keyword() + " " + action.target())
+                .collect(Collectors.toSet());
+
+        assertEquals(2 * DependencyFault.ALL.size(), steps.size(), steps.toString());
     }
 
     @Test

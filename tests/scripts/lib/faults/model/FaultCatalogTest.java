@@ -15,7 +15,13 @@ class FaultCatalogTest {
             return List.of("title", "question", "done", "usual", "after", "outage", "summary");
         }
         if (fault instanceof NetworkFault) {
-            return List.of("title", fault == NetworkFault.CUT ? "one-way-title" : "title", "question", "done", "usual", "outage");
+            return List.of(
+                    "title",
+                    fault == NetworkFault.CUT ? "one-way-title" : "title",
+                    "question",
+                    "done",
+                    "usual",
+                    "outage");
         }
         if (fault instanceof MemberFault) {
             return List.of("title", "question", "done", "usual", "command");

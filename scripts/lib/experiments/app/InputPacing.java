@@ -1,22 +1,20 @@
-package scripts.lib.experiments.crash;
+package scripts.lib.experiments.app;
 
 import java.time.Duration;
 import java.util.Optional;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.InputRecords;
-import scripts.lib.experiments.app.AppSession;
-import scripts.lib.experiments.app.InputFeeder;
 import scripts.lib.experiments.engine.LabJournal;
 
 /**
  * Decides how much input each period gets. A slow application gets only as much as it can handle in a few seconds, and
  * a file's records are shared among the periods.
  */
-final class InputPacing {
-    static final int DEFAULT_RATE = 200;
+public final class InputPacing {
+    public static final int DEFAULT_RATE = 200;
 
     /** Each period needs a record before its fault and one after it. */
-    static final int MIN_RECORDS_PER_PERIOD = 2;
+    public static final int MIN_RECORDS_PER_PERIOD = 2;
 
     /** An application keeps up if it finishes the first period's records this soon after the last one was fed. */
     private static final Duration MAX_LAG = Duration.ofMillis(1_200);
@@ -25,7 +23,6 @@ final class InputPacing {
     private static final int MAX_BASELINE_FACTOR = 5;
 
     private static final double BASELINE_SECONDS = 2;
-    private static final double BURST_SECONDS = 0.5;
     private static final double MIN_BUDGET_SECONDS = 1;
     private static final double MAX_BUDGET_SECONDS = 60;
 
@@ -45,7 +42,7 @@ final class InputPacing {
     private double throughput;
 
     /** @param faults the number of faults in the scenario */
-    InputPacing(AppSession session, double rate, int faults) {
+    public InputPacing(AppSession session, double rate, int faults) {
         feeder = session.feeder;
         limit = session.setup.input().limit();
         this.rate = rate;
@@ -53,12 +50,17 @@ final class InputPacing {
     }
 
     /** The first period has no fault, and the last one gets the rest of a file. */
-    static int periodsFor(int faults) {
+    public static int periodsFor(int faults) {
         return faults + 2;
     }
 
+    /** Returns how many records an input file needs for this many faults. */
+    public static int recordsFor(int faults) {
+        return periodsFor(faults) * MIN_RECORDS_PER_PERIOD;
+    }
+
     /** Returns the number of records that the period without a fault gets. */
-    int startBaseline() {
+    public int startBaseline() {
         int share = takeShare();
         int usual = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
         int records =
@@ -68,7 +70,7 @@ final class InputPacing {
     }
 
     /** Feeds the same amount again, and returns the number of records after that. */
-    int repeatBaseline() {
+    public int repeatBaseline() {
         int records = feeder.count() + (int) Math.ceil(rate * BASELINE_SECONDS);
         feeder.setPace(new InputFeeder.Pace(rate, records, 0, records));
         return records;
@@ -78,31 +80,31 @@ final class InputPacing {
      * @param feeding how long it took to feed the records
      * @param processing how long it took the application to produce their output
      */
-    void onBaselineDrained(int records, Duration feeding, Duration processing) {
+    public void onBaselineDrained(int records, Duration feeding, Duration processing) {
         boolean keepsUp = processing.minus(feeding).compareTo(MAX_LAG) < 0;
         throughput = keepsUp ? Double.POSITIVE_INFINITY : records / LabJournal.seconds(processing);
     }
 
-    boolean isReduced() {
+    public boolean isReduced() {
         return throughput < rate;
     }
 
-    boolean isUnlimited() {
+    public boolean isUnlimited() {
         return limit == InputRecords.UNLIMITED;
     }
 
-    Optional<Entry> describeReduction() {
+    public Optional<Entry> describeReduction() {
         return isReduced()
                 ? Optional.of(new Entry.ReducedRate(Math.round(rate), Math.round(throughput)))
                 : Optional.empty();
     }
 
-    /** Gives the application a backlog. */
-    void feedBurst() {
-        feeder.feedBurst((int) Math.ceil(Math.min(rate, throughput) * BURST_SECONDS));
+    /** Gives the application a backlog, by feeding the records of this much time at once. */
+    public void feedBurst(Duration time) {
+        feeder.feedBurst((int) Math.ceil(Math.min(rate, throughput) * LabJournal.seconds(time)));
     }
 
-    void startFault() {
+    public void startFault() {
         int share = takeShare();
         double periodRate = rateFor(share);
         int budget = (int) Math.min(
@@ -126,7 +128,7 @@ final class InputPacing {
         return Math.min(rate, share / MIN_SHARE_SECONDS);
     }
 
-    boolean hasUnfedFile() {
+    public boolean hasUnfedFile() {
         return limit != InputRecords.UNLIMITED && feeder.count() < limit;
     }
 }

@@ -1,0 +1,106 @@
+package scripts.lib.checks.app;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntUnaryOperator;
+import scripts.lib.checks.history.Compare;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.Period;
+import scripts.lib.core.events.EventFields;
+
+/** Says what became of the record at each crash point. The other checks count it in the verdict. */
+final class CrashPointCheck implements HistoryCheck {
+    private static final String LOST = "lost";
+    private static final String DUPLICATED = "duplicated";
+
+    @Override
+    public List<Finding> check(History history) {
+        List<Period> periods = history.periods().stream()
+                .filter(period -> period.end().isPresent()
+                        && !period.all(Entry.CrashPoint.class).isEmpty())
+                .toList();
+        if (periods.isEmpty()) {
+            return List.of();
+        }
+
+        IdCopies actual = new IdCopies(history);
+        IntUnaryOperator expected = expectedCopies(history);
+        List<Finding> findings = new ArrayList<>();
+        List<EventFields> rows = new ArrayList<>();
+        for (Period period : periods) {
+            List<Entry.CrashPoint> points = period.all(Entry.CrashPoint.class);
+            List<String> results = new ArrayList<>();
+            for (Entry.CrashPoint point : points) {
+                int copies = actual.copies(point.input());
+                results.add(resultOf(point, copies, expected.applyAsInt(point.input())));
+                rows.add(new EventFields()
+                        .with("target", point.target())
+                        .with("call", point.call())
+                        .with("id", history.inputs.id(point.input()))
+                        .with("result", results.get(results.size() - 1))
+                        .with("copies", copies));
+            }
+
+            describeGap(points, results, LOST, "loses")
+                    .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
+            describeGap(points, results, DUPLICATED, "repeats")
+                    .filter(text -> history.header.guarantee().forbidsDuplicates())
+                    .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
+        }
+
+        findings.add(new Finding.Field("crashPoints", rows));
+        history.last(Entry.CrashPointLimit.class)
+                .ifPresent(limit ->
+                        findings.add(new Finding.Note("The limit of crash points was reached, so only the first "
+                                + limit.tested() + " of " + limit.calls() + " calls were tested.")));
+        return findings;
+    }
+
+    /** The function returns 0 if the output doesn't show which input record it came from. */
+    private static IntUnaryOperator expectedCopies(History history) {
+        if (history.header.compare() == Compare.IDS) {
+            return index -> 1;
+        }
+
+        boolean isComparable = history.header.compare() == Compare.RECORDS
+                && !history.references.isEmpty()
+                && history.references.get(0).isComplete();
+        return isComparable ? new IdCopies(history.references.get(0))::copies : index -> 0;
+    }
+
+    private static String resultOf(Entry.CrashPoint point, int copies, int expected) {
+        if (!point.reached()) {
+            return "not-reached";
+        }
+        if (expected == 0) {
+            return "unknown";
+        }
+        return copies == expected ? "once" : copies < expected ? LOST : DUPLICATED;
+    }
+
+    /** Describes the first consecutive crash points with this result. */
+    private static Optional<String> describeGap(
+            List<Entry.CrashPoint> points, List<String> results, String result, String verb) {
+        int first = results.indexOf(result);
+        if (first < 0) {
+            return Optional.empty();
+        }
+
+        int last = first;
+        while (last + 1 < results.size() && results.get(last + 1).equals(result)) {
+            last++;
+        }
+        String gap = first == 0
+                ? "before " + nameOf(points, last)
+                : "between " + nameOf(points, first - 1) + " and " + nameOf(points, last);
+        return Optional.of("A crash " + gap + " " + verb + " the record.");
+    }
+
+    /** The number tells equal calls apart, such as the commits of two transactions. */
+    private static String nameOf(List<Entry.CrashPoint> points, int index) {
+        Entry.CrashPoint point = points.get(index);
+        return "call " + (index + 1) + " (" + point.target() + ": " + point.call() + ")";
+    }
+}

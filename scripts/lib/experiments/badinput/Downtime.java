@@ -1,0 +1,73 @@
+package scripts.lib.experiments.badinput;
+
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import scripts.lib.experiments.app.AppInstance;
+import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.InputPacing;
+import scripts.lib.faults.model.FaultSite;
+
+/** Changes the input while the application is stopped. */
+final class Downtime {
+    private static final Duration BACKLOG_TIME = Duration.ofSeconds(10);
+    private static final Duration NEW_PARTITIONS_TIME = Duration.ofSeconds(1);
+    private static final int ADDED_PARTITIONS = 2;
+    private static final int INSPECTED_KEYS = 1_000;
+
+    private Downtime() {}
+
+    static void buildBacklog(AppSession session, InputPacing pacing) throws Exception {
+        whileStopped(session, () -> pacing.feedBurst(BACKLOG_TIME));
+    }
+
+    /** A running consumer would notice the partitions only after minutes, when it refreshes its metadata. */
+    static void addPartitions(AppSession session, InputPacing pacing) throws Exception {
+        whileStopped(session, () -> {
+            int count = session.feeder.partitionCount() + ADDED_PARTITIONS;
+            session.admin
+                    .createPartitions(Map.of(session.setup.inputTopic(), NewPartitions.increaseTo(count)))
+                    .all()
+                    .get();
+            session.feeder.spreadOver(count);
+            pacing.feedBurst(NEW_PARTITIONS_TIME);
+        });
+    }
+
+    static Optional<String> whyPartitionsAreFixed(AppSession session) {
+        if (!session.traffic.hasJoinedGroup() && !session.traffic.usesShareGroup()) {
+            return Optional.of("the application chooses its partitions itself");
+        }
+        if (session.traffic.writtenTopics().stream().anyMatch(topic -> topic.matches(".*-(changelog|repartition)"))) {
+            return Optional.of("Kafka Streams can't change the partitions of its state");
+        }
+
+        List<ByteBuffer> keys = IntStream.range(0, Math.min(INSPECTED_KEYS, session.feeder.count()))
+                .filter(index -> !session.setup.input().isAltered(index))
+                .mapToObj(index -> session.setup.input().get(index).key())
+                .filter(Objects::nonNull)
+                .map(ByteBuffer::wrap)
+                .toList();
+        return Set.copyOf(keys).size() < keys.size()
+                ? Optional.of("new partitions would move the input's repeated keys")
+                : Optional.empty();
+    }
+
+    private static void whileStopped(AppSession session, FaultSite.Task change) throws Exception {
+        for (AppInstance instance : session.wantedInstances()) {
+            instance.stop();
+            instance.shortenTimeouts(true);
+        }
+
+        change.run();
+        for (AppInstance instance : session.wantedInstances()) {
+            instance.start();
+        }
+    }
+}

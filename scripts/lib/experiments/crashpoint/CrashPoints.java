@@ -1,0 +1,186 @@
+package scripts.lib.experiments.crashpoint;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.experiments.app.AppInstance;
+import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.crashpoint.CallSequence.Point;
+import scripts.lib.experiments.drain.AppDrain;
+import scripts.lib.experiments.drain.AppWaits;
+import scripts.lib.experiments.drain.InputProgress;
+import scripts.lib.faults.dependency.Call;
+import scripts.lib.faults.model.AppChange;
+
+/** Learns the calls for one record, and then crashes the application before each of them, with a new record each time. */
+final class CrashPoints {
+    private static final int MAX_POINTS = 20;
+
+    /** The calls may vary from record to record, so several are observed, and a missed call gets further records. */
+    private static final int PROBES = 3;
+
+    private static final int ATTEMPTS = 3;
+
+    /** An input file must keep some records for the later faults. */
+    private static final int RESERVED_RECORDS = 10;
+
+    private static final Duration BACKGROUND_TIME = Duration.ofMillis(1_500);
+    private static final Duration QUIET_TIME = Duration.ofMillis(150);
+    private static final Duration MIN_OUTPUT_WAIT = Duration.ofSeconds(1);
+
+    private final AppSession session;
+    private final AppDrain drain;
+    private final AppWaits waits;
+    private final InputProgress progress;
+    private final Set<String> backgroundKinds = ConcurrentHashMap.newKeySet();
+
+    /** The longest time from feeding a record until its output appeared, without a crash. */
+    private Duration outputDelay = Duration.ZERO;
+
+    private volatile boolean isArmed;
+    private volatile boolean hasKilled;
+
+    CrashPoints(AppSession session, AppDrain drain) {
+        this.session = session;
+        this.drain = drain;
+        waits = session.waits;
+        progress = session.progress;
+    }
+
+    void run() throws Exception {
+        drain.drain();
+        awaitCommit();
+        listenToBackground();
+
+        List<Point> points = List.of();
+        for (int probe = 0; probe < PROBES && hasInput(); probe++) {
+            points = CallSequence.merge(points, probe());
+        }
+
+        int tested = 0;
+        int reached = 0;
+        while (tested < Math.min(points.size(), MAX_POINTS) && hasInput()) {
+            reached += test(points.get(tested++)) ? 1 : 0;
+            if (!hasRecovered()) {
+                // The drain at the end of the period reports the stall.
+                return;
+            }
+        }
+
+        if (tested < points.size()) {
+            session.history.accept(new Entry.CrashPointLimit(tested, points.size()));
+        }
+        if (reached == 0) {
+            session.history.accept(new Entry.Missed(
+                    hasInput()
+                            ? "the application made no call for a single record"
+                            : "the input file had too few records"));
+        }
+    }
+
+    private boolean hasInput() {
+        return session.setup.input().limit() - progress.fed() > RESERVED_RECORDS;
+    }
+
+    private void listenToBackground() throws Exception {
+        waits.watchFor(QUIET_TIME);
+        session.callGate = call -> {
+            backgroundKinds.add(call.kind());
+            return true;
+        };
+        waits.watchFor(BACKGROUND_TIME);
+    }
+
+    private CallSequence nextSequence() {
+        return new CallSequence(
+                Set.copyOf(backgroundKinds), session.setup.input().id(progress.fed()));
+    }
+
+    private List<Point> probe() throws Exception {
+        CallSequence sequence = nextSequence();
+        session.callGate = call -> {
+            sequence.add(call);
+            return true;
+        };
+
+        long startNanos = System.nanoTime();
+        long outputBefore = session.output.size();
+        session.app.feedMore(1);
+        awaitOutput(outputBefore, AppDrain.MAX_OUTPUT_DELAY);
+        outputDelay = AppWaits.max(outputDelay, Duration.ofNanos(System.nanoTime() - startNanos));
+        awaitCommit();
+        waits.watchFor(QUIET_TIME);
+        return sequence.points();
+    }
+
+    /** Returns true if the application made the call, and was killed. */
+    private boolean test(Point point) throws Exception {
+        int index = 0;
+        hasKilled = false;
+        for (int attempt = 0; attempt < ATTEMPTS && !hasKilled && hasInput(); attempt++) {
+            index = progress.fed();
+            feedAndCrashBefore(point);
+        }
+
+        session.history.accept(new Entry.CrashPoint(point.target(), point.describe(), index, hasKilled));
+        return hasKilled;
+    }
+
+    private void feedAndCrashBefore(Point point) throws Exception {
+        CallSequence sequence = nextSequence();
+        isArmed = true;
+        session.callGate = call -> mayProceed(sequence, call, point);
+
+        long outputBefore = session.output.size();
+        Duration outputWait = AppWaits.max(MIN_OUTPUT_WAIT, outputDelay.multipliedBy(2));
+        session.app.feedMore(1);
+        waits.within(session.timeouts.patience(), () -> hasKilled || isCommitted());
+        waits.within(outputWait, () -> hasKilled);
+
+        synchronized (this) {
+            isArmed = false;
+        }
+        if (hasKilled) {
+            session.crashAndRestart(session.wantedInstances(), AppChange.Kind.CRASH);
+            awaitCommit();
+            awaitOutput(outputBefore, outputWait);
+            waits.watchFor(QUIET_TIME);
+        }
+    }
+
+    /** The proxy of a dependency doesn't know which instance calls, so all of them are killed. */
+    private synchronized boolean mayProceed(CallSequence sequence, Call call, Point point) {
+        if (!isArmed) {
+            return true;
+        }
+
+        if (!hasKilled && sequence.add(call).filter(point::equals).isPresent()) {
+            session.wantedInstances().forEach(AppInstance::killAtOnce);
+            hasKilled = true;
+        }
+        return !hasKilled;
+    }
+
+    /** For an application that never commits, there is nothing to wait for. */
+    private boolean isCommitted() {
+        return !session.traffic.commitsOffsets() || progress.isCommitted(progress.fed() - 1);
+    }
+
+    private boolean hasRecovered() {
+        return !session.isStarting() && isCommitted();
+    }
+
+    /** Until its record is committed, a later crash would make the application handle it again. */
+    private void awaitCommit() throws Exception {
+        waits.within(session.timeouts.patience(), this::hasRecovered);
+    }
+
+    private void awaitOutput(long sizeBefore, Duration timeout) throws Exception {
+        waits.within(timeout, () -> {
+            session.app.readOutput();
+            return session.output.size() > sizeBefore;
+        });
+    }
+}

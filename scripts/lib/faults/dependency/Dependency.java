@@ -1,0 +1,92 @@
+package scripts.lib.faults.dependency;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import scripts.lib.cluster.network.TcpProxy;
+
+/** A server that the application uses, behind a proxy that applies the active faults. This class is thread-safe. */
+public final class Dependency implements Closeable {
+    public final String name;
+
+    final TcpProxy proxy;
+
+    private final Predicate<Call> mayProceed;
+    private final List<Toxic> toxics = new CopyOnWriteArrayList<>();
+    private volatile boolean isUsed;
+
+    /** @param mayProceed sees each call before the server does, and returns false to discard it */
+    public Dependency(String name, InetSocketAddress server, Predicate<Call> mayProceed) throws IOException {
+        this.name = name;
+        this.mayProceed = mayProceed;
+        proxy = new TcpProxy(server, this::onConnect);
+    }
+
+    public int proxyPort() {
+        return proxy.port();
+    }
+
+    /** Returns true once the application has connected to the proxy. */
+    public boolean isUsed() {
+        return isUsed;
+    }
+
+    void add(Toxic toxic) {
+        toxics.add(toxic);
+        update();
+    }
+
+    void remove(Toxic toxic) {
+        toxics.remove(toxic);
+        update();
+    }
+
+    private synchronized void update() {
+        Duration delay =
+                toxics.stream().map(Toxic::delay).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+        proxy.set(toxics.stream().anyMatch(Toxic::discardsTraffic), delay);
+    }
+
+    private Optional<TcpProxy.Tap> onConnect() {
+        isUsed = true;
+        return toxics.stream().allMatch(Toxic::acceptsConnection) ? Optional.of(new Connection()) : Optional.empty();
+    }
+
+    private final class Connection implements TcpProxy.Tap {
+        private final CallReader calls = new CallReader(name);
+        private boolean dropsResponse;
+
+        @Override
+        public boolean onRequest(ByteBuffer bytes) {
+            Optional<Call> call = calls.onRequest(bytes);
+            if (call.isEmpty()) {
+                return true;
+            }
+
+            Set<Toxic.Treatment> treatments =
+                    toxics.stream().map(toxic -> toxic.onCall(call.get())).collect(Collectors.toSet());
+            dropsResponse = treatments.contains(Toxic.Treatment.DROP_RESPONSE);
+            return !treatments.contains(Toxic.Treatment.RESET) && mayProceed.test(call.get());
+        }
+
+        @Override
+        public boolean onResponse(ByteBuffer bytes) {
+            calls.onResponse(bytes);
+            return !dropsResponse;
+        }
+    }
+
+    @Override
+    public void close() {
+        proxy.close();
+    }
+}

@@ -1,0 +1,104 @@
+package scripts.lib.faults.dependency;
+
+import java.time.Duration;
+import java.util.List;
+import scripts.lib.faults.model.ApplicationFault;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTexts;
+import scripts.lib.faults.model.Injection;
+import scripts.lib.faults.model.ScenarioLine;
+
+/** The faults on a server that the application depends on. They end by themselves, and may overlap other faults. */
+public final class DependencyFault extends ApplicationFault {
+    /** The application whose dependencies the faults act on. */
+    public interface Dependent {
+        Dependency dependency(String name);
+
+        boolean isStarting();
+    }
+
+    private interface Maker {
+        Toxic make(Dependency dependency, FaultRequest request, Dependent app);
+    }
+
+    public static final DependencyFault DOWN = new DependencyFault(
+            "down",
+            "down NAME for 3s",
+            "Outage of ",
+            (server, request, app) -> new Toxics.Down(server, request.duration()));
+    public static final DependencyFault RESET = new DependencyFault(
+            "reset", "reset NAME", "Reset connections to ", (server, request, app) -> new Toxics.Reset(server));
+    public static final DependencyFault SLOW = new DependencyFault(
+            "slow",
+            "slow NAME by 200ms for 3s",
+            "Latency of ",
+            (server, request, app) -> new Toxics.Latency(server, request.duration(), Duration.parse(request.text())));
+    public static final DependencyFault HANG = new DependencyFault(
+            "hang",
+            "hang NAME for 3s",
+            "No response from ",
+            (server, request, app) -> new Toxics.Hang(server, request.duration()));
+    public static final DependencyFault DROP = new DependencyFault(
+            "drop",
+            "drop NAME responses",
+            "Lost responses from ",
+            (server, request, app) -> new Toxics.LostResponses(server, app::isStarting));
+
+    public static final List<Fault> ALL = List.of(DOWN, RESET, SLOW, HANG, DROP);
+
+    private static final String RESPONSES = "responses";
+
+    private final String example;
+    private final String title;
+    private final Maker maker;
+
+    private DependencyFault(String keyword, String example, String title, Maker maker) {
+        super(keyword, keyword + "-dependency");
+        this.example = example;
+        this.title = title;
+        this.maker = maker;
+    }
+
+    /** A slow node has no delay, and a slow link has no duration. */
+    @Override
+    public boolean claims(ScenarioLine line) {
+        return this == DROP
+                ? line.hasRemaining(RESPONSES) || line.hasRemaining("response")
+                : line.hasRemaining("by")
+                        && line.hasRemaining("for")
+                        && !line.peek().matches("\\d.*");
+    }
+
+    @Override
+    public FaultRequest parse(ScenarioLine line) {
+        FaultRequest request = FaultRequest.of(this, line.take("the name of a dependency, as in '" + example + "'"));
+        if (this == DROP) {
+            line.takeWord(RESPONSES, example);
+        }
+        if (this == SLOW) {
+            line.takeWord("by", example);
+            request = request.withText(line.takeDurationAfter("by").toString());
+        }
+        if (this == DROP || this == RESET) {
+            return request;
+        }
+
+        line.takeWord("for", example);
+        return request.withDuration(line.takeDurationAfter("for"));
+    }
+
+    @Override
+    public String title(FaultTexts texts, FaultRequest request) {
+        return title + request.target();
+    }
+
+    @Override
+    public Injection inject(FaultSite site, FaultRequest request) {
+        Dependent app = site.require(Dependent.class);
+        Toxic toxic = maker.make(app.dependency(request.target()), request, app);
+        toxic.start();
+        return Injection.onClient().lastingAs(toxic);
+    }
+}

@@ -1,0 +1,111 @@
+package scripts.lib.faults.dependency;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import scripts.lib.faults.model.ActiveFault;
+
+/**
+ * An active fault on a dependency. Its time starts when it first affects the application, which may use the dependency
+ * only now and then. This class is thread-safe.
+ */
+abstract class Toxic implements ActiveFault {
+    enum Treatment {
+        FORWARD,
+        RESET,
+        DROP_RESPONSE
+    }
+
+    /** A fault ends if the application doesn't use the dependency for this long. */
+    static final Duration MAX_WAIT = Duration.ofSeconds(60);
+
+    private static final long POLL_INTERVAL_MS = 10;
+
+    final Dependency dependency;
+
+    private final Duration duration;
+    private long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
+    private boolean hasHit;
+    private volatile boolean isActive = true;
+
+    Toxic(Dependency dependency, Duration duration) {
+        this.dependency = dependency;
+        this.duration = duration;
+    }
+
+    void start() {
+        dependency.add(this);
+        poll();
+    }
+
+    private void poll() {
+        if (discardsTraffic() && dependency.proxy.isDiscardingTraffic()) {
+            hit();
+        }
+
+        if (isActive && !hasExpired()) {
+            CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(this::poll);
+        } else {
+            revert();
+        }
+    }
+
+    private synchronized boolean hasExpired() {
+        return System.nanoTime() - deadlineNanos >= 0;
+    }
+
+    /** Returns true for the first hit. */
+    final synchronized boolean hit() {
+        boolean isFirst = !hasHit;
+        if (isFirst) {
+            hasHit = true;
+            endAfter(duration);
+        }
+        return isFirst;
+    }
+
+    final synchronized void endAfter(Duration time) {
+        deadlineNanos = System.nanoTime() + time.toNanos();
+    }
+
+    boolean acceptsConnection() {
+        return true;
+    }
+
+    boolean discardsTraffic() {
+        return false;
+    }
+
+    Duration delay() {
+        return Duration.ZERO;
+    }
+
+    Treatment onCall(Call call) {
+        return Treatment.FORWARD;
+    }
+
+    @Override
+    public final boolean isActive() {
+        return isActive;
+    }
+
+    @Override
+    public final void revert() {
+        dependency.remove(this);
+        isActive = false;
+    }
+
+    @Override
+    public final boolean expires() {
+        return true;
+    }
+
+    @Override
+    public final synchronized Optional<String> miss() {
+        return hasHit
+                ? Optional.empty()
+                : Optional.of("the application didn't use " + dependency.name + " for " + MAX_WAIT.toSeconds() + " s");
+    }
+}

@@ -1,0 +1,136 @@
+package scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Cli;
+import support.ChildArchive;
+import support.CrashTestOutcome;
+import support.SampleApp;
+import support.TestCluster;
+
+/** Runs the faults on dependencies and on the input, each with a short scenario on one node. */
+@Tag("shapes")
+class CrashTestServicesTest {
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void freeTheMachine() throws Exception {
+        TestCluster.down();
+    }
+
+    private CrashTestOutcome run(String steps, List<String> options, String... traits) throws Exception {
+        Path file = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
+        List<String> all = new ArrayList<>(List.of("--scenario", steps.equals("none") ? steps : file.toString()));
+        all.addAll(List.of("--input", "in", "--rate", "50"));
+        all.addAll(options);
+        all.addAll(List.of("--", "SERVER={api}"));
+        all.addAll(ChildArchive.java());
+        all.addAll(List.of(SampleApp.class.getName(), "{state}"));
+        all.addAll(List.of(traits));
+        return CrashTestOutcome.run(directory.resolve("run"), all);
+    }
+
+    private static List<String> topicAnd(String... options) {
+        return Stream.concat(Stream.of("--output", "out"), Stream.of(options)).toList();
+    }
+
+    @Test
+    void anIgnoredOutageLosesRecordsAndACrashBeforeTheCommitRepeatsOne() throws Exception {
+        Path rows = Files.createFile(directory.resolve("rows"));
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/orders/", request -> {
+            Files.writeString(
+                    rows, request.getRequestURI().getPath().replace("/orders/", "") + "\n", StandardOpenOption.APPEND);
+            request.sendResponseHeaders(204, -1);
+            request.close();
+        });
+        server.start();
+
+        try {
+            List<String> options = List.of(
+                    "--dependency",
+                    "api=127.0.0.1:" + server.getAddress().getPort(),
+                    "--output-command",
+                    "cat " + rows);
+            CrashTestOutcome run = run("crash app at each call;down api for 1s", options, "calls-server")
+                    .exits(Cli.ANOMALY);
+
+            long dropped = Files.readAllLines(run.out().resolve("app-1.log")).stream()
+                    .filter(line -> line.startsWith("Dropped"))
+                    .count();
+            assertEquals(dropped, run.fault("Outage of api for 1 s").whole("lost"));
+            assertEquals(
+                    run.verdict().whole("input") - dropped,
+                    Set.copyOf(Files.readAllLines(rows)).size());
+            assertTrue(
+                    run.text().matches("(?s).*api: GET /orders/\\.\\.\\. +stored once\nKafka: commit +stored twice.*"),
+                    run.text());
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void anApplicationThatStopsAtABadRecordIsMovedPastIt() throws Exception {
+        CrashTestOutcome run = run("feed tombstone;feed same event twice", topicAnd("--keys", "3"), "needs-value")
+                .exits(Cli.OK);
+
+        assertEquals("stopped the application", run.fault("Tombstone").text("note"));
+        assertEquals("passed on", run.fault("Same event twice").text("note"));
+        assertEquals(0, run.verdict().whole("reordered"));
+        assertTrue(run.lastLine().endsWith("stopped at 1 bad record."), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void aStopAtABadRecordFailsWithMaxStall() throws Exception {
+        CrashTestOutcome run = run("feed tombstone", topicAnd("--max-stall", "5s"), "needs-value")
+                .exits(Cli.ANOMALY);
+
+        assertTrue(run.verdict().has("stall"), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void losingTheRestOfABatchFails() throws Exception {
+        CrashTestOutcome run = run("feed tombstone", topicAnd(), "drops-batch").exits(Cli.ANOMALY);
+
+        assertTrue(run.text().contains("only one record was bad"), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void newPartitionsLoseRecordsIfTheApplicationStartsAtTheirEnd() throws Exception {
+        CrashTestOutcome run =
+                run("feed backlog;add partitions", topicAnd(), "plain").exits(Cli.ANOMALY);
+
+        assertEquals("pass", run.fault("Backlog during a downtime").text("result"));
+        assertTrue(Files.readAllLines(run.out().resolve("missing.txt")).stream()
+                .allMatch(line -> line.matches(".*\tin-[45]\t.*")));
+    }
+
+    @Test
+    @Tag("nightly")
+    void theScenarioNoneOnlyChecksTheOptions() throws Exception {
+        CrashTestOutcome run = run("none", topicAnd(), "plain").exits(Cli.OK);
+
+        assertEquals(1, run.verdict().objects("faults").size());
+        assertTrue(run.lastLine().endsWith("No fault was injected."), run.text());
+    }
+}

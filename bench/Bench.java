@@ -47,8 +47,8 @@ import scripts.lib.core.cli.Cli;
  * <p>{@code lab}: the whole command {@code ./jbang lab}, with and without {@code --batch-replication}.
  *
  * <p>{@code crash-test}: the time of its default scenario, and its memory with ten times as many records (Linux only).
- * {@code crash-scenarios}: the times of its other scenarios, with PostgreSQL. {@code dependency-proxy}: the latency that
- * its proxy adds to a call.
+ * {@code crash-scenarios}: the times of its other scenarios, with PostgreSQL. {@code dependency-proxy}: the latency
+ * that its proxy adds to a call.
  *
  * <p>{@code ledger}: the JVM of {@code resilient-producer} with and without --ledger, at --rate: records/s over the
  * time that it prints, and CPU of the process.

@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import scripts.lib.core.os.OwnFiles;
 
-/** A PostgreSQL server from Debian's package, which listens on a socket in a temporary directory and on a loopback port. */
+/**
+ * A PostgreSQL server from Debian's package, which listens on a socket in a temporary directory and on a loopback port.
+ */
 public final class Postgres implements AutoCloseable {
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
     private static final String USER = "postgres";

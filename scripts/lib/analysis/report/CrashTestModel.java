@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import scripts.lib.checks.app.Judgement;
+import scripts.lib.checks.app.VerdictFields;
 import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.events.EventFields;
@@ -60,7 +61,7 @@ final class CrashTestModel {
      * differs.
      */
     Optional<String> recompute(Path directory) {
-        EventFields fields = new Judgement(HistoryFile.read(directory)).fields();
+        EventFields fields = VerdictFields.of(new Judgement(HistoryFile.read(directory)));
         Optional<CrashTestResult> stored = result;
         stored.flatMap(CrashTestResult::repeatCommand).ifPresent(command -> fields.with("repeat", command));
 

@@ -179,7 +179,9 @@ final class Causes {
         return index < crash.inputs() && !inputs.isCommitted(index, crash.committed());
     }
 
-    /** The proxy doesn't see what a database stores, so a sink is explained only if its fault leaves no other reason. */
+    /**
+     * The proxy doesn't see what a database stores, so a sink is explained only if its fault leaves no other reason.
+     */
     private Optional<String> explainMissingWrite(Period period, WriteState state, Range range) {
         boolean hasOnlyDependencyFaults = period.hasFault()
                 && period.faults().stream().allMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY);

@@ -77,7 +77,10 @@ final class CrashPointCheck implements HistoryCheck {
         if (expected == 0) {
             return "unknown";
         }
-        return copies == expected ? "once" : copies < expected ? LOST : DUPLICATED;
+        if (copies == expected) {
+            return "once";
+        }
+        return copies < expected ? LOST : DUPLICATED;
     }
 
     /** Describes the first consecutive crash points with this result. */

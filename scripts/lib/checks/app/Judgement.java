@@ -11,7 +11,6 @@ import scripts.lib.checks.history.Period;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
 import scripts.lib.checks.verdict.VerdictRule;
-import scripts.lib.core.events.EventFields;
 
 /** The verdict of a crash test, which follows from its history alone. */
 public final class Judgement {
@@ -137,10 +136,5 @@ public final class Judgement {
 
         long duplicates = counts.differences().total(Differences.Kind.DUPLICATED);
         return sentence + ", with " + (duplicates == 0 ? "no duplicates" : Quantity.of(duplicates, "duplicate")) + ".";
-    }
-
-    /** Returns the fields of the crash-test-verdict event. */
-    public EventFields fields() {
-        return new VerdictFields(this).collect();
     }
 }

@@ -17,18 +17,23 @@ import scripts.lib.checks.verdict.VerdictRule;
 import scripts.lib.core.events.EventFields;
 
 /** Converts a judgement into JSON fields, from which the terminal, the HTML report and JUnit all show it. */
-final class VerdictFields {
+public final class VerdictFields {
     private final Judgement judgement;
     private final History history;
     private final Optional<Differences> differences;
 
-    VerdictFields(Judgement judgement) {
+    private VerdictFields(Judgement judgement) {
         this.judgement = judgement;
         history = judgement.history;
         differences = judgement.differences();
     }
 
-    EventFields collect() {
+    /** Returns the fields of the crash-test-verdict event. */
+    public static EventFields of(Judgement judgement) {
+        return new VerdictFields(judgement).collect();
+    }
+
+    private EventFields collect() {
         Verdict.Result result = judgement.result();
         EventFields json = new EventFields()
                 .with("verdict", result.word())

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 import scripts.lib.checks.reported.RecordId;
 
 /**
- * Input in which a scenario can replace records with bad ones. A reference run then gets the same records. This class is
- * thread-safe.
+ * Input in which a scenario can replace records with bad ones. A reference run then gets the same records. This class
+ * is thread-safe.
  */
 public final class AlterableInput implements InputRecords {
     private final InputRecords original;

@@ -37,8 +37,8 @@ public interface InputRecords {
     }
 
     /**
-     * Makes sure that no record has an ID that is already in these lines, if the IDs can be chosen. Call this before the
-     * first record is fed.
+     * Makes sure that no record has an ID that is already in these lines, if the IDs can be chosen. Call this before
+     * the first record is fed.
      */
     default void avoidIdsIn(Stream<String> lines) {}
 

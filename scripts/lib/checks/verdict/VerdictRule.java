@@ -19,8 +19,7 @@ public final class VerdictRule {
     }
 
     public VerdictRule addAll(Collection<? extends Verdict<?>> verdicts) {
-        verdicts.forEach(verdict -> add(verdict.outcome().result()));
-        return this;
+        return add(Verdict.worst(verdicts));
     }
 
     public VerdictRule failIf(boolean hasAnomaly) {

@@ -89,9 +89,7 @@ public final class TcpProxy implements Closeable {
         try (selector;
                 listener) {
             while (!isClosed) {
-                for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
-                    command.run();
-                }
+                runCommands();
                 connections.removeIf(connection -> !connection.isOpen());
                 connections.forEach(ForwardedConnection::resetIfHealedAfterLoss);
                 isDiscardingTraffic =
@@ -99,12 +97,26 @@ public final class TcpProxy implements Closeable {
 
                 List.copyOf(delayedConnections).forEach(ForwardedConnection::run);
                 selector.select(
-                        key -> ((Runnable) key.attachment()).run(),
+                        this::handle,
                         delayedConnections.isEmpty() ? POLL_INTERVAL_MS : DELAY_RESOLUTION_MS);
             }
             connections.forEach(ForwardedConnection::reset);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private void runCommands() {
+        for (Runnable command = commands.poll(); command != null; command = commands.poll()) {
+            command.run();
+        }
+    }
+
+    /** A command applies to all traffic that is sent after it was submitted. */
+    private void handle(SelectionKey key) {
+        runCommands();
+        if (key.isValid()) {
+            ((Runnable) key.attachment()).run();
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.checks.history.Entry;
@@ -45,10 +46,10 @@ public final class AppInstance {
     /** What the instances share. */
     record Context(
             AppSetup setup,
-            AppSession.Directories directories,
+            AppDirectories directories,
             AppEnvironment environment,
             Map<String, ServerAddress> dependencyProxies,
-            ConnectionGuard guard,
+            BooleanSupplier isSinkASecondCluster,
             TimeoutShortcut shortcut,
             Consumer<Entry.Instance> changes) {}
 
@@ -93,7 +94,7 @@ public final class AppInstance {
                 .command()
                 .toProcess(
                         context.setup.placeholders(bootstrap(), number, state, context.dependencyProxies),
-                        context.environment.variables(bootstrap(), state, context.guard.isSinkASecondCluster()))
+                        context.environment.variables(bootstrap(), state, context.isSinkASecondCluster.getAsBoolean()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         traffic.onStart();

@@ -3,7 +3,6 @@ package scripts.lib.experiments.app;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -13,16 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -54,12 +46,6 @@ public final class AppSession implements DependencyFault.Dependent {
     private static final int POLLS_PER_EVENT = 3;
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    /**
-     * @param run receives the instances' logs and state directories
-     * @param cluster the data directory of the cluster, which only one run at a time can have
-     */
-    public record Directories(Path run, Path cluster) {}
-
     public final AppSetup setup;
     public final ConnectionGuard guard;
     public final AppTraffic traffic = new AppTraffic();
@@ -70,20 +56,10 @@ public final class AppSession implements DependencyFault.Dependent {
     public final OutputRecorder output;
     public final HistoryFile history;
     public final AppTimeouts timeouts;
-    public final LiveApp app = new LiveApp(this);
+    public final LiveApp app;
     public final AppWaits waits;
 
-    /** Returns true during a fault that may legitimately stall the application or make it exit. */
-    public volatile BooleanSupplier isKafkaImpaired = () -> false;
-
-    /** Returns true while a wire fault without a limit is active. A stall then proves nothing about the application. */
-    public volatile BooleanSupplier hasEndlessFault = () -> false;
-
-    /** Is false before the first fault, and while a fault acts on the application itself. */
-    public volatile boolean isStallMeasured;
-
-    /** Is true while the application may legitimately stop, because it has been fed a bad record. */
-    public volatile boolean mayStop;
+    public final StallExcuses excuses = new StallExcuses();
 
     /** Sees each call to Kafka or to a dependency on the proxy's thread, and returns false to discard it. */
     public volatile Predicate<Call> callGate = call -> true;
@@ -95,32 +71,24 @@ public final class AppSession implements DependencyFault.Dependent {
     final OutputTopics outputTopics;
     final IntermediateTopics intermediateTopics;
     final Optional<SinkCommand> sink;
+    final BackgroundTasks tasks = new BackgroundTasks();
 
     private final Map<String, Dependency> dependencies = new LinkedHashMap<>();
     private final AtomicInteger exits = new AtomicInteger();
     private final AppInstance.Context context;
     private final List<AppInstance> instances = new CopyOnWriteArrayList<>();
-    private final Map<Future<Void>, Optional<AppInstance>> tasks = new ConcurrentHashMap<>();
-    private final ExecutorService background = Executors.newCachedThreadPool(task -> {
-        Thread thread = new Thread(task, "crash-test");
-        thread.setDaemon(true);
-        return thread;
-    });
-
-    /** The instance whose output most likely explains a failure. */
-    private volatile AppInstance suspect;
 
     /**
      * Creates the topics, but doesn't start the application yet.
      *
      * @param connection reaches the cluster, and receives the events
      */
-    public AppSession(AppSetup setup, Cli.Common connection, Directories directories, HistoryFile history)
+    public AppSession(AppSetup setup, Cli.Common connection, AppDirectories directories, HistoryFile history)
             throws Exception {
         this.setup = setup;
         this.connection = connection;
         this.history = history;
-        timeouts = new AppTimeouts(this);
+        timeouts = new AppTimeouts(setup, traffic, connection.timeout, instances);
         output = new OutputRecorder(
                 setup.input(),
                 new OutputRecorder.Rules(
@@ -129,13 +97,12 @@ public final class AppSession implements DependencyFault.Dependent {
         admin = connection.admin();
         int partitionCount = createTopics();
 
-        ProcessTree.killLeftOver(directories.cluster);
+        ProcessTree.killLeftOver(directories.cluster());
         guard = new ConnectionGuard(setup, connection.bootstrapServer);
         wireFaults = new WireFaults(connection);
         offsets = new AppOffsets(admin, traffic);
         feeder = new InputFeeder(setup, partitionCount, connection, history);
         progress = new InputProgress(feeder.inputs, offsets::ofInput, output);
-        waits = new AppWaits(app);
         List<TopicPartition> outputPartitions = setup.outputTopics().stream()
                 .flatMap(topic ->
                         IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
@@ -143,12 +110,15 @@ public final class AppSession implements DependencyFault.Dependent {
         outputTopics = new OutputTopics(connection, outputPartitions, output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
         sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directories, guard, output));
+        app = new LiveApp(new LiveApp.Parts(instances, traffic, timeouts, excuses, tasks, feeder, progress, output,
+                outputTopics, intermediateTopics, sink, admin, history));
+        waits = new AppWaits(app);
         context = new AppInstance.Context(
                 setup,
                 directories,
                 new AppEnvironment(setup.command()),
                 startDependencyProxies(),
-                guard,
+                guard::isSinkASecondCluster,
                 new TimeoutShortcut(admin, connection.client(), traffic),
                 this::report);
     }
@@ -165,7 +135,7 @@ public final class AppSession implements DependencyFault.Dependent {
         return addresses;
     }
 
-    boolean mayProceed(Call call) {
+    private boolean mayProceed(Call call) {
         return callGate.test(call);
     }
 
@@ -214,19 +184,19 @@ public final class AppSession implements DependencyFault.Dependent {
             sink.get().requireUnused(instances);
         }
 
-        run(() -> guard.watch(instances), Optional.empty());
+        tasks.run(() -> guard.watch(instances));
         instances.get(0).start();
-        run(feeder::run, Optional.empty());
-        run(this::followProgress, Optional.empty());
-        setup.maxStall().ifPresent(limit -> run(() -> watchForStall(new StallWatch(app, limit)), Optional.empty()));
+        tasks.run(feeder::run);
+        tasks.run(this::followProgress);
+        setup.maxStall().ifPresent(limit -> tasks.run(() -> watchForStall(new StallWatch(app, limit))));
         if (!setup.outputTopics().isEmpty()) {
-            run(outputTopics::run, Optional.empty());
+            tasks.run(outputTopics::run);
         }
     }
 
     private AppInstance createInstance() {
         int number = instances.size() + 1;
-        InstanceTraffic observer = new InstanceTraffic(number, this);
+        InstanceTraffic observer = new InstanceTraffic(number, new TrafficContext(setup, traffic, wireFaults, offsets, history, this::mayProceed));
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
         WitnessProxy proxy = new WitnessProxy(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), setup.listenPort()),
@@ -236,7 +206,7 @@ public final class AppSession implements DependencyFault.Dependent {
 
         AppInstance instance = new AppInstance(number, context, observer, proxy);
         instances.add(instance);
-        run(new AppSupervisor(instance, this)::supervise, Optional.of(instance));
+        tasks.run(new AppSupervisor(instance, setup, app, timeouts, excuses)::supervise, instance);
         return instance;
     }
 
@@ -247,10 +217,6 @@ public final class AppSession implements DependencyFault.Dependent {
                 .findFirst()
                 .orElseGet(this::createInstance)
                 .start();
-    }
-
-    private void run(Callable<Void> task, Optional<AppInstance> subject) {
-        tasks.put(background.submit(task), subject);
     }
 
     private Void followProgress() throws InterruptedException {
@@ -268,7 +234,7 @@ public final class AppSession implements DependencyFault.Dependent {
 
     private Void watchForStall(StallWatch watch) throws Exception {
         while (true) {
-            watch.poll(!isStallMeasured || isKafkaImpaired.getAsBoolean() || hasEndlessFault.getAsBoolean());
+            watch.poll(!excuses.isStallMeasured || excuses.isFaultToBlame());
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
@@ -338,24 +304,6 @@ public final class AppSession implements DependencyFault.Dependent {
                 .orElseThrow();
     }
 
-    /** Throws the error that has ended a background thread, such as a crash loop. */
-    public void requireHealthy() throws Exception {
-        for (var task : tasks.entrySet()) {
-            if (task.getKey().isDone()) {
-                task.getValue().ifPresent(this::suspect);
-                try {
-                    task.getKey().get();
-                } catch (ExecutionException e) {
-                    throw e.getCause() instanceof Exception cause ? cause : e;
-                }
-            }
-        }
-    }
-
-    void suspect(AppInstance instance) {
-        suspect = instance;
-    }
-
     /** Returns the end of the application's output, under a heading, or nothing if it printed nothing. */
     public List<String> describeLog() {
         if (instances.isEmpty()) {
@@ -363,7 +311,7 @@ public final class AppSession implements DependencyFault.Dependent {
         }
 
         AppInstance instance =
-                Optional.ofNullable(suspect).or(this::startingInstance).orElse(instances.get(0));
+                tasks.suspect().or(this::startingInstance).orElse(instances.get(0));
         List<String> lines = instance.tail();
         return lines.isEmpty()
                 ? lines
@@ -373,10 +321,19 @@ public final class AppSession implements DependencyFault.Dependent {
                         .toList();
     }
 
-    /** Stops all instances with SIGTERM, which lets them flush their output. */
-    void stopApplication() throws InterruptedException {
+    /** Stops all instances with SIGTERM, and reads all of their output again, including whatever they have flushed. */
+    public void finish() throws Exception {
         for (AppInstance instance : instances) {
             instance.retire();
+        }
+
+        outputTopics.reread(admin, timeouts.patience());
+        if (sink.isPresent()) {
+            sink.get().readAfterStop(instances);
+            boolean isOneSink = instances.size() == 1 || !sink.get().isPerInstance();
+            if (isOneSink && setup.header().keys().isPresent()) {
+                output.recordSinkOrder();
+            }
         }
     }
 
@@ -391,16 +348,15 @@ public final class AppSession implements DependencyFault.Dependent {
 
     /** Kills whatever still runs. This may be called more than once. */
     public void close() throws IOException, InterruptedException {
-        if (background.isShutdown()) {
+        if (!tasks.interrupt()) {
             return;
         }
 
-        background.shutdownNow();
         for (AppInstance instance : instances) {
             instance.close();
         }
 
-        background.awaitTermination(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        tasks.awaitEnd(CLOSE_TIMEOUT);
         if (sink.isPresent()) {
             sink.get().hideSecrets(instances);
         }

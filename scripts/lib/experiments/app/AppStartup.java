@@ -63,7 +63,7 @@ public final class AppStartup {
 
         AppInstance instance =
                 session.startingInstance().orElse(session.instances().get(0));
-        session.suspect(instance);
+        session.tasks.suspect(instance);
         String problem = instance.explainConnectionProblem();
         if (problem.isEmpty()) {
             Set<String> topics = traffic.fetchedPartitions.stream()

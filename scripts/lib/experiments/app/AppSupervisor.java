@@ -8,6 +8,7 @@ import scripts.lib.checks.history.Entry;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.IdleTimer;
+import scripts.lib.experiments.drain.RunningApp;
 import scripts.lib.experiments.drain.Stalled;
 
 /** Restarts an instance that exits, as systemd would, or that stops working, as a liveness probe would. */
@@ -20,15 +21,21 @@ final class AppSupervisor {
     private static final Duration MIN_CRASH_LOOP_TIME = Duration.ofSeconds(10);
 
     private final AppInstance instance;
-    private final AppSession session;
+    private final AppSetup setup;
+    private final RunningApp app;
+    private final AppTimeouts timeouts;
+    private final StallExcuses excuses;
     private final IdleTimer withoutProgress = new IdleTimer(System::nanoTime);
     private boolean hasEverBeenReady;
     private long handledAtLastRestart;
     private int restartsWithoutProgress;
 
-    AppSupervisor(AppInstance instance, AppSession session) {
+    AppSupervisor(AppInstance instance, AppSetup setup, RunningApp app, AppTimeouts timeouts, StallExcuses excuses) {
         this.instance = instance;
-        this.session = session;
+        this.setup = setup;
+this.app = app;
+this.timeouts = timeouts;
+this.excuses = excuses;
     }
 
     /** Runs until it is interrupted. Throws {@link Cli.Exit} if the instance fails to start or is in a crash loop. */
@@ -41,7 +48,7 @@ final class AppSupervisor {
             if (isExcused() || process.isEmpty()) {
                 withoutProgress.reset();
             }
-            Duration idle = withoutProgress.sinceChange(session.progress.handled());
+            Duration idle = withoutProgress.sinceChange(app.progress().handled());
             if (process.isPresent()) {
                 restartIfEnded(process.get(), idle);
             }
@@ -50,8 +57,8 @@ final class AppSupervisor {
 
     /** An application may exit while a fault lasts, and a batch job exits when it has nothing to do. */
     private boolean isExcused() {
-        boolean isIdle = session.progress.fed() > 0 && session.progress.backlog() == 0;
-        return session.isKafkaImpaired.getAsBoolean() || isIdle;
+        boolean isIdle = app.progress().fed() > 0 && app.progress().backlog() == 0;
+        return excuses.isKafkaImpaired.getAsBoolean() || isIdle;
     }
 
     private void restartIfEnded(ProcessTree process, Duration idle) throws IOException, InterruptedException {
@@ -70,7 +77,7 @@ final class AppSupervisor {
                     ? "exited with code " + exitCode.getAsInt()
                     : "stopped consuming without exiting";
             requireNoCrashLoop(what, idle);
-            session.note("Instance " + instance.number + " " + what + ", and was restarted.");
+            app.record(new Entry.Note("Instance " + instance.number + " " + what + ", and was restarted."));
             instance.shortenTimeouts(true);
             Thread.sleep(FIRST_BACKOFF.toMillis() << Math.min(restartsWithoutProgress, MAX_RESTARTS_WITHOUT_PROGRESS));
             instance.start();
@@ -78,18 +85,19 @@ final class AppSupervisor {
     }
 
     /**
-     * After a fatal error, Kafka Streams, Spring's containers and Connect's tasks close their consumers, but the process
-     * lives on. A consumer that is open but silent may only be inside a slow handler, so it gets much more time.
+     * After a fatal error, Kafka Streams, Spring's containers and Connect's tasks close their consumers, but the
+     * process lives on. A consumer that is open but silent may only be inside a slow handler, so it gets much more
+     * time.
      */
     private boolean hasStoppedWorking(Duration idle) {
         InstanceTraffic traffic = instance.traffic;
-        if (session.isKafkaImpaired.getAsBoolean() || traffic.pendingJoins.get() > 0) {
+        if (excuses.isKafkaImpaired.getAsBoolean() || traffic.pendingJoins.get() > 0) {
             traffic.activeAtNanos = System.nanoTime();
         }
-        if (session.isKafkaImpaired.getAsBoolean()) {
+        if (excuses.isKafkaImpaired.getAsBoolean()) {
             traffic.evictions.reset();
         }
-        if (session.setup.maxStall().isPresent() || !traffic.isReady) {
+        if (setup.maxStall().isPresent() || !traffic.isReady) {
             return false;
         }
 
@@ -99,14 +107,14 @@ final class AppSupervisor {
         }
 
         Duration limit = instance.hasOpenConsumer()
-                ? session.timeouts.slowHandlerTimeout()
+                ? timeouts.slowHandlerTimeout()
                 : AppWaits.max(
                         AppTimeouts.MAX_SILENCE,
-                        session.timeouts
+                        timeouts
                                 .usualDelay
                                 .orElse(AppTimeouts.FIRST_COMMIT_TIMEOUT)
                                 .multipliedBy(2));
-        return session.progress.fed() > 0 && silence.compareTo(limit) > 0 && idle.compareTo(limit) > 0;
+        return app.progress().fed() > 0 && silence.compareTo(limit) > 0 && idle.compareTo(limit) > 0;
     }
 
     private void requireNoCrashLoop(String what, Duration idle) throws InterruptedException {
@@ -116,14 +124,14 @@ final class AppSupervisor {
             throw new Cli.Exit(Cli.INCOMPLETE, subject + " failed to start: it " + what + " before it read any input.");
         }
 
-        long handled = session.progress.handled();
+        long handled = app.progress().handled();
         restartsWithoutProgress = handled != handledAtLastRestart || isExcused() ? 0 : restartsWithoutProgress + 1;
         handledAtLastRestart = handled;
 
         // A static member can't join until the session of its previous process has expired.
-        Duration minTime = MIN_CRASH_LOOP_TIME.plus(session.timeouts.takeoverDelay());
+        Duration minTime = MIN_CRASH_LOOP_TIME.plus(timeouts.takeoverDelay());
         if (restartsWithoutProgress >= MAX_RESTARTS_WITHOUT_PROGRESS && idle.compareTo(minTime) > 0) {
-            throw Stalled.record(session.app, Entry.StallKind.CRASH_LOOP, idle);
+            throw Stalled.record(app, Entry.StallKind.CRASH_LOOP, idle);
         }
     }
 }

@@ -23,8 +23,10 @@ public final class AppTimeouts {
     private static final Duration MARGIN = Duration.ofSeconds(5);
     private static final int COMMIT_DELAYS_OF_PATIENCE = 3;
 
-    private final AppSession session;
+    private final AppSetup setup;
     private final AppTraffic traffic;
+    private final Duration userTimeout;
+    private final List<AppInstance> instances;
 
     /** How long a record waits to be committed, or else handled, without a fault. */
     volatile Optional<Duration> usualDelay = Optional.empty();
@@ -32,9 +34,12 @@ public final class AppTimeouts {
     /** True during a period whose fault has left a connection unresponsive. */
     public volatile boolean hasStalledConnection;
 
-    AppTimeouts(AppSession session) {
-        this.session = session;
-        traffic = session.traffic;
+    /** @param instances a live view, to which instances may still be added */
+    AppTimeouts(AppSetup setup, AppTraffic traffic, Duration userTimeout, List<AppInstance> instances) {
+        this.setup = setup;
+        this.traffic = traffic;
+        this.userTimeout = userTimeout;
+        this.instances = instances;
     }
 
     public Duration commitDelay() {
@@ -43,13 +48,13 @@ public final class AppTimeouts {
 
     /** Returns how long to wait for the request that a fault is aimed at. One measurement may miss a long interval. */
     public Duration triggerTimeout() {
-        return AppWaits.max(reactionTimeout(), session.connection.timeout.multipliedBy(COMMIT_DELAYS_OF_PATIENCE));
+        return AppWaits.max(reactionTimeout(), userTimeout.multipliedBy(COMMIT_DELAYS_OF_PATIENCE));
     }
 
     /** Returns how long a healthy application may need to react to new input. */
     Duration reactionTimeout() {
         return AppWaits.max(
-                session.connection.timeout,
+                userTimeout,
                 usualDelay
                         .map(delay -> delay.multipliedBy(COMMIT_DELAYS_OF_PATIENCE))
                         .orElse(FIRST_COMMIT_TIMEOUT));
@@ -63,7 +68,7 @@ public final class AppTimeouts {
     /** Returns how long Kafka may keep a dead instance's session or transaction, which blocks its successor. */
     Duration takeoverDelay() {
         Duration delay = Duration.ZERO;
-        if (!session.setup.shortensTimeouts() || traffic.hasLingeringSession) {
+        if (!setup.shortensTimeouts() || traffic.hasLingeringSession) {
             delay = traffic.sessionTimeout;
         }
         if (!traffic.transactionOwners.isEmpty()) {
@@ -78,12 +83,12 @@ public final class AppTimeouts {
         if (hasStalledConnection) {
             patience = patience.plus(STALLED_CONNECTION_TIMEOUT);
         }
-        if (session.startingInstance().isPresent()) {
-            patience = patience.plus(session.setup.startupTimeout());
+        if (instances.stream().anyMatch(AppInstance::isStarting)) {
+            patience = patience.plus(setup.startupTimeout());
         }
 
         // The supervisor gets the time to restart a silent instance, and --max-stall gets the time to expire.
-        Duration atLeast = session.setup
+        Duration atLeast = setup
                 .maxStall()
                 .map(limit -> limit.plus(commitDelay()).plus(MARGIN))
                 .orElseGet(() -> hasSilentInstance() ? slowHandlerTimeout().plus(MARGIN) : Duration.ZERO);
@@ -91,7 +96,7 @@ public final class AppTimeouts {
     }
 
     private boolean hasSilentInstance() {
-        return session.instances().stream()
+        return instances.stream()
                 .anyMatch(instance ->
                         instance.isWanted() && instance.traffic.silence().compareTo(MARGIN) > 0);
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Measures the time from a commit's response to an instance's next commit. With a backlog, the instance spends that time
- * on its records, so a fraction of it selects a moment at which they are half done. This class is thread-safe.
+ * Measures the time from a commit's response to an instance's next commit. With a backlog, the instance spends that
+ * time on its records, so a fraction of it selects a moment at which they are half done. This class is thread-safe.
  */
 public final class CommitGaps {
     private static final int REMEMBERED_GAPS = 5;

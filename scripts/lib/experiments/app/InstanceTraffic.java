@@ -82,7 +82,7 @@ final class InstanceTraffic implements TrafficObserver {
     final AtomicInteger pendingJoins = new AtomicInteger();
 
     private final int instance;
-    private final AppSession session;
+    private final TrafficContext context;
     private final AppSetup setup;
     private final AppTraffic app;
     private final WireFaults topics;
@@ -95,16 +95,16 @@ final class InstanceTraffic implements TrafficObserver {
     /** When the current process asked for the end offset of each input partition. */
     private final Map<TopicPartition, LongSummaryStatistics> endOffsetPolls = new HashMap<>();
 
-    InstanceTraffic(int instance, AppSession session) {
+    InstanceTraffic(int instance, TrafficContext context) {
         this.instance = instance;
-        this.session = session;
-        setup = session.setup;
-        app = session.traffic;
-        topics = session.wireFaults;
-        offsets = session.offsets;
+        this.context = context;
+        setup = context.setup();
+        app = context.traffic();
+        topics = context.wireFaults();
+        offsets = context.offsets();
         evictions = new EvictionDetector(System::nanoTime, intervalMs -> {
             app.evictions.incrementAndGet();
-            session.history.accept(new Entry.Eviction(instance, intervalMs));
+            context.history().accept(new Entry.Eviction(instance, intervalMs));
         });
     }
 
@@ -176,7 +176,7 @@ final class InstanceTraffic implements TrafficObserver {
     }
 
     private ResponseHandler onProduce(ProduceRequestData request) {
-        WriteRecorder write = new WriteRecorder(instance, request, session, trigger);
+        WriteRecorder write = new WriteRecorder(instance, request, context, trigger);
         if (write.writesOutput()) {
             productiveAtNanos = System.nanoTime();
         }
@@ -323,7 +323,7 @@ final class InstanceTraffic implements TrafficObserver {
             }
         });
         if (!advanced.isEmpty()) {
-            session.history.accept(new Entry.Commit(instance, group, advanced, Instant.now()));
+            context.history().accept(new Entry.Commit(instance, group, advanced, Instant.now()));
         }
         return !advanced.isEmpty();
     }
@@ -335,7 +335,7 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler fireCommit() {
         productiveAtNanos = System.nanoTime();
-        if (trigger.filter(CrashTrigger::onCommit).isPresent() || !session.mayProceed(Call.toKafka("commit"))) {
+        if (trigger.filter(CrashTrigger::onCommit).isPresent() || !context.callGate().test(Call.toKafka("commit"))) {
             return HOLD;
         }
 

@@ -10,19 +10,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.checks.output.OutputRecorder;
+import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.InputProgress;
 import scripts.lib.experiments.drain.RunningApp;
 
 /** Presents the real application and the real clock to the code that waits for them. */
 public final class LiveApp implements RunningApp {
+    /** @param instances a live view, to which instances may still be added */
+    record Parts(List<AppInstance> instances, AppTraffic traffic, AppTimeouts timeouts, StallExcuses excuses,
+            BackgroundTasks tasks, InputFeeder feeder, InputProgress progress, OutputRecorder output,
+            OutputTopics outputTopics, IntermediateTopics intermediateTopics, Optional<SinkCommand> sink, Admin admin,
+            HistoryFile history) {}
+
     private static final Duration SINK_INTERVAL = Duration.ofSeconds(1);
     private static final int REQUEST_TIMEOUT_MS = 2_000;
 
-    private final AppSession session;
+    private final Parts parts;
     private volatile long sinkReadAtNanos = System.nanoTime();
 
     /** The value of {@link #otherActivity} stops changing after an eviction, until the input advances. */
@@ -31,8 +41,8 @@ public final class LiveApp implements RunningApp {
     private long handledAtLastActivity;
     private int evictionsAtLastProgress;
 
-    LiveApp(AppSession session) {
-        this.session = session;
+    LiveApp(Parts parts) {
+        this.parts = parts;
     }
 
     @Override
@@ -43,66 +53,66 @@ public final class LiveApp implements RunningApp {
     @Override
     public void sleep(Duration time) throws Exception {
         Thread.sleep(time.toMillis());
-        session.requireHealthy();
+        parts.tasks.requireHealthy();
     }
 
     @Override
     public InputProgress progress() {
-        return session.progress;
+        return parts.progress;
     }
 
     @Override
     public boolean willFeedMore() {
-        return session.feeder.willFeedMore();
+        return parts.feeder.willFeedMore();
     }
 
     @Override
     public void stopInput() {
-        session.feeder.pause();
+        parts.feeder.pause();
     }
 
     @Override
     public void suspendInput(boolean isSuspended) {
-        session.feeder.isSuspended = isSuspended;
+        parts.feeder.isSuspended = isSuspended;
     }
 
     @Override
     public void feedMore(int records) {
-        session.feeder.feedUpTo(session.feeder.count() + records);
+        parts.feeder.feedUpTo(parts.feeder.count() + records);
     }
 
     @Override
     public boolean commitsOffsets() {
-        return session.traffic.commitsOffsets();
+        return parts.traffic.commitsOffsets();
     }
 
     @Override
     public boolean isStarting() {
-        return session.isStarting();
+        return parts.instances.stream().anyMatch(AppInstance::isStarting);
     }
 
     @Override
     public Optional<Duration> usualDelay() {
-        return session.timeouts.usualDelay;
+        return parts.timeouts.usualDelay;
     }
 
     @Override
     public Duration patience() {
-        return session.timeouts.patience();
+        return parts.timeouts.patience();
     }
 
     /** An application that is evicted again and again writes the same records each time, which isn't useful work. */
     @Override
     public long otherActivity() {
-        long handled = session.progress.handled();
+        long handled = parts.progress.handled();
         if (handled != handledAtLastActivity) {
             handledAtLastActivity = handled;
-            evictionsAtLastProgress = session.traffic.evictions.get();
+            evictionsAtLastProgress = parts.traffic.evictions.get();
         }
 
-        if (session.traffic.evictions.get() == evictionsAtLastProgress) {
-            activity = session.output.size()
-                    + session.intermediateTopics.committedOffsets().values().stream()
+        if (parts.traffic.evictions.get() == evictionsAtLastProgress) {
+            activity = parts.output.size()
+                    + parts.intermediateTopics.committedOffsets().values().stream()
                             .mapToLong(Long::longValue)
                             .sum();
         }
@@ -111,26 +121,26 @@ public final class LiveApp implements RunningApp {
 
     @Override
     public boolean areIntermediateTopicsDrained() throws InterruptedException {
-        Map<TopicPartition, Long> committed = session.intermediateTopics.committedOffsets();
+        Map<TopicPartition, Long> committed = parts.intermediateTopics.committedOffsets();
         return highWatermarks(committed.keySet())
-                .filter(ends -> !session.intermediateTopics.hasUnreadRecords(committed, ends))
+                .filter(ends -> !parts.intermediateTopics.hasUnreadRecords(committed, ends))
                 .isPresent();
     }
 
     @Override
     public void pollOutput() throws IOException, InterruptedException {
-        if (session.sink.isPresent() && System.nanoTime() - sinkReadAtNanos > SINK_INTERVAL.toNanos()) {
-            session.sink.get().tryRead(session.instances());
+        if (parts.sink.isPresent() && System.nanoTime() - sinkReadAtNanos > SINK_INTERVAL.toNanos()) {
+            parts.sink.get().tryRead(parts.instances);
             sinkReadAtNanos = System.nanoTime();
         }
     }
 
     @Override
     public void readOutput() throws Exception {
-        OutputTopics topics = session.outputTopics;
-        topics.refreshPartitions(session.admin);
+        OutputTopics topics = parts.outputTopics;
+        topics.refreshPartitions(parts.admin);
         Map<TopicPartition, Long> ends = new HashMap<>();
-        boolean isRead = session.waits.within(patience(), () -> {
+        boolean isRead = new AppWaits(this).within(patience(), () -> {
             if (ends.isEmpty()) {
                 highWatermarks(topics.partitions()).ifPresent(ends::putAll);
             }
@@ -140,31 +150,16 @@ public final class LiveApp implements RunningApp {
             throw OutputTopics.unreadable();
         }
 
-        if (session.sink.isPresent()) {
-            session.sink.get().read(session.instances());
-        }
-    }
-
-    /** Stops the application, and reads all of its output again, including whatever it has flushed. */
-    public void finish() throws Exception {
-        session.stopApplication();
-        session.outputTopics.reread(session.admin, patience());
-        if (session.sink.isPresent()) {
-            session.sink.get().readAfterStop(session.instances());
-            boolean isOneSink =
-                    session.instances().size() == 1 || !session.sink.get().isPerInstance();
-            if (isOneSink && session.setup.header().keys().isPresent()) {
-                session.output.recordSinkOrder();
-            }
+        if (parts.sink.isPresent()) {
+            parts.sink.get().read(parts.instances);
         }
     }
 
     @Override
     public boolean isKafkaHealthy() throws InterruptedException {
-        List<TopicPartition> partitions = new ArrayList<>(session.feeder.allPartitions());
-        partitions.addAll(session.outputTopics.partitions());
-        return !session.isKafkaImpaired.getAsBoolean()
-                && !session.hasEndlessFault.getAsBoolean()
+        List<TopicPartition> partitions = new ArrayList<>(parts.feeder.allPartitions());
+        partitions.addAll(parts.outputTopics.partitions());
+        return !parts.excuses.isFaultToBlame()
                 && highWatermarks(partitions).isPresent();
     }
 
@@ -176,7 +171,7 @@ public final class LiveApp implements RunningApp {
             if (!partitions.isEmpty()) {
                 var request = partitions.stream()
                         .collect(Collectors.toMap(partition -> partition, partition -> OffsetSpec.latest()));
-                session.admin
+                parts.admin
                         .listOffsets(request, new ListOffsetsOptions().timeoutMs(REQUEST_TIMEOUT_MS))
                         .all()
                         .get()
@@ -190,6 +185,6 @@ public final class LiveApp implements RunningApp {
 
     @Override
     public void record(Entry entry) {
-        session.history.accept(entry);
+        parts.history.accept(entry);
     }
 }

@@ -2,7 +2,7 @@ package scripts.lib.experiments.app;
 
 import java.util.Optional;
 import scripts.lib.faults.model.ApplicationFault;
-import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.Injection;
 
@@ -20,7 +20,7 @@ public abstract class SessionFault extends ApplicationFault {
     protected abstract void run(AppSession session, FaultSite site) throws Exception;
 
     @Override
-    public final Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public final Injection inject(FaultSite site, Fault.Request request) throws Exception {
         run(site.require(AppSession.class), site);
         return Injection.onClient();
     }

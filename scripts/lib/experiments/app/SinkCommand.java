@@ -28,14 +28,14 @@ final class SinkCommand {
     private final AppSetup setup;
     private final String line;
     private final Cli.Common connection;
-    private final AppSession.Directories directories;
+    private final AppDirectories directories;
     private final ConnectionGuard guard;
     private final OutputRecorder output;
 
     SinkCommand(
             AppSetup setup,
             Cli.Common connection,
-            AppSession.Directories directories,
+            AppDirectories directories,
             ConnectionGuard guard,
             OutputRecorder output) {
         this.setup = setup;

@@ -26,33 +26,33 @@ import scripts.lib.faults.dependency.Call;
 /** Records which input records one Produce request contains the output for, and how the broker responds. */
 final class WriteRecorder implements ResponseHandler {
     private final int instance;
-    private final AppSession session;
+    private final TrafficContext context;
     private final short acks;
     private final boolean isTransactional;
     private final Map<TopicPartition, List<Integer>> inputsByPartition = new HashMap<>();
     private final boolean isHeld;
 
-    WriteRecorder(int instance, ProduceRequestData request, AppSession session, Optional<CrashTrigger> trigger) {
+    WriteRecorder(int instance, ProduceRequestData request, TrafficContext context, Optional<CrashTrigger> trigger) {
         this.instance = instance;
-        this.session = session;
+        this.context = context;
         acks = request.acks();
         isTransactional = request.transactionalId() != null;
 
-        AppTraffic traffic = session.traffic;
+        AppTraffic traffic = context.traffic();
         SortedSet<String> topics = new TreeSet<>();
         for (var topic : request.topicData()) {
-            String name = session.wireFaults.topicName(topic.name(), topic.topicId());
+            String name = context.wireFaults().topicName(topic.name(), topic.topicId());
             topics.add(name);
             traffic.writtenTopics.add(name);
             traffic.lastWriteAtNanos = System.nanoTime();
-            if (session.setup.outputTopics().contains(name)) {
+            if (context.setup().outputTopics().contains(name)) {
                 traffic.writesWithoutAllAcks |= acks >= 0;
                 for (var data : topic.partitionData()) {
                     TopicPartition partition = new TopicPartition(name, data.index());
                     traffic.writeGate.onWrite(partition);
-                    inputsByPartition.put(partition, findInputs((MemoryRecords) data.records(), session.setup));
+                    inputsByPartition.put(partition, findInputs((MemoryRecords) data.records(), context.setup()));
                 }
-            } else if (session.setup.input().hasAlteredRecords()) {
+            } else if (context.setup().input().hasAlteredRecords()) {
                 topic.partitionData()
                         .forEach(data ->
                                 addBadRecords(new TopicPartition(name, data.index()), (MemoryRecords) data.records()));
@@ -62,13 +62,13 @@ final class WriteRecorder implements ResponseHandler {
         List<Integer> inputs =
                 inputsByPartition.values().stream().flatMap(List::stream).toList();
         isHeld = (trigger.isPresent() && trigger.get().onWrite(inputs))
-                || !session.mayProceed(Call.toKafka("write to " + String.join(", ", topics)));
+                || !context.callGate().test(Call.toKafka("write to " + String.join(", ", topics)));
     }
 
     /** A bad record may go to a dead-letter topic that the user hasn't listed. */
     private void addBadRecords(TopicPartition partition, MemoryRecords records) {
-        List<Integer> bad = findInputs(records, session.setup).stream()
-                .filter(session.setup.input()::isAltered)
+        List<Integer> bad = findInputs(records, context.setup()).stream()
+                .filter(context.setup().input()::isAltered)
                 .toList();
         if (!bad.isEmpty()) {
             inputsByPartition.put(partition, bad);
@@ -114,7 +114,7 @@ final class WriteRecorder implements ResponseHandler {
     @Override
     public void onResponse(ApiMessage response) {
         for (var topic : ((ProduceResponseData) response).responses()) {
-            String name = session.wireFaults.topicName(topic.name(), topic.topicId());
+            String name = context.wireFaults().topicName(topic.name(), topic.topicId());
             topic.partitionResponses()
                     .forEach(result -> record(
                             new TopicPartition(name, result.index()), stateAfter(Errors.forCode(result.errorCode()))));
@@ -129,7 +129,7 @@ final class WriteRecorder implements ResponseHandler {
 
     private void record(TopicPartition partition, WriteState state) {
         if (inputsByPartition.containsKey(partition)) {
-            session.history.accept(new Entry.Write(
+            context.history().accept(new Entry.Write(
                     instance, partition.topic(), partition.partition(), acks, state, inputsByPartition.get(partition)));
         }
     }

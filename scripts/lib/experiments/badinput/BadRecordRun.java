@@ -35,7 +35,7 @@ final class BadRecordRun {
 
     void feed(BadRecordKind kind) throws Exception {
         // With --max-stall, a stop is a failure like any other.
-        session.mayStop = session.setup.maxStall().isEmpty();
+        session.excuses.mayStop = session.setup.maxStall().isEmpty();
         try {
             int exitsBefore = session.exits();
             session.feeder.feedBurst(NEIGHBORS);
@@ -49,11 +49,11 @@ final class BadRecordRun {
             int bad = fed.getAsInt();
             session.history.accept(
                     new Entry.BadRecord(bad, Optional.of(bad - 1).filter(index -> kind == BadRecordKind.REPEATED)));
-            if (session.mayStop && hasStopped(bad, exitsBefore)) {
+            if (session.excuses.mayStop && hasStopped(bad, exitsBefore)) {
                 movePast(bad);
             }
         } finally {
-            session.mayStop = false;
+            session.excuses.mayStop = false;
         }
     }
 

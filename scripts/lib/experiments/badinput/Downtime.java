@@ -12,7 +12,7 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.InputPacing;
-import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTask;
 
 /** Changes the input while the application is stopped. */
 final class Downtime {
@@ -59,7 +59,7 @@ final class Downtime {
                 : Optional.empty();
     }
 
-    private static void whileStopped(AppSession session, FaultSite.Task change) throws Exception {
+    private static void whileStopped(AppSession session, FaultTask change) throws Exception {
         for (AppInstance instance : session.wantedInstances()) {
             instance.stop();
             instance.shortenTimeouts(true);

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.SessionFault;
-import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTexts;
 import scripts.lib.faults.model.ScenarioLine;
@@ -65,7 +65,7 @@ public final class InputFault extends SessionFault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         List<InputFault> candidates = ALL.stream()
                 .filter(fault -> fault.keyword().equals(line.keyword))
                 .toList();
@@ -75,13 +75,13 @@ public final class InputFault extends SessionFault {
         return candidates.stream()
                 .filter(fault -> fault.words.equals(typed))
                 .findFirst()
-                .map(fault -> FaultRequest.of(fault, null))
+                .map(fault -> Fault.Request.of(fault, null))
                 .orElseThrow(() -> line.error(
                         "'" + (line.keyword + " " + typed).strip() + "' isn't a step. Use " + choices + "."));
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         return title;
     }
 

@@ -14,7 +14,7 @@ import scripts.lib.experiments.app.CrashTrigger;
 import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.faults.model.AppChange;
-import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTask;
 
 /** Injects the faults that affect the application's processes. */
 final class AppFaultRunner {
@@ -61,7 +61,7 @@ final class AppFaultRunner {
         }
     }
 
-    private void injectNow(FaultSite.Task fault) throws Exception {
+    private void injectNow(FaultTask fault) throws Exception {
         session.history.accept(new Entry.Injected(Instant.now()));
         fault.run();
     }
@@ -141,7 +141,8 @@ final class AppFaultRunner {
 
     /**
      * Gives the application time to get past the previous crash, because the next one would otherwise hit the same
-     * records. A share group gives up on a record after a few deliveries. Returns false if the application doesn't start.
+     * records. A share group gives up on a record after a few deliveries. Returns false if the application doesn't
+     * start.
      */
     private boolean awaitRecovery() throws Exception {
         int fed = session.feeder.count();

@@ -82,7 +82,9 @@ enum BuiltInScenario {
         return fit(steps(setup, output, isolates), setup, traffic.commitsOffsets());
     }
 
-    /** Leaves out two steps if an input file is too small for them. Without commits, skipped crashes make room for one. */
+    /**
+     * Leaves out two steps if an input file is too small for them. Without commits, skipped crashes make room for one.
+     */
     private static List<String> fit(List<String> steps, AppSetup setup, boolean commitsOffsets) {
         boolean fits = InputPacing.recordsFor(steps.size()) <= setup.input().limit();
         return steps.stream()

@@ -32,6 +32,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.experiments.app.AppCommand;
+import scripts.lib.experiments.app.AppDirectories;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.InputPacing;
@@ -214,7 +215,7 @@ public final class CrashTestRun extends RecordedRun {
         Cli.Common connection = cluster.connection("crash-test", common.err, journal::record);
         connection.timeout = common.timeout;
         var directories =
-                new AppSession.Directories(folder.file(""), cluster.dataDir().orElseThrow());
+                new AppDirectories(folder.file(""), cluster.dataDir().orElseThrow());
         AppSession session = new AppSession(setup, connection, directories, history);
         workload = new CrashWorkload(rig, session, new InputPacing(session, rate, scenario.faultCount()));
         rig.watch().awaitInSync();

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import scripts.lib.checks.app.Judgement;
+import scripts.lib.checks.app.VerdictFields;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.checks.verdict.Verdict;
@@ -26,7 +27,7 @@ final class CrashVerdict extends RunVerdict {
     /** @param repeatCommand repeats the first fault that failed */
     void set(Judgement result, Optional<String> repeatCommand) {
         judgement = Optional.of(result);
-        result.fields().asMap().forEach(fields::with);
+        VerdictFields.of(result).asMap().forEach(fields::with);
         repeatCommand.ifPresent(command -> fields.with("repeat", command));
     }
 

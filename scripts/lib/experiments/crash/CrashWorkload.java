@@ -77,8 +77,8 @@ final class CrashWorkload
         baseline = new Baseline(session, drain, pacing);
         appFaults = new AppFaultRunner(session, pacing);
         wireFaults = new AppWireFaults(session);
-        session.isKafkaImpaired = () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting() || session.mayStop;
-        session.hasEndlessFault = wireFaults::isEndlessFaultActive;
+        session.excuses.isKafkaImpaired = () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting() || session.excuses.mayStop;
+        session.excuses.hasEndlessFault = wireFaults::isEndlessFaultActive;
     }
 
     /** Starts the application, and runs the period without a fault. */
@@ -157,7 +157,7 @@ final class CrashWorkload
         if (!action.affectsApp()) {
             session.history.accept(new Entry.Injected(Instant.now()));
         }
-        session.isStallMeasured &= !hitsApp(action);
+        session.excuses.isStallMeasured &= !hitsApp(action);
         return true;
     }
 
@@ -183,7 +183,7 @@ final class CrashWorkload
     @Override
     public void onFault(Injection injection) {
         session.traffic.writeGate.open();
-        session.isStallMeasured = true;
+        session.excuses.isStallMeasured = true;
         injection.lasting().filter(ActiveFault::expires).ifPresent(expiring::add);
     }
 
@@ -302,7 +302,7 @@ final class CrashWorkload
     public void stop() throws Exception {
         session.feeder.pause();
         session.wireFaults.stopAll();
-        session.isStallMeasured = false;
+        session.excuses.isStallMeasured = false;
         if (isInPeriod) {
             session.tryReread();
             return;
@@ -311,7 +311,7 @@ final class CrashWorkload
         if (!session.output.tracksIds() && !session.output.hasEqualRecords()) {
             drain.settle();
         }
-        session.app.finish();
+        session.finish();
     }
 
     @Override

@@ -13,6 +13,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.cluster.runtime.PrivateCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.RunLock;
+import scripts.lib.experiments.app.AppDirectories;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppStartup;
 import scripts.lib.experiments.drain.AppDrain;
@@ -67,7 +68,7 @@ final class ReferenceRuns {
             connection.timeout = common.timeout;
 
             var directories =
-                    new AppSession.Directories(directory, cluster.dataDir().orElseThrow());
+                    new AppDirectories(directory, cluster.dataDir().orElseThrow());
             AppSession session = new AppSession(original.session.setup, connection, directories, history);
             try (AutoCloseable application = session::close) {
                 replay(session, recorded.inputs, periods);
@@ -100,6 +101,6 @@ final class ReferenceRuns {
         }
 
         drain.settle();
-        session.app.finish();
+        session.finish();
     }
 }

@@ -58,7 +58,9 @@ final class CallSequence {
         return List.copyOf(points);
     }
 
-    /** Returns the points of both sequences. Each new point comes after the one that it followed in its own sequence. */
+    /**
+     * Returns the points of both sequences. Each new point comes after the one that it followed in its own sequence.
+     */
     static List<Point> merge(List<Point> known, List<Point> further) {
         List<Point> merged = new ArrayList<>(known);
         int position = 0;

@@ -6,7 +6,6 @@ import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.SessionFault;
 import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.model.FaultRequest;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTexts;
 import scripts.lib.faults.model.ScenarioLine;
@@ -26,13 +25,13 @@ public final class CrashPointFault extends SessionFault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         Stream.of(STEP.split(" ")).skip(1).forEach(word -> line.takeWord(word, STEP));
-        return FaultRequest.of(this, null);
+        return Fault.Request.of(this, null);
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         return "Crash before each call";
     }
 

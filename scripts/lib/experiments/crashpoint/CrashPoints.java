@@ -14,7 +14,9 @@ import scripts.lib.experiments.drain.InputProgress;
 import scripts.lib.faults.dependency.Call;
 import scripts.lib.faults.model.AppChange;
 
-/** Learns the calls for one record, and then crashes the application before each of them, with a new record each time. */
+/**
+ * Learns the calls for one record, and then crashes the application before each of them, with a new record each time.
+ */
 final class CrashPoints {
     private static final int MAX_POINTS = 20;
 

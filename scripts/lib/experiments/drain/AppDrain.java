@@ -85,8 +85,8 @@ public final class AppDrain {
     }
 
     /**
-     * Equal records can be counted only by period, so none of them may arrive late. Call this at the end of each period.
-     * Returns true if the output has such records, and has settled.
+     * Equal records can be counted only by period, so none of them may arrive late. Call this at the end of each
+     * period. Returns true if the output has such records, and has settled.
      */
     public boolean settleIfRecordsAreEqual() throws Exception {
         // The whole output of the first period is needed to find that out.

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.cluster.network.Link;
 import scripts.lib.faults.model.ClusterSite;
-import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.model.LinkTarget;
 import scripts.lib.faults.node.Faults;
@@ -66,12 +66,12 @@ final class ExperimentSite implements ClusterSite {
     }
 
     @Override
-    public Injection breakNode(int node, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception {
+    public Injection breakNode(int node, String mode, FaultTask inject, FaultTask revert) throws Exception {
         return faults.breakNode(node, mode, inject, revert);
     }
 
     @Override
-    public Injection endNode(int node, String mode, FaultSite.Task inject) throws Exception {
+    public Injection endNode(int node, String mode, FaultTask inject) throws Exception {
         return faults.endNode(node, mode, inject);
     }
 

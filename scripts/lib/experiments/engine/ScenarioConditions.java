@@ -7,6 +7,7 @@ import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.experiments.scenario.Condition;
 import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.RequestFault;
 import scripts.lib.faults.node.Faults;
 
@@ -30,7 +31,7 @@ final class ScenarioConditions {
 
     /** @param changedNanos when the latest change was complete; only later writes count for "await writes" */
     void await(Condition condition, LabJournal.Since since, long changedNanos) throws Exception {
-        FaultSite.Task task = switch (condition) {
+        FaultTask task = switch (condition) {
             case CONTROLLER -> () -> awaitController(since);
             case NO_QUORUM -> () -> awaitNoQuorum(since);
             case NEW_LEADERS -> () -> awaitNewLeaders(since);

@@ -17,6 +17,7 @@ import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.model.MemberFault;
 import scripts.lib.faults.node.Faults;
@@ -44,6 +45,7 @@ public final class ScenarioRun implements FaultSite {
 
     /** The action that began the current step, or null between steps. */
     private ScenarioAction stepAction;
+    private Fault currentFault;
 
     /** When the latest fault or recovery took effect. Waiting times count from here. */
     private long changeStartNanos = System.nanoTime();
@@ -186,7 +188,7 @@ public final class ScenarioRun implements FaultSite {
     }
 
     /** Returns false if the task failed, and adds the reason to the step. An interrupt is passed on. */
-    private boolean attempt(Task task) throws Exception {
+    private boolean attempt(FaultTask task) throws Exception {
         try {
             task.run();
             return true;
@@ -220,8 +222,8 @@ public final class ScenarioRun implements FaultSite {
 
     void perform(ScenarioAction action) throws Exception {
         if (action.fault().isPresent()) {
-            nodes.remember(
-                    action, action.fault().get().perform(this, action.request()).nodes());
+            currentFault = action.fault().get();
+            nodes.remember(action, currentFault.perform(this, action.request()).nodes());
             return;
         }
 
@@ -252,13 +254,13 @@ public final class ScenarioRun implements FaultSite {
     }
 
     @Override
-    public Injection record(Fault fault, Injection injection) {
+    public Injection record(Injection injection) {
         changeStartNanos = injection.startNanos();
         changeEndNanos = System.nanoTime();
         injection.lasting().ifPresent(rig.activeFaults()::add);
-        isRecovering |= injection.lasting().isPresent() && fault.effect != Fault.Effect.CLIENT;
+        isRecovering |= injection.lasting().isPresent() && currentFault.effect != Fault.Effect.CLIENT;
 
-        injection.reports().forEach(report -> journal.line(fault.text(journal.words, "done", report.toArray())));
+        injection.reports().forEach(report -> journal.line(currentFault.text(journal.words, "done", report.toArray())));
         all(StepListener.class).forEach(listener -> listener.onFault(injection));
         return injection;
     }
@@ -276,7 +278,7 @@ public final class ScenarioRun implements FaultSite {
     }
 
     /** Runs a change whose effect starts to count only when it is complete. */
-    private void change(Task task) throws Exception {
+    private void change(FaultTask task) throws Exception {
         beginChange(task);
         endChange();
     }
@@ -287,7 +289,7 @@ public final class ScenarioRun implements FaultSite {
     }
 
     @Override
-    public void beginChange(Task task) throws Exception {
+    public void beginChange(FaultTask task) throws Exception {
         changeStartNanos = System.nanoTime();
         changeEndNanos = changeStartNanos;
         task.run();

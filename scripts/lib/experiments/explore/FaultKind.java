@@ -13,8 +13,8 @@ import scripts.lib.faults.model.ProcessFault;
 import scripts.lib.faults.model.RequestFault;
 
 /**
- * The faults that a random schedule can contain. In a target, 1 is the affected node or dependency, 2 is its peer, and 3 is
- * the duration in milliseconds.
+ * The faults that a random schedule can contain. In a target, 1 is the affected node or dependency, 2 is its peer, and
+ * 3 is the duration in milliseconds.
  */
 enum FaultKind {
     KILL(ProcessFault.KILL, "%1$s", 3),

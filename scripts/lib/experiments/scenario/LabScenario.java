@@ -25,7 +25,6 @@ import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
-import scripts.lib.faults.model.LinkTarget;
 import scripts.lib.faults.model.NodeSyntax;
 import scripts.lib.faults.model.ScenarioLine;
 
@@ -140,7 +139,7 @@ public final class LabScenario {
         boolean addsNodes = actions.stream().anyMatch(action -> action.keyword().equals("add-controller"));
         List<String> ids = roles.nodes().stream().map(String::valueOf).toList();
         for (ScenarioAction action : actions) {
-            List<String> named = nodesOf(action).stream()
+            List<String> named = action.nodes().stream()
                     .filter(node -> node.matches(NodeSyntax.NODE_REGEX))
                     .map(node -> node.replaceFirst("^(kafka)?0*(?=\\d)", ""))
                     .toList();
@@ -155,22 +154,6 @@ public final class LabScenario {
                 throw ScenarioLine.error(name, action.position().line(), "A link needs two different nodes.");
             }
         }
-    }
-
-    /** Returns the nodes, roles and names that an action refers to. */
-    static List<String> nodesOf(ScenarioAction action) {
-        if (action.fault().isPresent()) {
-            return action.fault().get().nodesOf(action.request());
-        }
-        if (action.target() == null) {
-            return List.of();
-        }
-        if (!action.affectsLinks()) {
-            return List.of(action.target());
-        }
-
-        LinkTarget link = LinkTarget.parse(action.target());
-        return List.of(link.node(), link.peer());
     }
 
     /** Creates a scenario that a command has generated. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import scripts.lib.faults.model.AppFault;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
-import scripts.lib.faults.model.FaultRequest;
+import scripts.lib.faults.model.LinkTarget;
 import scripts.lib.faults.model.MemberFault;
 import scripts.lib.faults.model.NetworkFault;
 import scripts.lib.faults.model.RequestFault;
@@ -53,7 +53,7 @@ public record ScenarioAction(
                 new Position(line, 0, 0), actionKeyword, null, null, null, null, FaultCatalog.named(actionKeyword));
     }
 
-    static ScenarioAction of(int line, FaultRequest request) {
+    static ScenarioAction of(int line, Fault.Request request) {
         return new ScenarioAction(
                 new Position(line, 0, 0),
                 request.fault().name,
@@ -98,8 +98,8 @@ public record ScenarioAction(
     }
 
     /** Returns the arguments of an action that is a fault. */
-    public FaultRequest request() {
-        return new FaultRequest(fault.orElseThrow(), target, name, duration, text);
+    public Fault.Request request() {
+        return new Fault.Request(fault.orElseThrow(), target, name, duration, text);
     }
 
     public boolean isFaultOf(Class<? extends Fault> family) {
@@ -120,7 +120,7 @@ public record ScenarioAction(
 
     /** Returns true if the action concerns the leader to which the application of crash-test is writing. */
     public boolean targetsWrittenLeader() {
-        return LabScenario.nodesOf(this).contains(AppFault.WRITTEN_LEADER);
+        return nodes().contains(AppFault.WRITTEN_LEADER);
     }
 
     public boolean isWireFault() {
@@ -153,5 +153,21 @@ public record ScenarioAction(
         return fault().isPresent()
                 || changesCluster()
                 || List.of("start", "heal", "add-member", "probe").contains(keyword);
+    }
+
+    /** Returns the nodes, roles and names that the action refers to. */
+    List<String> nodes() {
+        if (fault().isPresent()) {
+            return fault().get().nodesOf(request());
+        }
+        if (target() == null) {
+            return List.of();
+        }
+        if (!affectsLinks()) {
+            return List.of(target());
+        }
+
+        LinkTarget link = LinkTarget.parse(target());
+        return List.of(link.node(), link.peer());
     }
 }

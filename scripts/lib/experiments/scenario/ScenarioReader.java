@@ -1,9 +1,11 @@
 package scripts.lib.experiments.scenario;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -36,7 +38,7 @@ final class ScenarioReader {
     private final String file;
     private final ClusterRoles roles;
     private final List<Fault> faults;
-    private final NodeSyntax nodes = new NodeSyntax();
+    private final Set<String> definedNames = new HashSet<>();
 
     /** Maps each keyword to its parser. {@code ScenarioRun} performs the actions. */
     private final Map<String, Consumer<ScenarioLine>> handlers = new LinkedHashMap<>();
@@ -82,7 +84,7 @@ final class ScenarioReader {
         for (int i = 0; i < lines.size(); i++) {
             String text = stripComment(lines.get(i));
             if (!text.isEmpty()) {
-                readLine(new ScenarioLine(file, i + 1, text, nodes));
+                readLine(new ScenarioLine(file, i + 1, text, definedNames));
             }
         }
 
@@ -150,7 +152,7 @@ final class ScenarioReader {
 
         repeatCount = count.equals("nodes") ? ONCE_PER_NODE : Integer.parseInt(count);
         if (repeatCount == ONCE_PER_NODE) {
-            nodes.definedNames.add(CURRENT_NODE);
+            definedNames.add(CURRENT_NODE);
         }
         repeatBody = new ArrayList<>();
         repeatLineNumber = line.number;
@@ -166,7 +168,7 @@ final class ScenarioReader {
 
         if (repeatCount == ONCE_PER_NODE) {
             roles.nodes().forEach(this::expandForNode);
-            nodes.definedNames.remove(CURRENT_NODE);
+            definedNames.remove(CURRENT_NODE);
         } else {
             for (int iteration = 1; iteration <= repeatCount; iteration++) {
                 for (ScenarioAction action : repeatBody) {
@@ -213,7 +215,7 @@ final class ScenarioReader {
     }
 
     private ScenarioAction parseHeal(ScenarioLine line) {
-        return line.isAtEnd() ? newAction(line) : newAction(line).withTarget(nodes.parseLink(line));
+        return line.isAtEnd() ? newAction(line) : newAction(line).withTarget(NodeSyntax.parseLink(line));
     }
 
     private ScenarioAction parseClusterChange(ScenarioLine line) {
@@ -222,12 +224,12 @@ final class ScenarioReader {
         }
 
         String hint = "a node ID, controller, or a name defined earlier with 'as'";
-        return newAction(line).withTarget(nodes.parseNode(line, hint, "controller|" + NodeSyntax.NODE_REGEX));
+        return newAction(line).withTarget(NodeSyntax.parseNode(line, hint, "controller|" + NodeSyntax.NODE_REGEX));
     }
 
     private ScenarioAction parseStart(ScenarioLine line) {
         String hint = "a node ID, all, or a name defined earlier with 'as'";
-        return newAction(line).withTarget(nodes.parseNode(line, hint, "all|" + NodeSyntax.NODE_REGEX));
+        return newAction(line).withTarget(NodeSyntax.parseNode(line, hint, "all|" + NodeSyntax.NODE_REGEX));
     }
 
     private boolean hasProbe() {
@@ -261,14 +263,14 @@ final class ScenarioReader {
     private ScenarioAction parseName(ScenarioLine line) {
         String hint =
                 "a node ID, another, controller, leader:TOPIC-PARTITION, follower:TOPIC-PARTITION or coordinator:GROUP";
-        String target = nodes.parseNode(
+        String target = NodeSyntax.parseNode(
                 line, hint, ScenarioAction.ANOTHER + "|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX);
 
         String token = line.takeAfter(target, "'as NAME'");
         if (!token.equals("as")) {
             throw line.error("'" + token + "' isn't expected here. The 'name' action needs 'as NAME'.");
         }
-        return newAction(line).withTarget(target).withName(nodes.defineName(line));
+        return newAction(line).withTarget(target).withName(NodeSyntax.defineName(line));
     }
 
     private static ScenarioAction parseAwait(ScenarioLine line) {

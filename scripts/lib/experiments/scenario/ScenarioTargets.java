@@ -25,7 +25,7 @@ public final class ScenarioTargets {
     /** Throws {@link Cli.Exit} if a step names another topic than these, or a partition that they don't have. */
     public static void requireTopics(LabScenario scenario, List<String> topics, int partitions) {
         for (ScenarioAction action : scenario.actions) {
-            for (String target : LabScenario.nodesOf(action)) {
+            for (String target : action.nodes()) {
                 Matcher role = PARTITION_ROLE.matcher(target);
                 if (!role.matches() || role.group(1).startsWith("__")) {
                     continue;
@@ -52,7 +52,7 @@ public final class ScenarioTargets {
     /** Throws {@link Cli.Exit} if a step refers to the coordinator of another group than this one. */
     public static void requireGroup(LabScenario scenario, String group) {
         for (ScenarioAction action : scenario.actions) {
-            for (String target : LabScenario.nodesOf(action)) {
+            for (String target : action.nodes()) {
                 if (target.startsWith(COORDINATOR) && !target.equals(COORDINATOR + group)) {
                     throw error(
                             scenario.name,

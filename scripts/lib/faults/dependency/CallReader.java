@@ -21,7 +21,7 @@ final class CallReader {
     Optional<Call> onRequest(ByteBuffer buffer) {
         String bytes = ISO_8859_1.decode(buffer).toString();
         if (protocol == null) {
-            protocol = Protocol.recognize(bytes, false);
+            protocol = recognize(bytes, false);
         }
 
         Optional<String> label = protocol.onRequest(bytes).filter(text -> !isInCall);
@@ -38,9 +38,23 @@ final class CallReader {
                 .decode(buffer.limit(Math.min(buffer.limit(), MAX_CONTENT_BYTES)))
                 .toString();
         if (protocol == null) {
-            protocol = Protocol.recognize(start, true);
+            protocol = recognize(start, true);
         }
         protocol.onResponse(start);
         isInCall = false;
+    }
+
+    /** Chooses the protocol from the first bytes of a connection, which either side may have sent. */
+    private static Protocol recognize(String bytes, boolean isFromServer) {
+        if (isFromServer) {
+            return MySqlProtocol.isGreeting(bytes) ? new MySqlProtocol() : Protocol::labelUnknown;
+        }
+        if (PostgresProtocol.isStartup(bytes)) {
+            return new PostgresProtocol();
+        }
+        if (TextProtocols.isRedis(bytes)) {
+            return TextProtocols::labelRedis;
+        }
+        return TextProtocols.labelHttp(bytes).isPresent() ? TextProtocols::labelHttp : Protocol::labelUnknown;
     }
 }

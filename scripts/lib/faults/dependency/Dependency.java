@@ -21,7 +21,7 @@ public final class Dependency implements Closeable {
     final TcpProxy proxy;
 
     private final Predicate<Call> mayProceed;
-    private final List<Toxic> toxics = new CopyOnWriteArrayList<>();
+    private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
     private volatile boolean isUsed;
 
     /** @param mayProceed sees each call before the server does, and returns false to discard it */
@@ -40,25 +40,25 @@ public final class Dependency implements Closeable {
         return isUsed;
     }
 
-    void add(Toxic toxic) {
-        toxics.add(toxic);
+    void add(TrafficRule rule) {
+        rules.add(rule);
         update();
     }
 
-    void remove(Toxic toxic) {
-        toxics.remove(toxic);
+    void remove(TrafficRule rule) {
+        rules.remove(rule);
         update();
     }
 
     private synchronized void update() {
         Duration delay =
-                toxics.stream().map(Toxic::delay).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
-        proxy.set(toxics.stream().anyMatch(Toxic::discardsTraffic), delay);
+                rules.stream().map(TrafficRule::delay).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+        proxy.set(rules.stream().anyMatch(TrafficRule::discardsTraffic), delay);
     }
 
     private Optional<TcpProxy.Tap> onConnect() {
         isUsed = true;
-        return toxics.stream().allMatch(Toxic::acceptsConnection) ? Optional.of(new Connection()) : Optional.empty();
+        return rules.stream().allMatch(TrafficRule::acceptsConnection) ? Optional.of(new Connection()) : Optional.empty();
     }
 
     private final class Connection implements TcpProxy.Tap {
@@ -72,10 +72,10 @@ public final class Dependency implements Closeable {
                 return true;
             }
 
-            Set<Toxic.Treatment> treatments =
-                    toxics.stream().map(toxic -> toxic.onCall(call.get())).collect(Collectors.toSet());
-            dropsResponse = treatments.contains(Toxic.Treatment.DROP_RESPONSE);
-            return !treatments.contains(Toxic.Treatment.RESET) && mayProceed.test(call.get());
+            Set<TrafficRule.Treatment> treatments =
+                    rules.stream().map(rule -> rule.onCall(call.get())).collect(Collectors.toSet());
+            dropsResponse = treatments.contains(TrafficRule.Treatment.DROP_RESPONSE);
+            return !treatments.contains(TrafficRule.Treatment.RESET) && mayProceed.test(call.get());
         }
 
         @Override

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import scripts.lib.faults.model.ApplicationFault;
 import scripts.lib.faults.model.Fault;
-import scripts.lib.faults.model.FaultRequest;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTexts;
 import scripts.lib.faults.model.Injection;
@@ -20,7 +19,7 @@ public final class DependencyFault extends ApplicationFault {
     }
 
     private interface Maker {
-        Toxic make(Dependency dependency, FaultRequest request, Dependent app);
+        Toxic make(Dependency dependency, Fault.Request request, Dependent app);
     }
 
     public static final DependencyFault DOWN = new DependencyFault(
@@ -72,8 +71,8 @@ public final class DependencyFault extends ApplicationFault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
-        FaultRequest request = FaultRequest.of(this, line.take("the name of a dependency, as in '" + example + "'"));
+    public Fault.Request parse(ScenarioLine line) {
+        Fault.Request request = Fault.Request.of(this, line.take("the name of a dependency, as in '" + example + "'"));
         if (this == DROP) {
             line.takeWord(RESPONSES, example);
         }
@@ -90,12 +89,12 @@ public final class DependencyFault extends ApplicationFault {
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         return title + request.target();
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) {
+    public Injection inject(FaultSite site, Fault.Request request) {
         Dependent app = site.require(Dependent.class);
         Toxic toxic = maker.make(app.dependency(request.target()), request, app);
         toxic.start();

@@ -8,26 +8,12 @@ interface Protocol {
     String UNKNOWN = "";
 
     /**
-     * Returns the label of the call that these bytes begin. The result is empty for the messages that only set up, check
-     * or close a connection.
+     * Returns the label of the call that these bytes begin. The result is empty for the messages that only set up,
+     * check or close a connection.
      */
     Optional<String> onRequest(String bytes);
 
     default void onResponse(String bytes) {}
-
-    /** Chooses the protocol from the first bytes of a connection, which either side may have sent. */
-    static Protocol recognize(String bytes, boolean isFromServer) {
-        if (isFromServer) {
-            return MySqlProtocol.isGreeting(bytes) ? new MySqlProtocol() : Protocol::labelUnknown;
-        }
-        if (PostgresProtocol.isStartup(bytes)) {
-            return new PostgresProtocol();
-        }
-        if (TextProtocols.isRedis(bytes)) {
-            return TextProtocols::labelRedis;
-        }
-        return TextProtocols.labelHttp(bytes).isPresent() ? TextProtocols::labelHttp : Protocol::labelUnknown;
-    }
 
     /** The records of a TLS handshake, and an alert, start with a type from 20 to 22 and the major version 3. */
     static Optional<String> labelUnknown(String bytes) {

@@ -10,13 +10,7 @@ import scripts.lib.faults.model.ActiveFault;
  * An active fault on a dependency. Its time starts when it first affects the application, which may use the dependency
  * only now and then. This class is thread-safe.
  */
-abstract class Toxic implements ActiveFault {
-    enum Treatment {
-        FORWARD,
-        RESET,
-        DROP_RESPONSE
-    }
-
+abstract class Toxic implements ActiveFault, TrafficRule {
     /** A fault ends if the application doesn't use the dependency for this long. */
     static final Duration MAX_WAIT = Duration.ofSeconds(60);
 
@@ -68,22 +62,6 @@ abstract class Toxic implements ActiveFault {
 
     final synchronized void endAfter(Duration time) {
         deadlineNanos = System.nanoTime() + time.toNanos();
-    }
-
-    boolean acceptsConnection() {
-        return true;
-    }
-
-    boolean discardsTraffic() {
-        return false;
-    }
-
-    Duration delay() {
-        return Duration.ZERO;
-    }
-
-    Treatment onCall(Call call) {
-        return Treatment.FORWARD;
     }
 
     @Override

@@ -22,7 +22,7 @@ final class Toxics {
         }
 
         @Override
-        boolean acceptsConnection() {
+        public boolean acceptsConnection() {
             hit();
             return false;
         }
@@ -35,7 +35,7 @@ final class Toxics {
         }
 
         @Override
-        Treatment onCall(Call call) {
+        public Treatment onCall(Call call) {
             if (!hit()) {
                 return Treatment.FORWARD;
             }
@@ -54,12 +54,12 @@ final class Toxics {
         }
 
         @Override
-        Duration delay() {
+        public Duration delay() {
             return delay;
         }
 
         @Override
-        Treatment onCall(Call call) {
+        public Treatment onCall(Call call) {
             hit();
             return Treatment.FORWARD;
         }
@@ -71,14 +71,14 @@ final class Toxics {
         }
 
         @Override
-        boolean discardsTraffic() {
+        public boolean discardsTraffic() {
             return true;
         }
     }
 
     /**
-     * Drops the response to one call of each kind. A single lost response would usually be that of a harmless call, such
-     * as BEGIN instead of COMMIT.
+     * Drops the response to one call of each kind. A single lost response would usually be that of a harmless call,
+     * such as BEGIN instead of COMMIT.
      */
     static final class LostResponses extends Toxic {
         private static final int MAX_KINDS = 8;
@@ -98,7 +98,7 @@ final class Toxics {
         }
 
         @Override
-        synchronized Treatment onCall(Call call) {
+        public synchronized Treatment onCall(Call call) {
             // The calls of a restart, such as migrations, have nothing to do with the records.
             if (isAppStarting.getAsBoolean()) {
                 return Treatment.FORWARD;

@@ -20,7 +20,7 @@ public interface ActiveFault {
         return Optional.empty();
     }
 
-    static ActiveFault of(BooleanSupplier isActive, FaultSite.Task revert) {
+    static ActiveFault of(BooleanSupplier isActive, FaultTask revert) {
         return new ActiveFault() {
             @Override
             public boolean isActive() {

@@ -57,12 +57,12 @@ public final class AppFault extends Fault {
     /** A node that the scenario has named "app" takes precedence. */
     @Override
     public boolean claims(ScenarioLine line) {
-        return line.peek().equals(APP) && !line.nodes.definedNames.contains(APP);
+        return line.peek().equals(APP) && !line.definedNames.contains(APP);
     }
 
     /** Parses a line such as "crash app 2 with writes held for 10s". The aim selects one of the keyword's faults. */
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         String target = line.take("the word 'app'");
         if (!target.equals(APP)) {
             throw line.error("'" + target + "' isn't a valid target for '" + line.keyword + "'. Use 'app'.");
@@ -72,7 +72,7 @@ public final class AppFault extends Fault {
         }
 
         AppFault fault = parseAim(line);
-        FaultRequest request = FaultRequest.of(fault, target);
+        Fault.Request request = Fault.Request.of(fault, target);
         return fault.kind.acceptsDuration() && line.peek().equals("for")
                 ? request.withDuration(line.takeDurationAfter(line.take()))
                 : request;
@@ -98,7 +98,7 @@ public final class AppFault extends Fault {
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         site.require(Runner.class)
                 .changeApp(new AppChange(kind, instanceOf(request.target()), Optional.ofNullable(request.duration())));
         return Injection.onClient();

@@ -15,7 +15,7 @@ public abstract class ApplicationFault extends Fault {
     }
 
     @Override
-    public abstract String title(FaultTexts texts, FaultRequest request);
+    public abstract String title(FaultTexts texts, Fault.Request request);
 
     @Override
     protected final String messageKey(String part) {

@@ -36,10 +36,10 @@ public interface ClusterSite {
      * Runs a task that breaks a node, and emits a {@code fault} event with the given mode. The second task takes the
      * place of a restart when the scenario starts the node again, or when the experiment ends.
      */
-    Injection breakNode(int node, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception;
+    Injection breakNode(int node, String mode, FaultTask inject, FaultTask revert) throws Exception;
 
     /** Like {@link #breakNode}, but for a task that ends the node's process. The node is later started as usual. */
-    Injection endNode(int node, String mode, FaultSite.Task inject) throws Exception;
+    Injection endNode(int node, String mode, FaultTask inject) throws Exception;
 
     /** Reverts the faults on these nodes. */
     void startNodes(List<Integer> nodes) throws Exception;

@@ -2,6 +2,7 @@
 
 package scripts.lib.faults.model;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import scripts.lib.core.cli.Messages;
@@ -48,6 +49,32 @@ public abstract class Fault {
         CLIENT_SIGNALS
     }
 
+/**
+ * The arguments of a fault, as the scenario states them. A component is null if the fault doesn't have it.
+ *
+ * @param target what the fault acts on, such as a node, a role, a link or a group member
+ * @param name the name that "as NAME" gives to the affected nodes
+ * @param duration how long the fault lasts, or the delay on a link
+ * @param text any further argument, such as the specification of a wire fault
+ */
+public record Request(Fault fault, String target, String name, Duration duration, String text) {
+    public static Request of(Fault fault, String target) {
+        return new Request(fault, target, null, null, null);
+    }
+
+    Request withName(String newName) {
+        return new Request(fault, target, newName, duration, text);
+    }
+
+    public Request withDuration(Duration newDuration) {
+        return new Request(fault, target, name, newDuration, text);
+    }
+
+    public Request withText(String newText) {
+        return new Request(fault, target, name, duration, newText);
+    }
+}
+
     /** Identifies the fault in events and in message keys. */
     public final String name;
 
@@ -77,38 +104,40 @@ public abstract class Fault {
         return effect != Effect.POWER_LOSS;
     }
 
-    /** Returns true if the rest of the line shows that it is meant for this fault, and not for another with its keyword. */
+    /**
+     * Returns true if the rest of the line shows that it is meant for this fault, and not for another with its keyword.
+     */
     public boolean claims(ScenarioLine line) {
         return false;
     }
 
     /** Consumes the arguments after the keyword. Throws the line's error if they are invalid. */
-    public abstract FaultRequest parse(ScenarioLine line);
+    public abstract Request parse(ScenarioLine line);
 
     /** Returns the nodes, roles and names that the request refers to, so that they can be checked in advance. */
-    public List<String> nodesOf(FaultRequest request) {
+    public List<String> nodesOf(Request request) {
         return List.of();
     }
 
-    public abstract Injection inject(FaultSite site, FaultRequest request) throws Exception;
+    public abstract Injection inject(FaultSite site, Request request) throws Exception;
 
     /** Performs the whole step. A family overrides this if its step also waits, as for a "for" clause. */
-    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
-        return site.record(this, inject(site, request));
+    public Injection perform(FaultSite site, Request request) throws Exception {
+        return site.record(inject(site, request));
     }
 
     /** The engine appends the duration. */
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Request request) {
         return text(texts.words(), "title", request.text());
     }
 
     /** Returns the shell command that injects the fault by hand, or a note if there is none. */
-    public String command(FaultTexts texts, FaultRequest request) {
+    public String command(FaultTexts texts, Request request) {
         return Messages.of(texts.words().language, MESSAGES).text("command.none");
     }
 
     /** Returns a phrase such as "2.50 s after the kill", for the waits in the fault's step. */
-    public String describeTimeAfter(FaultTexts texts, FaultRequest request, double seconds) {
+    public String describeTimeAfter(FaultTexts texts, Request request, double seconds) {
         return texts.words().text("after.step", seconds);
     }
 

@@ -46,7 +46,7 @@ public record LinkTarget(String node, String peer, boolean isOneWay) {
         return new LinkTarget(mapper.apply(node), mapper.apply(peer), isOneWay);
     }
 
-    /** Parses the output of {@link #toString()}, which is the form that {@link FaultRequest#target()} stores. */
+    /** Parses the output of {@link #toString()}, which is the form that {@link Fault.Request#target()} stores. */
     public static LinkTarget parse(String target) {
         String[] tokens = target.split(" ");
         return new LinkTarget(tokens[0], tokens[2], tokens[1].equals("to"));

@@ -4,7 +4,9 @@ import java.util.List;
 
 /** The faults on a member of the built-in consumer group: {@code kill-member m-1} and {@code pause-member for 15s}. */
 public final class MemberFault extends Fault {
-    /** A group whose members a scenario can change. Each method takes null for any member, and returns the affected one. */
+    /**
+     * A group whose members a scenario can change. Each method takes null for any member, and returns the affected one.
+     */
     public interface Group {
         String addMember() throws Exception;
 
@@ -33,14 +35,14 @@ public final class MemberFault extends Fault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         String member = line.peek().matches("(?i)[a-z_-]*\\d+") ? line.take() : null;
         if (member != null && !member.matches("m-\\d+")) {
             throw line.error("'" + member + "' isn't the name of a group member. Did you mean 'm-"
                     + member.replaceAll("\\D", "") + "'?");
         }
         if (this != PAUSE_MEMBER) {
-            return FaultRequest.of(this, member);
+            return Fault.Request.of(this, member);
         }
 
         String token = line.take("'for DURATION'");
@@ -48,19 +50,22 @@ public final class MemberFault extends Fault {
             throw line.error(
                     "'" + token + "' isn't expected here. The '" + line.keyword + "' action needs 'for DURATION'.");
         }
-        return FaultRequest.of(this, member).withDuration(line.takeDurationAfter("for"));
+        return Fault.Request.of(this, member).withDuration(line.takeDurationAfter("for"));
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         String member = change.apply(site.require(Group.class), request.target());
         double seconds = request.duration() == null ? 0 : request.duration().toMillis() / 1e3;
         return new Injection(List.of(), System.nanoTime(), List.of(List.of(member, seconds)));
     }
 
-    /** A generated scenario may omit the duration of a pause. The member then stays paused until its workload resumes it. */
+    /**
+     * A generated scenario may omit the duration of a pause. The member then stays paused until its workload resumes
+     * it.
+     */
     @Override
-    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
+    public Injection perform(FaultSite site, Fault.Request request) throws Exception {
         Injection injection = super.perform(site, request);
         if (request.duration() != null) {
             try {
@@ -73,7 +78,7 @@ public final class MemberFault extends Fault {
     }
 
     @Override
-    public String command(FaultTexts texts, FaultRequest request) {
+    public String command(FaultTexts texts, Fault.Request request) {
         return text(texts.words(), "command");
     }
 

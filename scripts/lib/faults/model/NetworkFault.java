@@ -33,10 +33,10 @@ public final class NetworkFault extends Fault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
-        FaultRequest request = FaultRequest.of(this, line.nodes.parseLink(line));
+    public Fault.Request parse(ScenarioLine line) {
+        Fault.Request request = Fault.Request.of(this, NodeSyntax.parseLink(line));
         if (!isDelay) {
-            return line.nodes.parseModifiers(line, request);
+            return NodeSyntax.parseModifiers(line, request);
         }
 
         String token = line.take("a link and 'by DURATION'");
@@ -47,13 +47,13 @@ public final class NetworkFault extends Fault {
     }
 
     @Override
-    public List<String> nodesOf(FaultRequest request) {
+    public List<String> nodesOf(Fault.Request request) {
         LinkTarget link = LinkTarget.parse(request.target());
         return List.of(link.node(), link.peer());
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         // A role is resolved only once, because the fault may move it to another node.
         ClusterSite cluster = site.require(ClusterSite.class);
         LinkTarget target = LinkTarget.parse(request.target());
@@ -73,12 +73,12 @@ public final class NetworkFault extends Fault {
                         () -> links.stream().anyMatch(cluster::hasFault), () -> cluster.healLinks(links)));
     }
 
-    private long delayMs(FaultRequest request) {
+    private long delayMs(Fault.Request request) {
         return isDelay ? request.duration().toMillis() : 0;
     }
 
     @Override
-    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
+    public Injection perform(FaultSite site, Fault.Request request) throws Exception {
         Injection injection = super.perform(site, request);
         if (!isDelay && request.duration() != null) {
             site.watchFor(request.duration());
@@ -89,7 +89,7 @@ public final class NetworkFault extends Fault {
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         LinkTarget link = LinkTarget.parse(request.target());
         String part = link.isOneWay() && !isDelay ? "one-way-title" : "title";
         return text(

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The faults on a node that last until the scenario starts it again: {@code kill controller as first for 5s}. Each emits
- * a {@code fault} event with its name.
+ * The faults on a node that last until the scenario starts it again: {@code kill controller as first for 5s}. Each
+ * emits a {@code fault} event with its name.
  */
 public abstract class NodeFault extends Fault {
     private static final String TARGET_HINT = "a node ID, controller, random, leader:TOPIC-PARTITION,"
@@ -16,25 +16,25 @@ public abstract class NodeFault extends Fault {
     }
 
     /** Breaks the nodes that the request's target stands for. */
-    protected abstract Injection breakNodes(ClusterSite cluster, FaultRequest request) throws Exception;
+    protected abstract Injection breakNodes(ClusterSite cluster, Fault.Request request) throws Exception;
 
-    static FaultRequest parseNode(Fault fault, ScenarioLine line) {
-        String target = line.nodes.parseNode(line, TARGET_HINT, NodeSyntax.NODE_REGEX + "|" + NodeSyntax.ROLE_REGEX);
-        return line.nodes.parseModifiers(line, FaultRequest.of(fault, target));
+    static Fault.Request parseNode(Fault fault, ScenarioLine line) {
+        String target = NodeSyntax.parseNode(line, TARGET_HINT, NodeSyntax.NODE_REGEX + "|" + NodeSyntax.ROLE_REGEX);
+        return NodeSyntax.parseModifiers(line, Fault.Request.of(fault, target));
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         return parseNode(this, line);
     }
 
     @Override
-    public List<String> nodesOf(FaultRequest request) {
+    public List<String> nodesOf(Fault.Request request) {
         return List.of(request.target());
     }
 
     @Override
-    public final Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public final Injection inject(FaultSite site, Fault.Request request) throws Exception {
         ClusterSite cluster = site.require(ClusterSite.class);
         Injection injection = breakNodes(cluster, request);
         return injection.lastingAs(ActiveFault.of(
@@ -43,7 +43,7 @@ public abstract class NodeFault extends Fault {
     }
 
     @Override
-    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
+    public Injection perform(FaultSite site, Fault.Request request) throws Exception {
         ClusterSite cluster = site.require(ClusterSite.class);
         Injection injection = request.target().equals(NodeSyntax.MAJORITY)
                 ? injectUntilQuorumIsLost(site, cluster)
@@ -61,18 +61,18 @@ public abstract class NodeFault extends Fault {
         List<Integer> nodes = new ArrayList<>();
         while (cluster.hasMajority()) {
             nodes.addAll(
-                    super.perform(site, FaultRequest.of(this, "controller")).nodes());
+                    super.perform(site, Fault.Request.of(this, "controller")).nodes());
         }
         return new Injection(nodes, System.nanoTime(), List.of());
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         return text(texts.words(), "title", texts.describeNode(request.target()));
     }
 
     @Override
-    public String describeTimeAfter(FaultTexts texts, FaultRequest request, double seconds) {
+    public String describeTimeAfter(FaultTexts texts, Fault.Request request, double seconds) {
         return request.duration() == null
                 ? text(texts.words(), "after", seconds)
                 : texts.words().text("after.start", seconds);

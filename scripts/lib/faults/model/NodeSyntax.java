@@ -1,12 +1,10 @@
 package scripts.lib.faults.model;
 
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.NodeName;
 
-/** Parses the nodes and links in a scenario, and keeps the names that the scenario has defined so far. */
+/** Parses the nodes and links in a scenario. */
 public final class NodeSyntax {
     public static final String NODE_REGEX = "\\d+|kafka\\d\\d";
 
@@ -25,11 +23,11 @@ public final class NodeSyntax {
      */
     private static final String NODE_NAMED_MAJORITY = "named-majority";
 
-    public final Set<String> definedNames = new HashSet<>();
+    private NodeSyntax() {}
 
     /** Parses the optional "as NAME" and "for DURATION" modifiers, in either order. */
-    FaultRequest parseModifiers(ScenarioLine line, FaultRequest fault) {
-        FaultRequest request = fault;
+    static Fault.Request parseModifiers(ScenarioLine line, Fault.Request fault) {
+        Fault.Request request = fault;
         while (!line.isAtEnd()) {
             String modifier = line.take();
             if (modifier.equals("for") && request.duration() == null) {
@@ -44,7 +42,7 @@ public final class NodeSyntax {
         return request;
     }
 
-    public String defineName(ScenarioLine line) {
+    public static String defineName(ScenarioLine line) {
         String name = line.takeAfter("as", "a name");
         if (name.equals(MAJORITY)) {
             name = NODE_NAMED_MAJORITY;
@@ -56,19 +54,19 @@ public final class NodeSyntax {
                     + " a letter, and don't use the name of a node or a role.");
         }
 
-        definedNames.add(name);
+        line.definedNames.add(name);
         return name;
     }
 
-    /** Returns the link in the form that {@link FaultRequest#target()} stores. */
-    public String parseLink(ScenarioLine line) {
-        return LinkTarget.read(line, this::isLinkEndpoint)
-                .mapNodes(this::normalizeNode)
+    /** Returns the link in the form that {@link Fault.Request#target()} stores. */
+    public static String parseLink(ScenarioLine line) {
+        return LinkTarget.read(line, node -> isLinkEndpoint(line, node))
+                .mapNodes(node -> normalizeNode(line, node))
                 .toString();
     }
 
-    private boolean isLinkEndpoint(String node) {
-        return normalizeNode(node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX) || definedNames.contains(node);
+    private static boolean isLinkEndpoint(ScenarioLine line, String node) {
+        return normalizeNode(line, node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX) || line.definedNames.contains(node);
     }
 
     /**
@@ -76,28 +74,28 @@ public final class NodeSyntax {
      *
      * @param hint describes the allowed targets in error messages
      */
-    public String parseNode(ScenarioLine line, String hint, String allowedRegex) {
+    public static String parseNode(ScenarioLine line, String hint, String allowedRegex) {
         String node = line.take(hint);
-        if (node.equals(MAJORITY) && definedNames.contains(NODE_NAMED_MAJORITY)) {
+        if (node.equals(MAJORITY) && line.definedNames.contains(NODE_NAMED_MAJORITY)) {
             return NODE_NAMED_MAJORITY;
         }
 
-        String normalized = normalizeNode(node);
-        if (!normalized.matches(allowedRegex) && !definedNames.contains(node)) {
+        String normalized = normalizeNode(line, node);
+        if (!normalized.matches(allowedRegex) && !line.definedNames.contains(node)) {
             throw line.error("'" + node + "' isn't a valid target for '" + line.keyword + "'."
-                    + Typos.suggest(node, knownTargets(allowedRegex)) + " Use " + hint + ".");
+                    + Typos.suggest(node, knownTargets(line, allowedRegex)) + " Use " + hint + ".");
         }
         return normalized;
     }
 
-    private List<String> knownTargets(String allowedRegex) {
+    private static List<String> knownTargets(ScenarioLine line, String allowedRegex) {
         Stream<String> fixed =
                 Stream.of("controller", MAJORITY, "random", "all").filter(role -> role.matches(allowedRegex));
-        return Stream.concat(fixed, definedNames.stream()).toList();
+        return Stream.concat(fixed, line.definedNames.stream()).toList();
     }
 
     /** Converts spellings such as "KAFKA1" and "node1" to a node ID, unless the scenario defined that name. */
-    private String normalizeNode(String node) {
-        return definedNames.contains(node) || node.matches(NODE_REGEX) ? node : NodeName.toId(node);
+    private static String normalizeNode(ScenarioLine line, String node) {
+        return line.definedNames.contains(node) || node.matches(NODE_REGEX) ? node : NodeName.toId(node);
     }
 }

@@ -12,28 +12,28 @@ public final class PowerFault extends NodeFault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         String hint =
                 "a node ID, controller, leader:TOPIC-PARTITION, rack:NAME, all, or a name defined earlier with 'as'";
         String allowed = "all|rack:\\S+|random|" + NodeSyntax.NODE_REGEX + "|" + NodeSyntax.SINGLE_ROLE_REGEX;
-        FaultRequest request = FaultRequest.of(this, line.nodes.parseNode(line, hint, allowed));
-        return line.nodes.parseModifiers(line, line.peek().equals(TORN) ? request.withText(line.take()) : request);
+        Fault.Request request = Fault.Request.of(this, NodeSyntax.parseNode(line, hint, allowed));
+        return NodeSyntax.parseModifiers(line, line.peek().equals(TORN) ? request.withText(line.take()) : request);
     }
 
     @Override
-    protected Injection breakNodes(ClusterSite cluster, FaultRequest request) throws Exception {
+    protected Injection breakNodes(ClusterSite cluster, Fault.Request request) throws Exception {
         return cluster.powerOff(request.target(), TORN.equals(request.text()));
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         return request.target().equals("all")
                 ? text(texts.words(), "title", texts.words().text("who.every"))
                 : super.title(texts, request);
     }
 
     @Override
-    public String command(FaultTexts texts, FaultRequest request) {
+    public String command(FaultTexts texts, Fault.Request request) {
         return name + " " + texts.toArguments(request.target()) + (TORN.equals(request.text()) ? " --torn" : "")
                 + " --force";
     }

@@ -19,13 +19,13 @@ public final class ProcessFault extends NodeFault {
     }
 
     @Override
-    protected Injection breakNodes(ClusterSite cluster, FaultRequest request) throws Exception {
+    protected Injection breakNodes(ClusterSite cluster, Fault.Request request) throws Exception {
         return cluster.signalNodes(request.target(), signal);
     }
 
     /** To lose the majority, a user would break the active controller repeatedly. */
     @Override
-    public String command(FaultTexts texts, FaultRequest request) {
+    public String command(FaultTexts texts, Fault.Request request) {
         boolean targetsMajority = request.target().equals(NodeSyntax.MAJORITY);
         StringBuilder command = new StringBuilder("kill-node ")
                 .append(signal == Signal.KILL ? "" : "--mode " + name + " ")

@@ -36,10 +36,10 @@ public final class RequestFault extends Fault {
 
     /** The syntax is that of {@code witness --fault}. */
     @Override
-    public FaultRequest parse(ScenarioLine line) {
+    public Fault.Request parse(ScenarioLine line) {
         String specification = line.isAtEnd() ? line.keyword : line.keyword + " " + line.takeText();
         try {
-            return FaultRequest.of(this, null)
+            return Fault.Request.of(this, null)
                     .withText(WireFaultParser.parse(specification).text());
         } catch (Cli.Exit e) {
             throw line.error(e.getMessage());
@@ -47,21 +47,21 @@ public final class RequestFault extends Fault {
     }
 
     @Override
-    public List<String> nodesOf(FaultRequest request) {
+    public List<String> nodesOf(Fault.Request request) {
         return Stream.ofNullable(WireFaultParser.parse(request.text()).target().nodeId())
                 .map(String::valueOf)
                 .toList();
     }
 
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         Injection injection = Injection.onClient();
         site.require(Proxied.class).injectWireFault(WireFaultParser.parse(request.text()));
         return injection;
     }
 
     @Override
-    public String command(FaultTexts texts, FaultRequest request) {
+    public String command(FaultTexts texts, Fault.Request request) {
         return "witness --fault '" + request.text() + "'";
     }
 

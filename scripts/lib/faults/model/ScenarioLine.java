@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import picocli.CommandLine.TypeConversionException;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.InputParser;
@@ -17,14 +18,14 @@ public final class ScenarioLine {
     public final int number;
     public final String keyword;
 
-    /** Reads the targets that are nodes or links. It is shared by all lines of a scenario. */
-    public final NodeSyntax nodes;
+    /** The names that the scenario has given to nodes so far. All lines of a scenario share this set. */
+    public final Set<String> definedNames;
 
     private final String file;
     private final Deque<String> tokens;
 
-    public ScenarioLine(String file, int number, String text, NodeSyntax nodes) {
-        this.nodes = nodes;
+    public ScenarioLine(String file, int number, String text, Set<String> definedNames) {
+        this.definedNames = definedNames;
         this.file = file;
         this.number = number;
         tokens = new ArrayDeque<>(List.of(text.split("\\s+")));

@@ -18,8 +18,8 @@ public final class SlowNodeFault extends Fault {
     }
 
     @Override
-    public FaultRequest parse(ScenarioLine line) {
-        FaultRequest request = NodeFault.parseNode(this, line);
+    public Fault.Request parse(ScenarioLine line) {
+        Fault.Request request = NodeFault.parseNode(this, line);
         if (request.duration() == null) {
             throw line.error("'" + line.keyword + "' needs a duration. Add 'for DURATION'.");
         }
@@ -27,13 +27,13 @@ public final class SlowNodeFault extends Fault {
     }
 
     @Override
-    public List<String> nodesOf(FaultRequest request) {
+    public List<String> nodesOf(Fault.Request request) {
         return List.of(request.target());
     }
 
     /** Returns only after the fault has ended. */
     @Override
-    public Injection inject(FaultSite site, FaultRequest request) throws Exception {
+    public Injection inject(FaultSite site, Fault.Request request) throws Exception {
         ClusterSite cluster = site.require(ClusterSite.class);
         int node = cluster.nodeId(request.target());
         long startNanos = System.nanoTime();
@@ -46,19 +46,19 @@ public final class SlowNodeFault extends Fault {
     }
 
     @Override
-    public Injection perform(FaultSite site, FaultRequest request) throws Exception {
+    public Injection perform(FaultSite site, Fault.Request request) throws Exception {
         Injection injection = super.perform(site, request);
         site.require(ClusterSite.class).reportSlowdown();
         return injection;
     }
 
     @Override
-    public String title(FaultTexts texts, FaultRequest request) {
+    public String title(FaultTexts texts, Fault.Request request) {
         return text(texts.words(), "title", texts.describeNode(request.target()));
     }
 
     @Override
-    public String command(FaultTexts texts, FaultRequest request) {
+    public String command(FaultTexts texts, Fault.Request request) {
         return text(texts.words(), "command");
     }
 }

@@ -33,7 +33,7 @@ import scripts.lib.core.events.FaultEvent;
 import scripts.lib.core.events.RestoredEvent;
 import scripts.lib.core.os.Platform;
 import scripts.lib.faults.model.ClusterSite;
-import scripts.lib.faults.model.FaultSite;
+import scripts.lib.faults.model.FaultTask;
 import scripts.lib.faults.model.Injection;
 import scripts.lib.faults.power.CutOptions;
 import scripts.lib.faults.power.PowerCut;
@@ -51,7 +51,7 @@ public class Faults {
     private final Set<Integer> broken = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** The faults that start-node can't revert. */
-    private final Map<Integer, FaultSite.Task> revertsByNode = new ConcurrentHashMap<>();
+    private final Map<Integer, FaultTask> revertsByNode = new ConcurrentHashMap<>();
 
     private final Set<Integer> touched = new HashSet<>();
     /** What kill-node breaks just now: it notes a node before it breaks it. */
@@ -140,7 +140,7 @@ public class Faults {
     }
 
     /** See {@link ClusterSite#breakNode}. */
-    public Injection breakNode(int id, String mode, FaultSite.Task inject, FaultSite.Task revert) throws Exception {
+    public Injection breakNode(int id, String mode, FaultTask inject, FaultTask revert) throws Exception {
         KillNode.NodeRuntime runtime = cluster.nodeRuntime();
         KillNode.Target node = node(id);
         revertsByNode.put(id, () -> {
@@ -151,7 +151,7 @@ public class Faults {
     }
 
     /** See {@link ClusterSite#endNode}. */
-    public Injection endNode(int id, String mode, FaultSite.Task inject) throws Exception {
+    public Injection endNode(int id, String mode, FaultTask inject) throws Exception {
         KillNode.NodeRuntime runtime = cluster.nodeRuntime();
         KillNode.Target node = node(id);
         addBroken(id);

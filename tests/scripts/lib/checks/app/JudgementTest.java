@@ -257,7 +257,7 @@ class JudgementTest {
     @CsvSource(delimiter = '|', textBlock = """
         f e h g | PASS |
         e f g e g h | PASS |
-        g e f h g | FAIL: 1 of 8 records first appeared after a later | For key-0, ID e first appeared in out-0 after the later ID g.
+        g e f h g | FAIL: 1 of 8 records first appeared after | ID e first appeared in out-0 after the later ID g.
         e f g h f | FAIL: 1 of 2 keys ended with an old record | key-1 ends with ID f, although ID h is newer.
         """)
     void theOrderWithinAKeyAllowsOnlyRepeatedRuns(String output, String result, String cause) {
@@ -350,7 +350,7 @@ class JudgementTest {
                 verdict.objects("crashPoints").stream()
                         .map(point -> point.text("result"))
                         .toList());
-        assertSays(verdict, "causes", "after 'db: COMMIT' and before 'Kafka: write to out' loses the record");
+        assertSays(verdict, "causes", "between call 1 (db: COMMIT) and call 2 (Kafka: write to out) loses the record");
         assertSays(verdict, "notes", "only the first 4 of 30 calls");
     }
 

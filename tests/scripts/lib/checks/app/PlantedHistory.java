@@ -168,6 +168,6 @@ final class PlantedHistory {
     }
 
     Event judge(Entry.Ending ending) {
-        return new Event(new Judgement(end(ending)).fields().asMap());
+        return new Event(VerdictFields.of(new Judgement(end(ending))).asMap());
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import scripts.lib.checks.app.Judgement;
 import scripts.lib.checks.app.ReferenceCheck;
+import scripts.lib.checks.app.VerdictFields;
 import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
@@ -68,7 +69,7 @@ class CrashTestSimulationTest {
         try (HistoryFile file = new HistoryFile(directory)) {
             entries.forEach(file);
         }
-        return new Event(new Judgement(HistoryFile.read(directory)).fields().asMap());
+        return new Event(VerdictFields.of(new Judgement(HistoryFile.read(directory))).asMap());
     }
 
     private static final class Run {
@@ -194,7 +195,7 @@ class CrashTestSimulationTest {
         }
 
         Event judge() {
-            return new Event(new Judgement(history()).fields().asMap());
+            return new Event(VerdictFields.of(new Judgement(history())).asMap());
         }
 
         void assertTruth(Event verdict) {
@@ -203,9 +204,8 @@ class CrashTestSimulationTest {
             boolean forbidsDuplicates = header.guarantee().forbidsDuplicates();
             boolean hasAnomaly = !app.lost.isEmpty() || lostByKafka > 0 || (forbidsDuplicates && app.duplicates > 0);
             boolean isStallProved = hasStalled && app.isKafkaHealthy;
-            String expected = (isCompared && hasAnomaly) || isStallProved
-                    ? "fail"
-                    : hasStalled || traits.rejectsAll() ? "incomplete" : "pass";
+            String unlessFailed = hasStalled || traits.rejectsAll() ? "incomplete" : "pass";
+            String expected = (isCompared && hasAnomaly) || isStallProved ? "fail" : unlessFailed;
             assertEquals(expected, verdict.text("verdict"), verdict.toString());
 
             if (isStallProved) {

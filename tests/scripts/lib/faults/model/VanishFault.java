@@ -9,7 +9,7 @@ final class VanishFault extends NodeFault {
     }
 
     @Override
-    protected Injection breakNodes(ClusterSite site, FaultRequest request) throws Exception {
+    protected Injection breakNodes(ClusterSite site, Fault.Request request) throws Exception {
         int node = site.nodeId(request.target());
         ProcessHandle process = new LocalCluster(site.dataDir().orElseThrow())
                 .node(node)

@@ -482,6 +482,7 @@
 //SOURCES ../lib/core/util/Secrets.java
 //SOURCES ../lib/core/util/Spread.java
 //SOURCES ../lib/experiments/app/AppCommand.java
+//SOURCES ../lib/experiments/app/AppDirectories.java
 //SOURCES ../lib/experiments/app/AppEnvironment.java
 //SOURCES ../lib/experiments/app/AppInstance.java
 //SOURCES ../lib/experiments/app/AppMember.java
@@ -492,6 +493,7 @@
 //SOURCES ../lib/experiments/app/AppSupervisor.java
 //SOURCES ../lib/experiments/app/AppTimeouts.java
 //SOURCES ../lib/experiments/app/AppTraffic.java
+//SOURCES ../lib/experiments/app/BackgroundTasks.java
 //SOURCES ../lib/experiments/app/CommitGaps.java
 //SOURCES ../lib/experiments/app/ConnectionGuard.java
 //SOURCES ../lib/experiments/app/CrashTrigger.java
@@ -511,7 +513,9 @@
 //SOURCES ../lib/experiments/app/ServerAddress.java
 //SOURCES ../lib/experiments/app/SessionFault.java
 //SOURCES ../lib/experiments/app/SinkCommand.java
+//SOURCES ../lib/experiments/app/StallExcuses.java
 //SOURCES ../lib/experiments/app/TimeoutShortcut.java
+//SOURCES ../lib/experiments/app/TrafficContext.java
 //SOURCES ../lib/experiments/app/WriteGate.java
 //SOURCES ../lib/experiments/app/WriteRecorder.java
 //SOURCES ../lib/experiments/badinput/BadRecordKind.java
@@ -678,6 +682,7 @@
 //SOURCES ../lib/faults/dependency/CallReader.java
 //SOURCES ../lib/faults/dependency/Dependency.java
 //SOURCES ../lib/faults/dependency/DependencyFault.java
+//SOURCES ../lib/faults/dependency/Dependent.java
 //SOURCES ../lib/faults/dependency/MessageFramer.java
 //SOURCES ../lib/faults/dependency/MySqlProtocol.java
 //SOURCES ../lib/faults/dependency/PostgresProtocol.java
@@ -686,6 +691,7 @@
 //SOURCES ../lib/faults/dependency/TextProtocols.java
 //SOURCES ../lib/faults/dependency/Toxic.java
 //SOURCES ../lib/faults/dependency/Toxics.java
+//SOURCES ../lib/faults/dependency/TrafficRule.java
 //SOURCES ../lib/faults/model/ActiveFault.java
 //SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
@@ -693,8 +699,8 @@
 //SOURCES ../lib/faults/model/ClusterSite.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
-//SOURCES ../lib/faults/model/FaultRequest.java
 //SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/FaultTask.java
 //SOURCES ../lib/faults/model/FaultTexts.java
 //SOURCES ../lib/faults/model/Injection.java
 //SOURCES ../lib/faults/model/LinkTarget.java

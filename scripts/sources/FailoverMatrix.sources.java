@@ -349,8 +349,8 @@
 //SOURCES ../lib/faults/model/ClusterSite.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
-//SOURCES ../lib/faults/model/FaultRequest.java
 //SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/FaultTask.java
 //SOURCES ../lib/faults/model/FaultTexts.java
 //SOURCES ../lib/faults/model/Injection.java
 //SOURCES ../lib/faults/model/LinkTarget.java

@@ -506,6 +506,7 @@
 //SOURCES ../lib/faults/dependency/CallReader.java
 //SOURCES ../lib/faults/dependency/Dependency.java
 //SOURCES ../lib/faults/dependency/DependencyFault.java
+//SOURCES ../lib/faults/dependency/Dependent.java
 //SOURCES ../lib/faults/dependency/MessageFramer.java
 //SOURCES ../lib/faults/dependency/MySqlProtocol.java
 //SOURCES ../lib/faults/dependency/PostgresProtocol.java
@@ -514,6 +515,7 @@
 //SOURCES ../lib/faults/dependency/TextProtocols.java
 //SOURCES ../lib/faults/dependency/Toxic.java
 //SOURCES ../lib/faults/dependency/Toxics.java
+//SOURCES ../lib/faults/dependency/TrafficRule.java
 //SOURCES ../lib/faults/model/ActiveFault.java
 //SOURCES ../lib/faults/model/AppChange.java
 //SOURCES ../lib/faults/model/AppFault.java
@@ -521,8 +523,8 @@
 //SOURCES ../lib/faults/model/ClusterSite.java
 //SOURCES ../lib/faults/model/Fault.java
 //SOURCES ../lib/faults/model/FaultCatalog.java
-//SOURCES ../lib/faults/model/FaultRequest.java
 //SOURCES ../lib/faults/model/FaultSite.java
+//SOURCES ../lib/faults/model/FaultTask.java
 //SOURCES ../lib/faults/model/FaultTexts.java
 //SOURCES ../lib/faults/model/Injection.java
 //SOURCES ../lib/faults/model/LinkTarget.java

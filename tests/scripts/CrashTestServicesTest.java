@@ -79,7 +79,7 @@ class CrashTestServicesTest {
                     run.verdict().whole("input") - dropped,
                     Set.copyOf(Files.readAllLines(rows)).size());
             assertTrue(
-                    run.text().matches("(?s).*api: GET /orders/\\.\\.\\. +stored once\nKafka: commit +stored twice.*"),
+                    run.text().matches("(?s).*api: GET /orders/\\* +stored once\nKafka: commit +stored twice.*"),
                     run.text());
         } finally {
             server.stop(0);
@@ -112,6 +112,16 @@ class CrashTestServicesTest {
         CrashTestOutcome run = run("feed tombstone", topicAnd(), "drops-batch").exits(Cli.ANOMALY);
 
         assertTrue(run.text().contains("only one record was bad"), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void theReferenceRunDoesNotLoseTheSameBatch() throws Exception {
+        CrashTestOutcome run = run("feed tombstone", topicAnd("--compare", "records"), "drops-batch")
+                .exits(Cli.ANOMALY);
+
+        assertTrue(run.lastLine().startsWith("FAIL: The output lacks"), run.text());
+        assertEquals(0, run.verdict().whole("wrong"));
     }
 
     @Test

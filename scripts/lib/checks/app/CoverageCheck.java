@@ -69,12 +69,14 @@ final class CoverageCheck implements HistoryCheck {
                     + " its first start, and the first records of a new partition.");
         }
         history.last(Entry.Connections.class).ifPresent(connections -> {
+            List<String> undeclared = new ArrayList<>(connections.others());
+            history.all(Entry.DependencyUse.class).forEach(dependency -> undeclared.remove(dependency.address()));
             if (!connections.visible()) {
                 notes.add("This system doesn't show which other servers the application connected to.");
-            } else if (!connections.others().isEmpty()) {
-                notes.add("The application also connected to " + String.join(", ", connections.others())
+            } else if (!undeclared.isEmpty()) {
+                notes.add("The application also connected to " + String.join(", ", undeclared)
                         + ". To test the failures of a database or an API, add --dependency NAME="
-                        + connections.others().get(0) + ".");
+                        + undeclared.get(0) + ".");
             }
         });
 

@@ -8,6 +8,7 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.history.Period;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.core.events.EventFields;
 
 /** Says what became of the record at each crash point. The other checks count it in the verdict. */
@@ -51,6 +52,13 @@ final class CrashPointCheck implements HistoryCheck {
         }
 
         findings.add(new Finding.Field("crashPoints", rows));
+        long unreached = history.all(Entry.CrashPoint.class).stream()
+                .filter(point -> !point.reached())
+                .count();
+        if (unreached > 0) {
+            findings.add(new Finding.Caveat(
+                    unreached + " of " + Quantity.of(rows.size(), "crash point") + " couldn't be reached."));
+        }
         history.last(Entry.CrashPointLimit.class)
                 .ifPresent(limit ->
                         findings.add(new Finding.Note("The limit of crash points was reached, so only the first "

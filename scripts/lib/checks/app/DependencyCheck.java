@@ -1,5 +1,6 @@
 package scripts.lib.checks.app;
 
+import java.util.ArrayList;
 import java.util.List;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
@@ -8,14 +9,23 @@ import scripts.lib.checks.history.History;
 final class DependencyCheck implements HistoryCheck {
     @Override
     public List<Finding> check(History history) {
-        return history.all(Entry.DependencyUse.class).stream()
-                .filter(dependency -> !dependency.used())
-                .<Finding>map(
-                        unused -> new Finding.Doubt("The application never connected to the proxy of the dependency "
-                                + unused.name() + ", so its failures can't be tested. Pass {" + unused.name()
-                                + "}, or {"
-                                + unused.name() + ".host} and {" + unused.name()
-                                + ".port}, in the application's command."))
-                .toList();
+        List<String> directAddresses = history.last(Entry.Connections.class)
+                .map(Entry.Connections::others)
+                .orElse(List.of());
+        List<Finding> findings = new ArrayList<>();
+        for (Entry.DependencyUse dependency : history.all(Entry.DependencyUse.class)) {
+            String name = dependency.name();
+            String advice =
+                    " Pass {%1$s}, or {%1$s.host} and {%1$s.port}, in the application's command".formatted(name);
+            if (!dependency.used()) {
+                findings.add(new Finding.Doubt("The application never connected to the proxy of the dependency " + name
+                        + ", so its failures can't be tested." + advice + "."));
+            } else if (directAddresses.contains(dependency.address())) {
+                findings.add(new Finding.Doubt("The application also connected directly to the dependency " + name
+                        + " at " + dependency.address() + ", where no fault reaches it." + advice
+                        + ", for every client."));
+            }
+        }
+        return findings;
     }
 }

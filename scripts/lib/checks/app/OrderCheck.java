@@ -154,6 +154,7 @@ final class OrderCheck implements HistoryCheck {
                         "Each instance has its own sink, so the order of the records is unknown. Use one"
                                 + " sink for all instances, or remove --keys."));
             } else if (history.isComplete()
+                    && history.header.compare() != Compare.FINAL_VALUES
                     && sequences.values().stream().noneMatch(sequence -> sequence.seen.cardinality() > 1)) {
                 findings.add(new Finding.Doubt(
                         "The order couldn't be checked, because no key has two output records with an ID."));

@@ -183,7 +183,8 @@ public final class ReferenceCheck implements HistoryCheck {
 
     private static List<Finding> noOutput() {
         return List.of(new Finding.Doubt(
-                "The application produced no output even without faults. Check --output and the input records."));
+                "The application produced no output even without faults. Check --output and the input records."
+                        + " If it ignores the records that its database already has, use --compare ids."));
     }
 
     private static List<Finding> notDeterministic(History history, Differences differences, String advice) {

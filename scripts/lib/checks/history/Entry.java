@@ -181,7 +181,7 @@ public sealed interface Entry {
     }
 
     /** @param used true if the application connected to the dependency's proxy before the first fault */
-    record DependencyUse(String name, boolean used) implements Entry {}
+    record DependencyUse(String name, String address, boolean used) implements Entry {}
 
     /**
      * A single input record was fed, so that the application could be killed before one of its calls.

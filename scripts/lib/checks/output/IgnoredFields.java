@@ -27,6 +27,13 @@ public record IgnoredFields(List<String> names) {
         }
     }
 
+    /** A line of a sink may have other columns before its JSON object. */
+    byte[] removeFromLine(String line) {
+        int start = line.startsWith("[") ? 0 : Math.max(0, line.indexOf('{'));
+        String json = new String(removeFrom(line.substring(start).getBytes(UTF_8)), UTF_8);
+        return (line.substring(0, start) + json).getBytes(UTF_8);
+    }
+
     /** Returns the value if the whole text is one JSON object or array. */
     private static Optional<Object> parse(String text) {
         try {

@@ -179,8 +179,7 @@ public final class OutputRecorder {
     private Entry.SinkChange describeLine(String text) {
         int index = input.sourceOfLine(text, location);
         if (compare != Compare.FINAL_VALUES) {
-            return new Entry.SinkChange(
-                    0, index, Optional.empty(), summarize(ignoredFields.removeFrom(text.getBytes(UTF_8))));
+            return new Entry.SinkChange(0, index, Optional.empty(), summarize(ignoredFields.removeFromLine(text)));
         }
 
         String[] parts = KEY_SEPARATOR.split(text, 2);
@@ -189,7 +188,7 @@ public final class OutputRecorder {
                 0,
                 index,
                 Optional.of(summarize(parts[0].getBytes(UTF_8))),
-                summarize(ignoredFields.removeFrom(value.getBytes(UTF_8))));
+                summarize(ignoredFields.removeFromLine(value)));
     }
 
     private void addChange(Entry.SinkChange line, int change) {

@@ -130,7 +130,10 @@ public interface Verdict<K extends Enum<K> & Findings.Kind> {
     }
 
     static Result worst(Collection<? extends Verdict<?>> verdicts) {
-        return verdicts.stream().map(verdict -> verdict.outcome().result).max(Comparator.naturalOrder()).orElse(Result.PASS);
+        return verdicts.stream()
+                .map(verdict -> verdict.outcome().result)
+                .max(Comparator.naturalOrder())
+                .orElse(Result.PASS);
     }
 
     /** Returns the exit code of several checks: that of the worst. */

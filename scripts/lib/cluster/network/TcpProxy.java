@@ -68,7 +68,7 @@ public final class TcpProxy implements Closeable {
 
     /** While the link is cut, all traffic is discarded. The connections that lost some are reset afterwards. */
     public void set(boolean isCut, Duration requestDelay) {
-        submit(() -> state.set(isCut, Math.toIntExact(requestDelay.toMillis())));
+        submit(() -> state.set(isCut, (int) Math.min(requestDelay.toMillis(), Integer.MAX_VALUE)));
     }
 
     public void resetConnections() {
@@ -96,13 +96,12 @@ public final class TcpProxy implements Closeable {
                         state.isCut() && connections.stream().anyMatch(ForwardedConnection::hasLostTraffic);
 
                 List.copyOf(delayedConnections).forEach(ForwardedConnection::run);
-                selector.select(
-                        this::handle,
-                        delayedConnections.isEmpty() ? POLL_INTERVAL_MS : DELAY_RESOLUTION_MS);
+                selector.select(this::handle, delayedConnections.isEmpty() ? POLL_INTERVAL_MS : DELAY_RESOLUTION_MS);
             }
-            connections.forEach(ForwardedConnection::reset);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        } finally {
+            connections.forEach(ForwardedConnection::reset);
         }
     }
 

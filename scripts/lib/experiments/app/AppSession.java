@@ -34,12 +34,12 @@ import scripts.lib.experiments.drain.InputProgress;
 import scripts.lib.experiments.drain.StallWatch;
 import scripts.lib.faults.dependency.Call;
 import scripts.lib.faults.dependency.Dependency;
-import scripts.lib.faults.dependency.DependencyFault;
+import scripts.lib.faults.dependency.Dependent;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.wire.WireFaults;
 
 /** The application on one cluster, together with the threads that feed it, supervise it and read its output. */
-public final class AppSession implements DependencyFault.Dependent {
+public final class AppSession implements Dependent {
     public static final int MAX_INSTANCES = 9;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -110,8 +110,20 @@ public final class AppSession implements DependencyFault.Dependent {
         outputTopics = new OutputTopics(connection, outputPartitions, output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
         sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directories, guard, output));
-        app = new LiveApp(new LiveApp.Parts(instances, traffic, timeouts, excuses, tasks, feeder, progress, output,
-                outputTopics, intermediateTopics, sink, admin, history));
+        app = new LiveApp(new LiveApp.Parts(
+                instances,
+                traffic,
+                timeouts,
+                excuses,
+                tasks,
+                feeder,
+                progress,
+                output,
+                outputTopics,
+                intermediateTopics,
+                sink,
+                admin,
+                history));
         waits = new AppWaits(app);
         context = new AppInstance.Context(
                 setup,
@@ -147,6 +159,16 @@ public final class AppSession implements DependencyFault.Dependent {
     @Override
     public boolean isStarting() {
         return startingInstance().isPresent();
+    }
+
+    @Override
+    public int fedRecords() {
+        return progress.fed();
+    }
+
+    @Override
+    public int handledRecords() {
+        return progress.handledPrefix();
     }
 
     /** Returns how often an instance has exited by itself. */
@@ -196,7 +218,8 @@ public final class AppSession implements DependencyFault.Dependent {
 
     private AppInstance createInstance() {
         int number = instances.size() + 1;
-        InstanceTraffic observer = new InstanceTraffic(number, new TrafficContext(setup, traffic, wireFaults, offsets, history, this::mayProceed));
+        InstanceTraffic observer = new InstanceTraffic(
+                number, new TrafficContext(setup, traffic, wireFaults, offsets, history, this::mayProceed));
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
         WitnessProxy proxy = new WitnessProxy(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), setup.listenPort()),
@@ -310,8 +333,7 @@ public final class AppSession implements DependencyFault.Dependent {
             return List.of();
         }
 
-        AppInstance instance =
-                tasks.suspect().or(this::startingInstance).orElse(instances.get(0));
+        AppInstance instance = tasks.suspect().or(this::startingInstance).orElse(instances.get(0));
         List<String> lines = instance.tail();
         return lines.isEmpty()
                 ? lines

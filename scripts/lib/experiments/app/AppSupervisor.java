@@ -33,9 +33,9 @@ final class AppSupervisor {
     AppSupervisor(AppInstance instance, AppSetup setup, RunningApp app, AppTimeouts timeouts, StallExcuses excuses) {
         this.instance = instance;
         this.setup = setup;
-this.app = app;
-this.timeouts = timeouts;
-this.excuses = excuses;
+        this.app = app;
+        this.timeouts = timeouts;
+        this.excuses = excuses;
     }
 
     /** Runs until it is interrupted. Throws {@link Cli.Exit} if the instance fails to start or is in a crash loop. */
@@ -110,8 +110,7 @@ this.excuses = excuses;
                 ? timeouts.slowHandlerTimeout()
                 : AppWaits.max(
                         AppTimeouts.MAX_SILENCE,
-                        timeouts
-                                .usualDelay
+                        timeouts.usualDelay
                                 .orElse(AppTimeouts.FIRST_COMMIT_TIMEOUT)
                                 .multipliedBy(2));
         return app.progress().fed() > 0 && silence.compareTo(limit) > 0 && idle.compareTo(limit) > 0;

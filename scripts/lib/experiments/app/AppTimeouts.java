@@ -88,8 +88,7 @@ public final class AppTimeouts {
         }
 
         // The supervisor gets the time to restart a silent instance, and --max-stall gets the time to expire.
-        Duration atLeast = setup
-                .maxStall()
+        Duration atLeast = setup.maxStall()
                 .map(limit -> limit.plus(commitDelay()).plus(MARGIN))
                 .orElseGet(() -> hasSilentInstance() ? slowHandlerTimeout().plus(MARGIN) : Duration.ZERO);
         return AppWaits.max(patience, atLeast);

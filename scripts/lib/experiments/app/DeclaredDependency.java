@@ -33,7 +33,8 @@ public record DeclaredDependency(String name, ServerAddress address, InetSocketA
         Map<String, ServerAddress> addresses = new LinkedHashMap<>();
         for (String value : values) {
             String[] parts = value.split("=", 2);
-            if (parts.length < 2) {
+            // A URL may contain a password, so it must not be repeated as an invalid name.
+            if (parts.length < 2 || parts[0].contains(":")) {
                 throw new Cli.Exit(Cli.USAGE, "--dependency needs NAME=HOST:PORT, as in db=localhost:5432.");
             }
 

@@ -39,13 +39,18 @@ public final class InputPacing {
     private final int limit;
     private final double rate;
     private int periodsLeft;
+    private int reserve;
     private double throughput;
 
-    /** @param faults the number of faults in the scenario */
-    public InputPacing(AppSession session, double rate, int faults) {
+    /**
+     * @param faults the number of faults in the scenario
+     * @param reserve the records of a file that are kept for the faults that feed their own
+     */
+    public InputPacing(AppSession session, double rate, int faults, int reserve) {
         feeder = session.feeder;
         limit = session.setup.input().limit();
         this.rate = rate;
+        this.reserve = reserve;
         periodsLeft = periodsFor(faults);
     }
 
@@ -63,8 +68,8 @@ public final class InputPacing {
     public int startBaseline() {
         int share = takeShare();
         int usual = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
-        int records =
-                Math.max(usual, feeder.recordsToCoverPartitions(Math.min(limit / 2, MAX_BASELINE_FACTOR * usual)));
+        int records = Math.max(
+                usual, feeder.recordsToCoverPartitions(Math.min((limit - reserve) / 2, MAX_BASELINE_FACTOR * usual)));
         feeder.setPace(new InputFeeder.Pace(rateFor(share), records, 0, records));
         return records;
     }
@@ -112,16 +117,28 @@ public final class InputPacing {
                 Math.max(throughput * BUDGET_SECONDS, periodRate * MIN_BUDGET_SECONDS));
 
         // The trickle may borrow from later periods, because a fault can outlast its share.
-        int reserved = periodsLeft * MIN_RECORDS_PER_PERIOD;
-        int borrowed = (int) Math.min(2L * share, (long) limit - feeder.count() - reserved);
+        int borrowed = (int) Math.min(2L * share, spareRecords());
         int end = limit == InputRecords.UNLIMITED ? limit : feeder.count() + Math.max(budget, borrowed);
         feeder.setPace(new InputFeeder.Pace(
                 periodRate, feeder.count() + budget, Math.min(periodRate, throughput) * TRICKLE_FRACTION, end));
     }
 
+    public void releaseReserve(int records) {
+        reserve -= records;
+    }
+
+    /** Returns true if another record can be fed without taking it from a later period. */
+    public boolean hasSpareRecords() {
+        return spareRecords() > 0;
+    }
+
+    private long spareRecords() {
+        return (long) limit - feeder.count() - reserve - (long) periodsLeft * MIN_RECORDS_PER_PERIOD;
+    }
+
     private int takeShare() {
         int periods = Math.max(1, periodsLeft--);
-        return Math.max(0, (limit - feeder.count()) / periods);
+        return Math.max(0, (limit - feeder.count() - reserve) / periods);
     }
 
     private double rateFor(int share) {

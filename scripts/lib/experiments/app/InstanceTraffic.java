@@ -335,7 +335,8 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler fireCommit() {
         productiveAtNanos = System.nanoTime();
-        if (trigger.filter(CrashTrigger::onCommit).isPresent() || !context.callGate().test(Call.toKafka("commit"))) {
+        if (trigger.filter(CrashTrigger::onCommit).isPresent()
+                || !context.callGate().test(Call.toKafka("commit"))) {
             return HOLD;
         }
 

@@ -24,9 +24,19 @@ import scripts.lib.experiments.drain.RunningApp;
 /** Presents the real application and the real clock to the code that waits for them. */
 public final class LiveApp implements RunningApp {
     /** @param instances a live view, to which instances may still be added */
-    record Parts(List<AppInstance> instances, AppTraffic traffic, AppTimeouts timeouts, StallExcuses excuses,
-            BackgroundTasks tasks, InputFeeder feeder, InputProgress progress, OutputRecorder output,
-            OutputTopics outputTopics, IntermediateTopics intermediateTopics, Optional<SinkCommand> sink, Admin admin,
+    record Parts(
+            List<AppInstance> instances,
+            AppTraffic traffic,
+            AppTimeouts timeouts,
+            StallExcuses excuses,
+            BackgroundTasks tasks,
+            InputFeeder feeder,
+            InputProgress progress,
+            OutputRecorder output,
+            OutputTopics outputTopics,
+            IntermediateTopics intermediateTopics,
+            Optional<SinkCommand> sink,
+            Admin admin,
             HistoryFile history) {}
 
     private static final Duration SINK_INTERVAL = Duration.ofSeconds(1);
@@ -159,8 +169,7 @@ public final class LiveApp implements RunningApp {
     public boolean isKafkaHealthy() throws InterruptedException {
         List<TopicPartition> partitions = new ArrayList<>(parts.feeder.allPartitions());
         partitions.addAll(parts.outputTopics.partitions());
-        return !parts.excuses.isFaultToBlame()
-                && highWatermarks(partitions).isPresent();
+        return !parts.excuses.isFaultToBlame() && highWatermarks(partitions).isPresent();
     }
 
     /** The result is empty if a leader doesn't respond. */

@@ -37,7 +37,7 @@ public record ServerAddress(String host, int port) {
                 .toList();
     }
 
-    static ServerAddress of(InetSocketAddress address) {
+    public static ServerAddress of(InetSocketAddress address) {
         return new ServerAddress(address.getAddress().getHostAddress(), address.getPort());
     }
 

@@ -17,6 +17,11 @@ public abstract class SessionFault extends ApplicationFault {
         return Optional.empty();
     }
 
+    /** Returns how many records of an input file the fault needs besides its period's share. */
+    public int reservedRecords() {
+        return 0;
+    }
+
     protected abstract void run(AppSession session, FaultSite site) throws Exception;
 
     @Override

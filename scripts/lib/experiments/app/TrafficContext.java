@@ -10,5 +10,10 @@ import scripts.lib.faults.wire.WireFaults;
  *
  * @param callGate sees each write and each commit, and returns false to discard it
  */
-record TrafficContext(AppSetup setup, AppTraffic traffic, WireFaults wireFaults, AppOffsets offsets, HistoryFile history,
+record TrafficContext(
+        AppSetup setup,
+        AppTraffic traffic,
+        WireFaults wireFaults,
+        AppOffsets offsets,
+        HistoryFile history,
         Predicate<Call> callGate) {}

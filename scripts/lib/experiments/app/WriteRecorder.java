@@ -129,8 +129,14 @@ final class WriteRecorder implements ResponseHandler {
 
     private void record(TopicPartition partition, WriteState state) {
         if (inputsByPartition.containsKey(partition)) {
-            context.history().accept(new Entry.Write(
-                    instance, partition.topic(), partition.partition(), acks, state, inputsByPartition.get(partition)));
+            context.history()
+                    .accept(new Entry.Write(
+                            instance,
+                            partition.topic(),
+                            partition.partition(),
+                            acks,
+                            state,
+                            inputsByPartition.get(partition)));
         }
     }
 

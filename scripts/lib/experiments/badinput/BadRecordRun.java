@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import scripts.lib.checks.history.Entry;
@@ -22,6 +23,7 @@ final class BadRecordRun {
     private static final int NEIGHBORS = 12;
 
     private static final int EXITS_OF_A_STOP = 3;
+    private static final Duration MAX_COMMIT_WAIT = Duration.ofSeconds(10);
 
     private final AppSession session;
     private final InputProgress progress;
@@ -58,17 +60,24 @@ final class BadRecordRun {
     }
 
     private boolean hasStopped(int bad, int exitsBefore) throws Exception {
+        BooleanSupplier keepsExiting = () -> session.exits() - exitsBefore >= EXITS_OF_A_STOP;
         session.waits.withinWorkingTime(session.timeouts.patience(), () -> {
             session.app.pollOutput();
-            return isPast(bad) || session.exits() - exitsBefore >= EXITS_OF_A_STOP;
+            return isPast(bad) || keepsExiting.getAsBoolean();
         });
-        return !isPast(bad)
-                && inPartitionOf(bad, bad + 1, inputs.count()).findAny().isPresent();
+
+        // An application needn't commit a skipped record until a later one follows it.
+        boolean hasSuccessor =
+                inPartitionOf(bad, bad + 1, inputs.count()).findAny().isPresent();
+        return !isPast(bad) && (hasSuccessor || keepsExiting.getAsBoolean());
     }
 
+    /** Later output proves less than a commit, because an asynchronous application may still fail at the record. */
     private boolean isPast(int bad) {
+        boolean commitsSoon = session.traffic.commitsOffsets()
+                && session.timeouts.commitDelay().compareTo(MAX_COMMIT_WAIT) < 0;
         return progress.isCommitted(bad)
-                || inPartitionOf(bad, bad + 1, inputs.count()).anyMatch(progress::isHandled);
+                || (!commitsSoon && inPartitionOf(bad, bad + 1, inputs.count()).anyMatch(progress::isHandled));
     }
 
     private IntStream inPartitionOf(int bad, int from, int to) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
+import scripts.lib.checks.output.InputRecords;
 import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.InputPacing;
@@ -48,13 +49,18 @@ final class Downtime {
             return Optional.of("Kafka Streams can't change the partitions of its state");
         }
 
-        List<ByteBuffer> keys = IntStream.range(0, Math.min(INSPECTED_KEYS, session.feeder.count()))
+        if (!session.output.tracksIds()) {
+            return Optional.of("a run without faults wouldn't have the same partitions");
+        }
+
+        int limit = session.setup.input().limit();
+        List<ByteBuffer> keys = IntStream.range(0, limit == InputRecords.UNLIMITED ? INSPECTED_KEYS : limit)
                 .filter(index -> !session.setup.input().isAltered(index))
                 .mapToObj(index -> session.setup.input().get(index).key())
                 .filter(Objects::nonNull)
                 .map(ByteBuffer::wrap)
                 .toList();
-        return Set.copyOf(keys).size() < keys.size()
+        return session.setup.header().keys().isPresent() || Set.copyOf(keys).size() < keys.size()
                 ? Optional.of("new partitions would move the input's repeated keys")
                 : Optional.empty();
     }

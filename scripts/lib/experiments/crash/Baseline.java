@@ -14,6 +14,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppStartup;
 import scripts.lib.experiments.app.InputPacing;
+import scripts.lib.experiments.app.ServerAddress;
 import scripts.lib.experiments.drain.AppDrain;
 
 /** Runs the period without a fault, which shows whether the options fit the application, and how fast it is. */
@@ -51,7 +52,9 @@ final class Baseline {
         session.setup
                 .dependencies()
                 .forEach(declared -> session.history.accept(new Entry.DependencyUse(
-                        declared.name(), session.dependency(declared.name()).isUsed())));
+                        declared.name(),
+                        ServerAddress.of(declared.reachable()).toString(),
+                        session.dependency(declared.name()).isUsed())));
         requireProxiedWrites();
         if (hasMissingIds()) {
             session.history.accept(new Entry.Hint(suggest()));

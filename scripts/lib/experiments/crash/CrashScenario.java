@@ -15,6 +15,7 @@ import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.DeclaredDependency;
 import scripts.lib.experiments.app.InputPacing;
+import scripts.lib.experiments.app.SessionFault;
 import scripts.lib.experiments.badinput.InputFault;
 import scripts.lib.experiments.crashpoint.CrashPointFault;
 import scripts.lib.experiments.scenario.LabScenario;
@@ -74,7 +75,14 @@ final class CrashScenario {
     }
 
     int neededRecords() {
-        return InputPacing.recordsFor(faultCount());
+        return InputPacing.recordsFor(faultCount()) + reservedRecords();
+    }
+
+    int reservedRecords() {
+        return parsed.actions.stream()
+                .mapToInt(action ->
+                        action.fault().orElse(null) instanceof SessionFault fault ? fault.reservedRecords() : 0)
+                .sum();
     }
 
     /** Returns the action directly before one of this scenario's. */

@@ -214,10 +214,10 @@ public final class CrashTestRun extends RecordedRun {
         rig.watch().pollRarely();
         Cli.Common connection = cluster.connection("crash-test", common.err, journal::record);
         connection.timeout = common.timeout;
-        var directories =
-                new AppDirectories(folder.file(""), cluster.dataDir().orElseThrow());
+        var directories = new AppDirectories(folder.file(""), cluster.dataDir().orElseThrow());
         AppSession session = new AppSession(setup, connection, directories, history);
-        workload = new CrashWorkload(rig, session, new InputPacing(session, rate, scenario.faultCount()));
+        workload = new CrashWorkload(
+                rig, session, new InputPacing(session, rate, scenario.faultCount(), scenario.reservedRecords()));
         rig.watch().awaitInSync();
         common.say("Starting the application ...");
     }

@@ -77,7 +77,8 @@ final class CrashWorkload
         baseline = new Baseline(session, drain, pacing);
         appFaults = new AppFaultRunner(session, pacing);
         wireFaults = new AppWireFaults(session);
-        session.excuses.isKafkaImpaired = () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting() || session.excuses.mayStop;
+        session.excuses.isKafkaImpaired =
+                () -> isLastingFaultActive() || wireFaults.isCountedFaultHitting() || session.excuses.mayStop;
         session.excuses.hasEndlessFault = wireFaults::isEndlessFaultActive;
     }
 
@@ -193,7 +194,10 @@ final class CrashWorkload
         while (!expiring.isEmpty()) {
             ActiveFault fault = expiring.remove();
             while (fault.isActive()) {
-                session.waits.withinWorkingTime(session.timeouts.triggerTimeout(), () -> !fault.isActive());
+                session.waits.withinWorkingTime(session.timeouts.triggerTimeout(), () -> {
+                    session.app.pollOutput();
+                    return !fault.isActive();
+                });
             }
             fault.miss().ifPresent(reason -> session.history.accept(new Entry.Missed(reason)));
         }

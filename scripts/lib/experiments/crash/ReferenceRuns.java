@@ -2,6 +2,7 @@ package scripts.lib.experiments.crash;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.checks.app.ReferenceCheck;
@@ -25,6 +26,8 @@ final class ReferenceRuns {
     interface Clusters {
         PrivateCluster reserve() throws Exception;
     }
+
+    private static final Duration BAD_RECORD_TIME = Duration.ofSeconds(1);
 
     private final CrashWorkload original;
     private final LabFolder folder;
@@ -67,8 +70,7 @@ final class ReferenceRuns {
             Cli.Common connection = cluster.connection("crash-test", ExperimentCluster.quiet(), event -> {});
             connection.timeout = common.timeout;
 
-            var directories =
-                    new AppDirectories(directory, cluster.dataDir().orElseThrow());
+            var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
             AppSession session = new AppSession(original.session.setup, connection, directories, history);
             try (AutoCloseable application = session::close) {
                 replay(session, recorded.inputs, periods);
@@ -90,6 +92,11 @@ final class ReferenceRuns {
         new AppStartup(session).start();
         for (Entry.PeriodEnd period : periods) {
             session.startPeriod("No fault");
+            for (int index = session.feeder.count(); index < period.inputs(); index++) {
+                if (session.setup.input().isAltered(index)) {
+                    replayAlone(session, drain, index, inputs);
+                }
+            }
             session.feeder.replayUpTo(period.inputs(), inputs);
             drain.drain();
 
@@ -102,5 +109,14 @@ final class ReferenceRuns {
 
         drain.settle();
         session.finish();
+    }
+
+    /** A bad record gets a batch of its own, so that the reference doesn't lose the same valid records around it. */
+    private static void replayAlone(AppSession session, AppDrain drain, int bad, InputTable inputs) throws Exception {
+        session.feeder.replayUpTo(bad, inputs);
+        drain.drain();
+        session.feeder.replayUpTo(bad + 1, inputs);
+        session.waits.within(
+                session.timeouts.commitDelay().plus(BAD_RECORD_TIME), () -> session.progress.isCommitted(bad));
     }
 }

@@ -16,6 +16,10 @@ final class CallSequence {
      * @param occurrence counts the calls with the same target and label, starting at 1
      */
     record Point(String target, Optional<String> label, int occurrence) {
+        boolean matches(Call call) {
+            return target.equals(call.target()) && label.equals(call.label());
+        }
+
         String describe() {
             return label.orElse("call " + occurrence);
         }
@@ -47,9 +51,7 @@ final class CallSequence {
             return Optional.empty();
         }
 
-        long earlier = points.stream()
-                .filter(point -> point.target.equals(call.target()) && point.label.equals(call.label()))
-                .count();
+        long earlier = points.stream().filter(point -> point.matches(call)).count();
         points.add(new Point(call.target(), call.label(), (int) earlier + 1));
         return Optional.of(points.get(points.size() - 1));
     }

@@ -3,6 +3,7 @@ package scripts.lib.experiments.crashpoint;
 import java.util.List;
 import java.util.stream.Stream;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.SessionFault;
 import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.faults.model.Fault;
@@ -36,9 +37,14 @@ public final class CrashPointFault extends SessionFault {
     }
 
     @Override
+    public int reservedRecords() {
+        return CrashPoints.USUAL_RECORDS;
+    }
+
+    @Override
     protected void run(AppSession session, FaultSite site) throws Exception {
         try {
-            new CrashPoints(session, site.require(AppDrain.class)).run();
+            new CrashPoints(session, site.require(AppDrain.class), site.require(InputPacing.class)).run();
         } finally {
             session.callGate = call -> true;
         }

@@ -2,11 +2,14 @@ package scripts.lib.experiments.crashpoint;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
+import scripts.lib.experiments.app.DeclaredDependency;
+import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.crashpoint.CallSequence.Point;
 import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.drain.AppWaits;
@@ -25,8 +28,7 @@ final class CrashPoints {
 
     private static final int ATTEMPTS = 3;
 
-    /** An input file must keep some records for the later faults. */
-    private static final int RESERVED_RECORDS = 10;
+    static final int USUAL_RECORDS = PROBES + MAX_POINTS;
 
     private static final Duration BACKGROUND_TIME = Duration.ofMillis(1_500);
     private static final Duration QUIET_TIME = Duration.ofMillis(150);
@@ -34,9 +36,10 @@ final class CrashPoints {
 
     private final AppSession session;
     private final AppDrain drain;
+    private final InputPacing pacing;
     private final AppWaits waits;
     private final InputProgress progress;
-    private final Set<String> backgroundKinds = ConcurrentHashMap.newKeySet();
+    private final Map<String, Call> backgroundByKind = new ConcurrentHashMap<>();
 
     /** The longest time from feeding a record until its output appeared, without a crash. */
     private Duration outputDelay = Duration.ZERO;
@@ -44,15 +47,17 @@ final class CrashPoints {
     private volatile boolean isArmed;
     private volatile boolean hasKilled;
 
-    CrashPoints(AppSession session, AppDrain drain) {
+    CrashPoints(AppSession session, AppDrain drain, InputPacing pacing) {
         this.session = session;
         this.drain = drain;
+        this.pacing = pacing;
         waits = session.waits;
         progress = session.progress;
     }
 
     void run() throws Exception {
         drain.drain();
+        pacing.releaseReserve(USUAL_RECORDS);
         awaitCommit();
         listenToBackground();
 
@@ -60,6 +65,8 @@ final class CrashPoints {
         for (int probe = 0; probe < PROBES && hasInput(); probe++) {
             points = CallSequence.merge(points, probe());
         }
+
+        explainGaps(points);
 
         int tested = 0;
         int reached = 0;
@@ -71,25 +78,54 @@ final class CrashPoints {
             }
         }
 
-        if (tested < points.size()) {
+        if (!hasInput() && (points.isEmpty() || tested < Math.min(points.size(), MAX_POINTS))) {
+            session.history.accept(new Entry.Missed("the input file had too few records"));
+        } else if (reached == 0) {
+            session.history.accept(new Entry.Missed("the application made no call for a single record"));
+        } else if (tested < points.size()) {
             session.history.accept(new Entry.CrashPointLimit(tested, points.size()));
-        }
-        if (reached == 0) {
-            session.history.accept(new Entry.Missed(
-                    hasInput()
-                            ? "the application made no call for a single record"
-                            : "the input file had too few records"));
         }
     }
 
     private boolean hasInput() {
-        return session.setup.input().limit() - progress.fed() > RESERVED_RECORDS;
+        return pacing.hasSpareRecords();
+    }
+
+    /** Says which calls the sequence can't show. */
+    private void explainGaps(List<Point> points) {
+        List<String> ignored = backgroundByKind.values().stream()
+                .filter(call -> call.label().isPresent() && !call.endsTransaction())
+                .filter(call -> points.stream().noneMatch(point -> point.matches(call)))
+                .map(call -> session.setup
+                        .secrets()
+                        .hide("'" + call.target() + ": " + call.label().get() + "'"))
+                .distinct()
+                .sorted()
+                .toList();
+        if (!ignored.isEmpty()) {
+            session.note("These calls got no crash point, because they also occur without input: "
+                    + String.join(", ", ignored) + ".");
+        }
+
+        for (DeclaredDependency dependency : session.setup.dependencies()) {
+            List<Point> own = points.stream()
+                    .filter(point -> point.target().equals(dependency.name()))
+                    .toList();
+            if (own.isEmpty()) {
+                session.note("No crash point involves " + dependency.name()
+                        + ", because a single record caused no call to it.");
+            } else if (own.stream().allMatch(point -> point.label().isEmpty())) {
+                session.note("The calls to " + dependency.name()
+                        + " are numbered, because they are encrypted or their protocol is unknown. To see"
+                        + " their names, turn off TLS for this test, as with PostgreSQL's sslmode=disable.");
+            }
+        }
     }
 
     private void listenToBackground() throws Exception {
         waits.watchFor(QUIET_TIME);
         session.callGate = call -> {
-            backgroundKinds.add(call.kind());
+            backgroundByKind.put(call.kind(), call);
             return true;
         };
         waits.watchFor(BACKGROUND_TIME);
@@ -97,7 +133,7 @@ final class CrashPoints {
 
     private CallSequence nextSequence() {
         return new CallSequence(
-                Set.copyOf(backgroundKinds), session.setup.input().id(progress.fed()));
+                Set.copyOf(backgroundByKind.keySet()), session.setup.input().id(progress.fed()));
     }
 
     private List<Point> probe() throws Exception {
@@ -126,7 +162,8 @@ final class CrashPoints {
             feedAndCrashBefore(point);
         }
 
-        session.history.accept(new Entry.CrashPoint(point.target(), point.describe(), index, hasKilled));
+        session.history.accept(
+                new Entry.CrashPoint(point.target(), session.setup.secrets().hide(point.describe()), index, hasKilled));
         return hasKilled;
     }
 

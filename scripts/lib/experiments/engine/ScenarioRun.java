@@ -45,6 +45,7 @@ public final class ScenarioRun implements FaultSite {
 
     /** The action that began the current step, or null between steps. */
     private ScenarioAction stepAction;
+
     private Fault currentFault;
 
     /** When the latest fault or recovery took effect. Waiting times count from here. */

@@ -51,14 +51,18 @@ public final class Dependency implements Closeable {
     }
 
     private synchronized void update() {
-        Duration delay =
-                rules.stream().map(TrafficRule::delay).max(Comparator.naturalOrder()).orElse(Duration.ZERO);
+        Duration delay = rules.stream()
+                .map(TrafficRule::delay)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
         proxy.set(rules.stream().anyMatch(TrafficRule::discardsTraffic), delay);
     }
 
     private Optional<TcpProxy.Tap> onConnect() {
         isUsed = true;
-        return rules.stream().allMatch(TrafficRule::acceptsConnection) ? Optional.of(new Connection()) : Optional.empty();
+        return rules.stream().allMatch(TrafficRule::acceptsConnection)
+                ? Optional.of(new Connection())
+                : Optional.empty();
     }
 
     private final class Connection implements TcpProxy.Tap {
@@ -72,6 +76,11 @@ public final class Dependency implements Closeable {
                 return true;
             }
 
+            if (dropsResponse) {
+                // The client hasn't waited for the response, which may never come.
+                return false;
+            }
+
             Set<TrafficRule.Treatment> treatments =
                     rules.stream().map(rule -> rule.onCall(call.get())).collect(Collectors.toSet());
             dropsResponse = treatments.contains(TrafficRule.Treatment.DROP_RESPONSE);
@@ -80,8 +89,8 @@ public final class Dependency implements Closeable {
 
         @Override
         public boolean onResponse(ByteBuffer bytes) {
-            calls.onResponse(bytes);
-            return !dropsResponse;
+            boolean isFinal = calls.onResponse(bytes);
+            return !(isFinal && dropsResponse);
         }
     }
 

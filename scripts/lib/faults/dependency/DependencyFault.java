@@ -11,13 +11,6 @@ import scripts.lib.faults.model.ScenarioLine;
 
 /** The faults on a server that the application depends on. They end by themselves, and may overlap other faults. */
 public final class DependencyFault extends ApplicationFault {
-    /** The application whose dependencies the faults act on. */
-    public interface Dependent {
-        Dependency dependency(String name);
-
-        boolean isStarting();
-    }
-
     private interface Maker {
         Toxic make(Dependency dependency, Fault.Request request, Dependent app);
     }
@@ -43,7 +36,7 @@ public final class DependencyFault extends ApplicationFault {
             "drop",
             "drop NAME responses",
             "Lost responses from ",
-            (server, request, app) -> new Toxics.LostResponses(server, app::isStarting));
+            (server, request, app) -> new Toxics.LostResponses(server, app));
 
     public static final List<Fault> ALL = List.of(DOWN, RESET, SLOW, HANG, DROP);
 

@@ -18,6 +18,7 @@ final class MySqlProtocol implements Protocol {
     private static final char QUERY = 0x03;
     private static final char PREPARE = 0x16;
     private static final char EXECUTE = 0x17;
+    private static final char EXECUTE_BATCH = 0xfa;
 
     private final MessageFramer framer =
             new MessageFramer(HEADER_BYTES, header -> HEADER_BYTES + (intAt(header, 0) & LENGTH_MASK));
@@ -72,7 +73,7 @@ final class MySqlProtocol implements Protocol {
                 awaitsStatementId = true;
                 yield Optional.empty();
             }
-            case EXECUTE -> preparedLabels.getOrDefault(intAt(argument, 0), latestPrepared);
+            case EXECUTE, EXECUTE_BATCH -> preparedLabels.getOrDefault(intAt(argument, 0), latestPrepared);
             default -> Optional.empty();
         };
     }

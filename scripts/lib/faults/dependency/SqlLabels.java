@@ -6,14 +6,17 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Shortens a SQL statement to its verb and its table, so that no value can appear in a report. */
 final class SqlLabels {
     private static final int MAX_READ_CHARACTERS = 4_000;
 
-    /** A comment or a literal may be cut off at the end of the text. */
-    private static final Pattern COMMENTS_AND_LITERALS =
-            Pattern.compile("(?s)/\\*.*?(\\*/|$)|--[^\\n]*|'(?:[^'\\\\]++|\\\\.)*+('|$)|\\$[A-Za-z]*\\$.*");
+    /** A comment or a literal may be cut off at the end of the text. A plain word in double quotes is a name. */
+    private static final Pattern COMMENTS_AND_QUOTES = Pattern.compile("(?s)(?<comment>/\\*.*?(\\*/|$)|--[^\\n]*)"
+            + "|(?<name>\"\\w++\")|\"[^\"]*+(\"|$)|'(?:[^'\\\\]++|\\\\.)*+('|$)|\\$([A-Za-z_]\\w*)?\\$.*");
+
+    private static final String LITERAL = "'";
 
     private static final Pattern VERB = Pattern.compile("[A-Za-z]+");
     private static final String TABLE = "\\s+([\\w.\"`]{1,60})";
@@ -27,9 +30,24 @@ final class SqlLabels {
 
     private SqlLabels() {}
 
-    static Optional<String> of(String statement) {
-        String start = statement.substring(0, Math.min(statement.length(), MAX_READ_CHARACTERS));
-        String sql = COMMENTS_AND_LITERALS.matcher(start).replaceAll(" ");
+    /** The text may have several statements. */
+    static Optional<String> of(String text) {
+        String start = text.substring(0, Math.min(text.length(), MAX_READ_CHARACTERS));
+        Matcher part = COMMENTS_AND_QUOTES.matcher(start);
+        StringBuilder sql = new StringBuilder();
+        while (part.find()) {
+            String unlessName = part.group("comment") == null ? LITERAL : " ";
+            part.appendReplacement(sql, part.group("name") == null ? unlessName : "$0");
+        }
+
+        return ofPipeline(Stream.of(part.appendTail(sql).toString().split(";"))
+                .map(SqlLabels::ofStatement)
+                .toList());
+    }
+
+    /** The dialects disagree on where a literal ends, so nothing after its start is used. */
+    private static Optional<String> ofStatement(String statement) {
+        String sql = statement.split(LITERAL, 2)[0];
         Matcher word = VERB.matcher(sql);
         if (HOUSEKEEPING.matcher(sql).matches() || !word.find()) {
             return Optional.empty();

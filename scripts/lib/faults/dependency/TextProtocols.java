@@ -1,6 +1,5 @@
 package scripts.lib.faults.dependency;
 
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 /** Labels the requests of Redis and HTTP/1.1. Keys, IDs and query strings are left out, because they may be secret. */
 final class TextProtocols {
     private static final Pattern REDIS_COMMAND = Pattern.compile("\\*\\d+\\r\\n\\$\\d+\\r\\n([A-Za-z_.]{1,30})\\r\\n");
+    private static final Pattern REDIS_KEY_PREFIX = Pattern.compile(REDIS_COMMAND + "\\$\\d+\\r\\n([A-Za-z_-]{1,30}):");
     private static final Set<String> REDIS_HOUSEKEEPING =
             Set.of("AUTH", "HELLO", "CLIENT", "SELECT", "PING", "INFO", "QUIT", "COMMAND");
 
@@ -19,9 +19,9 @@ final class TextProtocols {
             Pattern.compile("([A-Z]{3,10}) (?:https?://[^/ ]*)?([^ ?;]*)\\S* HTTP/1\\.");
 
     /** Any other segment of a path is probably an ID or a token. */
-    private static final Pattern PLAIN_SEGMENT = Pattern.compile("_?[a-z]{1,15}([_-][a-z]{1,15})?|v\\d{1,2}");
+    private static final Pattern PLAIN_SEGMENT = Pattern.compile("_?[a-z]{1,15}([_A-Z-][a-z]{2,15}){0,2}|v\\d{1,2}");
 
-    private static final int MAX_SEGMENTS = 3;
+    private static final int MAX_SEGMENTS = 6;
 
     private TextProtocols() {}
 
@@ -29,12 +29,20 @@ final class TextProtocols {
         return REDIS_COMMAND.matcher(bytes).lookingAt();
     }
 
+    /** A pipeline gets the label of its first command that does more than set up the connection. */
     static Optional<String> labelRedis(String bytes) {
-        Matcher command = REDIS_COMMAND.matcher(bytes);
-        return Optional.of(command)
-                .filter(Matcher::lookingAt)
+        return REDIS_COMMAND
+                .matcher(isRedis(bytes) ? bytes : "")
+                .results()
                 .map(match -> match.group(1).toUpperCase(Locale.ROOT))
-                .filter(name -> !REDIS_HOUSEKEEPING.contains(name));
+                .filter(name -> !REDIS_HOUSEKEEPING.contains(name))
+                .findFirst();
+    }
+
+    /** Returns "order" for a command on the key "order:17", and an empty string for any other request. */
+    static String redisKeyPrefix(String bytes) {
+        Matcher command = REDIS_KEY_PREFIX.matcher(bytes);
+        return command.lookingAt() ? command.group(2) : "";
     }
 
     /** The result is empty for the rest of a request, such as its body. */
@@ -44,15 +52,11 @@ final class TextProtocols {
             return Optional.empty();
         }
 
-        List<String> segments = Stream.of(line.group(2).split("/"))
+        String path = Stream.of(line.group(2).split("/"))
                 .filter(segment -> !segment.isEmpty())
-                .toList();
-        List<String> shown = segments.stream()
                 .limit(MAX_SEGMENTS)
-                .takeWhile(PLAIN_SEGMENT.asMatchPredicate())
-                .toList();
-        Stream<String> rest = shown.size() < segments.size() ? Stream.of("...") : Stream.empty();
-        return Optional.of(
-                line.group(1) + " /" + Stream.concat(shown.stream(), rest).collect(Collectors.joining("/")));
+                .map(segment -> PLAIN_SEGMENT.matcher(segment).matches() ? segment : "*")
+                .collect(Collectors.joining("/"));
+        return Optional.of(line.group(1) + " /" + path);
     }
 }

@@ -34,10 +34,7 @@ abstract class Toxic implements ActiveFault, TrafficRule {
     }
 
     private void poll() {
-        if (discardsTraffic() && dependency.proxy.isDiscardingTraffic()) {
-            hit();
-        }
-
+        onPoll();
         if (isActive && !hasExpired()) {
             CompletableFuture.delayedExecutor(POLL_INTERVAL_MS, TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(this::poll);
@@ -45,6 +42,9 @@ abstract class Toxic implements ActiveFault, TrafficRule {
             revert();
         }
     }
+
+    /** Runs every few milliseconds while the fault is active. */
+    void onPoll() {}
 
     private synchronized boolean hasExpired() {
         return System.nanoTime() - deadlineNanos >= 0;
@@ -84,6 +84,7 @@ abstract class Toxic implements ActiveFault, TrafficRule {
     public final synchronized Optional<String> miss() {
         return hasHit
                 ? Optional.empty()
-                : Optional.of("the application didn't use " + dependency.name + " for " + MAX_WAIT.toSeconds() + " s");
+                : Optional.of("the application made no further call to " + dependency.name + " for "
+                        + MAX_WAIT.toSeconds() + " s");
     }
 }

@@ -2,8 +2,8 @@ package scripts.lib.faults.dependency;
 
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /** The effects of the faults on a dependency. */
 final class Toxics {
@@ -71,6 +71,13 @@ final class Toxics {
         }
 
         @Override
+        void onPoll() {
+            if (dependency.proxy.isDiscardingTraffic()) {
+                hit();
+            }
+        }
+
+        @Override
         public boolean discardsTraffic() {
             return true;
         }
@@ -81,40 +88,44 @@ final class Toxics {
      * such as BEGIN instead of COMMIT.
      */
     static final class LostResponses extends Toxic {
-        private static final int MAX_KINDS = 8;
+        private static final int MAX_KINDS = 12;
 
-        /** The fault ends once the application has worked for this long without a call of a new kind. */
+        /** After the application has caught up, the fault waits this long for a call of a new kind. */
         private static final Duration QUIET_TIME = Duration.ofSeconds(1);
 
         private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(20);
 
-        private final BooleanSupplier isAppStarting;
+        private final Dependent app;
         private final Set<String> kinds = new HashSet<>();
-        private boolean isRecovering;
 
-        LostResponses(Dependency dependency, BooleanSupplier isAppStarting) {
+        /** Is present until the application has handled the records that it had been fed at the latest drop. */
+        private OptionalInt pendingRecords = OptionalInt.empty();
+
+        LostResponses(Dependency dependency, Dependent app) {
             super(dependency, RECOVERY_TIMEOUT);
-            this.isAppStarting = isAppStarting;
+            this.app = app;
         }
 
         @Override
         public synchronized Treatment onCall(Call call) {
             // The calls of a restart, such as migrations, have nothing to do with the records.
-            if (isAppStarting.getAsBoolean()) {
+            if (app.isStarting() || kinds.size() >= MAX_KINDS || !kinds.add(call.kind())) {
                 return Treatment.FORWARD;
             }
 
-            if (kinds.size() < MAX_KINDS && kinds.add(call.kind())) {
-                hit();
-                endAfter(RECOVERY_TIMEOUT);
-                isRecovering = true;
-                return Treatment.DROP_RESPONSE;
-            }
-            if (isRecovering) {
-                isRecovering = false;
+            hit();
+            endAfter(RECOVERY_TIMEOUT);
+            pendingRecords = OptionalInt.of(app.fedRecords());
+            return Treatment.DROP_RESPONSE;
+        }
+
+        /** Further calls don't show a recovery, because a health check goes on while the application backs off. */
+        @Override
+        synchronized void onPoll() {
+            if (pendingRecords.isPresent() && app.handledRecords() >= pendingRecords.getAsInt()) {
+                pendingRecords = OptionalInt.empty();
                 endAfter(QUIET_TIME);
             }
-            return Treatment.FORWARD;
         }
     }
 }

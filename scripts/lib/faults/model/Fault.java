@@ -49,31 +49,31 @@ public abstract class Fault {
         CLIENT_SIGNALS
     }
 
-/**
- * The arguments of a fault, as the scenario states them. A component is null if the fault doesn't have it.
- *
- * @param target what the fault acts on, such as a node, a role, a link or a group member
- * @param name the name that "as NAME" gives to the affected nodes
- * @param duration how long the fault lasts, or the delay on a link
- * @param text any further argument, such as the specification of a wire fault
- */
-public record Request(Fault fault, String target, String name, Duration duration, String text) {
-    public static Request of(Fault fault, String target) {
-        return new Request(fault, target, null, null, null);
-    }
+    /**
+     * The arguments of a fault, as the scenario states them. A component is null if the fault doesn't have it.
+     *
+     * @param target what the fault acts on, such as a node, a role, a link or a group member
+     * @param name the name that "as NAME" gives to the affected nodes
+     * @param duration how long the fault lasts, or the delay on a link
+     * @param text any further argument, such as the specification of a wire fault
+     */
+    public record Request(Fault fault, String target, String name, Duration duration, String text) {
+        public static Request of(Fault fault, String target) {
+            return new Request(fault, target, null, null, null);
+        }
 
-    Request withName(String newName) {
-        return new Request(fault, target, newName, duration, text);
-    }
+        Request withName(String newName) {
+            return new Request(fault, target, newName, duration, text);
+        }
 
-    public Request withDuration(Duration newDuration) {
-        return new Request(fault, target, name, newDuration, text);
-    }
+        public Request withDuration(Duration newDuration) {
+            return new Request(fault, target, name, newDuration, text);
+        }
 
-    public Request withText(String newText) {
-        return new Request(fault, target, name, duration, newText);
+        public Request withText(String newText) {
+            return new Request(fault, target, name, duration, newText);
+        }
     }
-}
 
     /** Identifies the fault in events and in message keys. */
     public final String name;

@@ -66,7 +66,8 @@ public final class NodeSyntax {
     }
 
     private static boolean isLinkEndpoint(ScenarioLine line, String node) {
-        return normalizeNode(line, node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX) || line.definedNames.contains(node);
+        return normalizeNode(line, node).matches(NODE_REGEX + "|" + SINGLE_ROLE_REGEX)
+                || line.definedNames.contains(node);
     }
 
     /**

@@ -358,7 +358,7 @@ class JudgementTest {
     void anUnusedDependencyIsIncomplete() {
         Event verdict = ids("out")
                 .periods(1, "a", "b")
-                .add(new Entry.DependencyUse("db", false))
+                .add(new Entry.DependencyUse("db", "127.0.0.1:5432", false))
                 .judge();
 
         assertSays(verdict, "text", "INCOMPLETE: The application never connected to the proxy of the dependency db");
@@ -391,5 +391,19 @@ class JudgementTest {
         assertTrue(assertThrows(Cli.Exit.class, () -> HistoryFile.read(directory))
                 .getMessage()
                 .contains("line 3"));
+    }
+
+    @Test
+    void aDependencyThatIsAlsoReachedDirectlyIsNotTested() {
+        Event verdict = ids("out")
+                .periods(1, "a")
+                .add(new Entry.DependencyUse("db", "127.0.0.1:5432", true))
+                .add(new Entry.Connections(true, List.of("127.0.0.1:5432"), Optional.empty()))
+                .judge();
+
+        assertTrue(
+                verdict.text("text")
+                        .startsWith("INCOMPLETE: The application also connected directly to the dependency db"),
+                verdict.toString());
     }
 }

@@ -11,7 +11,7 @@ import scripts.lib.faults.dependency.Call;
 
 class CallSequenceTest {
     private static Call call(String connection, String label, String content) {
-        return new Call("db", Optional.of(label).filter(text -> !text.isEmpty()), connection, content);
+        return new Call("db", Optional.of(label).filter(text -> !text.isEmpty()), "", connection, content);
     }
 
     private static List<CallSequence.Point> pointsOf(String... labels) {

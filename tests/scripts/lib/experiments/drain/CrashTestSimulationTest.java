@@ -69,7 +69,8 @@ class CrashTestSimulationTest {
         try (HistoryFile file = new HistoryFile(directory)) {
             entries.forEach(file);
         }
-        return new Event(VerdictFields.of(new Judgement(HistoryFile.read(directory))).asMap());
+        return new Event(
+                VerdictFields.of(new Judgement(HistoryFile.read(directory))).asMap());
     }
 
     private static final class Run {

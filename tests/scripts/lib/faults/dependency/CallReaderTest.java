@@ -2,14 +2,19 @@ package scripts.lib.faults.dependency;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import support.TestCluster;
 
 class CallReaderTest {
     private static final String POSTGRES_STARTUP = "\0\0\0\11\0\3\0\0\0";
@@ -43,7 +48,12 @@ class CallReaderTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '~', textBlock = """
         insert into seen(id) values ('secret') | INSERT INTO seen ...
-        /* from secret */ SELECT 'it''s from secret' FROM "shop"."orders" | SELECT ... FROM shop.orders ...
+        /* from secret */ SELECT "a" FROM "shop"."orders" WHERE b = 'it''s secret' | SELECT ... FROM shop.orders ...
+        SELECT notify("mail from secret") | SELECT ...
+        SELECT f('C:\\', 'mail from secret') | SELECT ...
+        SELECT f($t1$mail from secret$t1$) | SELECT ...
+        SET LOCAL tenant = 'a;b'; INSERT INTO orders VALUES (1) | INSERT INTO orders ...
+        BEGIN; UPDATE orders SET a = 1; COMMIT | UPDATE orders ...
         SELECT f($$ from secret $$) | SELECT ...
         UPDATE `orders` SET a = 'secret | UPDATE orders ...
         DELETE FROM outbox WHERE id = $1 | DELETE FROM outbox ...
@@ -87,6 +97,7 @@ class CallReaderTest {
         assertEquals(List.of(), exchange(mysql(0, "\26INSERT INTO orders VALUES (?)")));
         exchange(mysql(0, "\3COMMIT"));
         assertEquals(List.of("INSERT INTO orders ..."), exchange(mysql(0, "\27\7\0\0\0secret")));
+        assertEquals(List.of("INSERT INTO orders ..."), exchange(mysql(0, "\372\7\0\0\0secret")));
     }
 
     @Test
@@ -96,8 +107,45 @@ class CallReaderTest {
     }
 
     @Test
-    void httpShowsOnlyTheBeginningOfThePath() {
+    void aRedisPipelineCountsEvenIfItStartsWithAPing() {
+        assertEquals(List.of("INCR"), exchange("*1\r\n$4\r\nPING\r\n*2\r\n$4\r\nINCR\r\n$1\r\na\r\n"));
+    }
+
+    @Test
+    void httpShowsOnlyTheWordsOfThePath() {
         assertEquals(List.of("POST /v1/charges"), exchange("POST /v1/charges?key=secret HTTP/1.1\r\n\r\n", "{}"));
-        assertEquals(List.of("PUT /orders/..."), exchange("PUT /orders/1234/items HTTP/1.1\r\n\r\n"));
+        assertEquals(List.of("PUT /orders/*/lineItems"), exchange("PUT /orders/1234/lineItems HTTP/1.1\r\n\r\n"));
+    }
+
+    @Test
+    void aRequestForTheBodyIsNotTheResponse() {
+        reader.onRequest(bytes("POST /charges HTTP/1.1\r\nExpect: 100-continue\r\n\r\n"));
+
+        assertFalse(reader.onResponse(bytes("HTTP/1.1 100 Continue\r\n\r\n")));
+        assertTrue(reader.onResponse(bytes("HTTP/1.1 200 OK\r\n\r\n")));
+    }
+
+    @Test
+    void theCommitsOfDifferentStatementsAreDifferentKinds() {
+        exchange(POSTGRES_STARTUP);
+        List<String> kinds = new ArrayList<>();
+        for (String table : List.of("seen", "orders", "seen")) {
+            exchange(postgres('Q', "INSERT INTO " + table + " VALUES (1)\0"));
+            kinds.add(reader.onRequest(bytes(postgres('Q', "COMMIT\0")))
+                    .orElseThrow()
+                    .kind());
+            reader.onResponse(bytes("C"));
+        }
+
+        assertNotEquals(kinds.get(0), kinds.get(1));
+        assertEquals(kinds.get(0), kinds.get(2));
+    }
+
+    @Test
+    void aProtocolWithoutResponsesHasMoreThanOneCall() throws Exception {
+        assertTrue(reader.onRequest(bytes("PUB a")).isPresent());
+
+        TestCluster.await(
+                "a second call", () -> reader.onRequest(bytes("PUB b")).isPresent());
     }
 }

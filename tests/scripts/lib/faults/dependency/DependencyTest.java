@@ -146,11 +146,51 @@ class DependencyTest {
 
     @Test
     void oneResponseOfEachKindIsDroppedAfterTheServerHasHandledTheCall() {
-        new Toxics.LostResponses(dependency, () -> false).start();
+        new Toxics.LostResponses(dependency, new OneRecordApp()).start();
 
         assertEquals(
                 List.of(false, false, true, true),
                 Stream.of("a", "bb", "a", "bb").map(this::succeeds).toList());
         assertEquals(List.of("a", "bb", "a", "bb"), handled);
+    }
+
+    @Test
+    void responsesAreDroppedUntilTheApplicationHasCaughtUp() throws Exception {
+        OneRecordApp app = new OneRecordApp();
+        Toxic drop = new Toxics.LostResponses(dependency, app);
+        drop.start();
+        assertFalse(succeeds("health"));
+
+        // The health checks go on for longer than the fault's quiet time.
+        long endNanos = System.nanoTime() + Duration.ofMillis(1_500).toNanos();
+        TestCluster.await("the health checks", () -> succeeds("health") && System.nanoTime() > endNanos);
+        assertFalse(succeeds("charge the card"));
+
+        app.handled = 1;
+        TestCluster.await("the end of the fault", () -> !drop.isActive());
+    }
+
+    private final class OneRecordApp implements Dependent {
+        volatile int handled;
+
+        @Override
+        public Dependency dependency(String name) {
+            return dependency;
+        }
+
+        @Override
+        public boolean isStarting() {
+            return false;
+        }
+
+        @Override
+        public int fedRecords() {
+            return 1;
+        }
+
+        @Override
+        public int handledRecords() {
+            return handled;
+        }
     }
 }

@@ -175,7 +175,9 @@ class GradeTest {
     void acceptsRunsFromEarlierReleases() throws Exception {
         List<Path> runs;
         try (Stream<Path> releases = Files.list(Repository.ROOT.resolve("tests/released"))) {
-            runs = releases.map(release -> release.resolve("run")).filter(Files::exists).toList();
+            runs = releases.map(release -> release.resolve("run"))
+                    .filter(Files::exists)
+                    .toList();
         }
 
         assertTrue(runs.size() > 1, "" + runs);

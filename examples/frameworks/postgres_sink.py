@@ -17,6 +17,7 @@ def main() -> None:
         "auto.offset.reset": "earliest",
         # By default, an offset can be committed as soon as poll() has returned its record.
         "enable.auto.offset.store": False,
+        "auto.commit.interval.ms": 500,
     })
     consumer.subscribe(["orders"])
 

@@ -23,6 +23,10 @@ public final class InputPacing {
     private static final int MAX_BASELINE_FACTOR = 5;
 
     private static final double BASELINE_SECONDS = 2;
+
+    /** Without a fault, the application's speed needn't be measured, and a few records show whether the options fit. */
+    private static final double FAULTLESS_SECONDS = 0.2;
+
     private static final double MIN_BUDGET_SECONDS = 1;
     private static final double MAX_BUDGET_SECONDS = 60;
 
@@ -38,6 +42,7 @@ public final class InputPacing {
     private final InputFeeder feeder;
     private final int limit;
     private final double rate;
+    private final double baselineSeconds;
     private int periodsLeft;
     private int reserve;
     private double throughput;
@@ -51,6 +56,7 @@ public final class InputPacing {
         limit = session.setup.input().limit();
         this.rate = rate;
         this.reserve = reserve;
+        baselineSeconds = faults == 0 ? FAULTLESS_SECONDS : BASELINE_SECONDS;
         periodsLeft = periodsFor(faults);
     }
 
@@ -67,7 +73,7 @@ public final class InputPacing {
     /** Returns the number of records that the period without a fault gets. */
     public int startBaseline() {
         int share = takeShare();
-        int usual = Math.min(share, (int) Math.ceil(rate * BASELINE_SECONDS));
+        int usual = Math.min(share, (int) Math.ceil(rate * baselineSeconds));
         int records = Math.max(
                 usual, feeder.recordsToCoverPartitions(Math.min((limit - reserve) / 2, MAX_BASELINE_FACTOR * usual)));
         feeder.setPace(new InputFeeder.Pace(rateFor(share), records, 0, records));

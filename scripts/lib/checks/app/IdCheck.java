@@ -129,8 +129,13 @@ final class IdCheck implements HistoryCheck {
 
         private void report() {
             String expected = Quantity.of(differences.expected);
-            findings.add(new Finding.Counts(differences, "All " + expected + " input records reached " + destination));
-            findings.add(new Finding.Untested("The values of the output records. Add --compare records."));
+            String valid = history.all(Entry.BadRecord.class).isEmpty() ? "" : " valid";
+            findings.add(new Finding.Counts(
+                    differences, "All " + expected + valid + " input records reached " + destination));
+            findings.add(new Finding.Untested("The values of the output records. "
+                    + (history.header.sink()
+                            ? "Make the output command print only the rows whose values are right."
+                            : "Add --compare records.")));
             if (differences.total(Differences.Kind.LOST) > 0) {
                 findings.add(new Finding.Failure(describeLoss(), differences.periods(Differences.Kind.LOST)));
             }

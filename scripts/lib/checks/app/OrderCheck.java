@@ -75,7 +75,7 @@ final class OrderCheck implements HistoryCheck {
                     findings.add(new Finding.Cause(
                             period,
                             "For " + place.key + ", ID " + id(index) + " first appeared in " + name
-                                    + " after the later ID " + id(sequence.newest) + "." + adviceFor(place)));
+                                    + " after the later ID " + id(sequence.newest) + "." + adviceFor(place, period)));
                 }
                 if (index < sequence.newest) {
                     periods.add(period);
@@ -90,8 +90,9 @@ final class OrderCheck implements HistoryCheck {
             return history.inputs.id(index);
         }
 
-        private static String adviceFor(Place place) {
-            return place.name.equals(Entry.Header.SINK)
+        /** If the order was right without a fault, the command does that already. */
+        private static String adviceFor(Place place, int period) {
+            return place.name.equals(Entry.Header.SINK) && period == 0
                     ? " The output command must print the rows in the order in which they were stored."
                     : "";
         }

@@ -25,7 +25,7 @@ public record AppRecord(byte[] key, byte[] value, Headers headers) {
     }
 
     /** @param mask hides secrets before the text is shortened */
-    static String summarize(byte[] bytes, UnaryOperator<String> mask) {
+    public static String summarize(byte[] bytes, UnaryOperator<String> mask) {
         if (bytes == null) {
             return "(null)";
         }

@@ -6,6 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.Writer;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -47,7 +49,7 @@ public final class Secrets {
     private static final List<Pattern> PLACES = Stream.of(
                     NAME + "(?:=| += +|: +(?!(?i:bearer|basic|token) ))" + VALUE,
                     NAME + "\\\\?[\"']\\s*:\\s*" + VALUE,
-                    "(?<![\\w-])--?[\\w.-]{0,60}?" + NAME + " +(?!-)" + VALUE,
+                    "(?<![\\w-])(?!--no-)--?[\\w.-]{0,60}?" + NAME + " +(?!-)" + VALUE,
                     "(?i:authorization|x-api-key|x-auth-token): *(?:(?i:bearer|basic|token) +)?+" + VALUE,
                     "://[^\\s/:@]*:(?:" + QUOTED + "|(?<plain>(?!\\d+/)[^\\s'\"]+))@",
                     "\\w:(?:" + QUOTED + "|(?<plain>[^\\s'\"]+))@tcp\\(",
@@ -61,8 +63,9 @@ public final class Secrets {
             .toList();
 
     private static final Pattern SECRET_VARIABLE = Pattern.compile("(?!PWD$).*" + NAME);
-    private static final Pattern SECRET_OPTION = Pattern.compile("--?[\\w.-]*" + NAME);
+    private static final Pattern SECRET_OPTION = Pattern.compile("(?!--no-)--?[\\w.-]*" + NAME);
     private static final Pattern SECRET_ASSIGNMENT = Pattern.compile("(?s)([\\w.=-]*?" + NAME + "=)(.+)");
+    private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Pattern BEFORE_SHELL_LINE = Pattern.compile("-[a-z]*c|--[\\w-]*command|--setup|--companion");
 
     /** The longest values come first, so that a secret which contains another one is masked whole. */
@@ -82,9 +85,19 @@ public final class Secrets {
             maskPlaces(value, secrets.values::add);
         });
 
+        List.copyOf(secrets.values).forEach(secrets::addUrlForms);
         secrets.values.removeIf(value -> value.length() < MIN_SEARCHED_LENGTH
                 || COMMON_VALUE.matcher(value).matches());
         return secrets;
+    }
+
+    /** A program may log the decoded password of a URL, or a URL that it has built from a plain password. */
+    private void addUrlForms(String value) {
+        values.add(URLEncoder.encode(value, UTF_8));
+        if (!INVALID_ESCAPE.matcher(value).find()) {
+            values.add(URLDecoder.decode(value, UTF_8));
+            values.add(URLDecoder.decode(value.replace("+", "%2B"), UTF_8));
+        }
     }
 
     /** Masks the secrets in a shell command, or in a line that quotes one. */

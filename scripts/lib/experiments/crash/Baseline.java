@@ -108,7 +108,8 @@ final class Baseline {
         // A sink usually contains other rows too.
         if (!unmatched.isEmpty()
                 && (isAllMissing || session.setup.outputCommand().isEmpty())) {
-            return OutputAdvice.suggest(session.setup.input(), unmatched);
+            String advice = OutputAdvice.suggest(session.setup.input(), unmatched);
+            return session.setup.outputTopics().isEmpty() ? describeFirstLine(unmatched.get(0)) + " " + advice : advice;
         }
         if (!others.isEmpty()) {
             return "The application wrote to " + String.join(", ", others) + ". Add --output " + others.first()
@@ -122,5 +123,11 @@ final class Baseline {
                         + " (--input-value)."
                 : "The proxy saw no writes. Either the producer bypasses it and needs $KAFKA_BOOTSTRAP, or the"
                         + " application rejects the input and needs --input-value or --input-file.";
+    }
+
+    /** Some commands print an error instead of rows, and still exit with 0. */
+    private String describeFirstLine(AppRecord line) {
+        return "The output command's first line was '"
+                + AppRecord.summarize(line.value(), session.setup.secrets()::hide) + "'.";
     }
 }

@@ -32,7 +32,7 @@ class SecretsTest {
                 "app 'Server=db;Pwd=hunter2;Database=shop'",
                 "app '{\"clientSecret\": \"hunter2\"}'",
                 "mysql -h db -phunter2 -e 'SELECT id FROM orders'",
-                "redis-cli -a hunter2 keys '*'",
+                "redis-cli -a hunter2 --no-auth-warning keys '*'",
                 "curl -s -u elastic:hunter2 localhost:9200",
                 "curl -H 'Authorization: Bearer hunter2' localhost"
             })
@@ -79,5 +79,12 @@ class SecretsTest {
         Secrets secrets = Secrets.in(List.of(), Map.of("DB_PASSWORD", "hunter2", "USE_AUTH", "true"));
 
         assertEquals(List.of("app", "***", "true"), secrets.hide(List.of("app", "hunter2", "true")));
+    }
+
+    @Test
+    void aPasswordIsMaskedWithAndWithoutPercentEncoding() {
+        Secrets secrets = Secrets.in(List.of("redis://:a%40b%2F1@cache", "DB_PASSWORD=100%/c"), Map.of());
+
+        assertEquals("*** and ***", secrets.hide("a@b/1 and 100%25%2Fc"));
     }
 }

@@ -296,7 +296,7 @@ class JudgementTest {
                 .drain()
                 .judge();
 
-        assertSays(verdict, "text", "PASS: All 2 input records");
+        assertSays(verdict, "text", "PASS: All 2 valid input records");
         assertEquals(note, verdict.objects("faults").get(1).text("note"));
     }
 

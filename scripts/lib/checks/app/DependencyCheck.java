@@ -2,6 +2,7 @@ package scripts.lib.checks.app;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 
@@ -15,8 +16,8 @@ final class DependencyCheck implements HistoryCheck {
         List<Finding> findings = new ArrayList<>();
         for (Entry.DependencyUse dependency : history.all(Entry.DependencyUse.class)) {
             String name = dependency.name();
-            String advice =
-                    " Pass {%1$s}, or {%1$s.host} and {%1$s.port}, in the application's command".formatted(name);
+            String advice = String.format(
+                    Locale.ROOT, " Pass {%1$s}, or {%1$s.host} and {%1$s.port}, in the application's command", name);
             if (!dependency.used()) {
                 findings.add(new Finding.Doubt("The application never connected to the proxy of the dependency " + name
                         + ", so its failures can't be tested." + advice + "."));

@@ -13,10 +13,14 @@ def exit_on_error(error: Optional[KafkaError], _: Message) -> None:
 
 
 def main() -> None:
-    cluster = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP"]}
-    producer = Producer({**cluster, "enable.idempotence": True})
-    group = {"group.id": "invoicer", "auto.offset.reset": "earliest", "enable.auto.commit": False}
-    consumer = Consumer({**cluster, **group})
+    servers = os.environ["KAFKA_BOOTSTRAP"]
+    producer = Producer({"bootstrap.servers": servers, "enable.idempotence": True})
+    consumer = Consumer({
+        "bootstrap.servers": servers,
+        "group.id": "invoicer",
+        "auto.offset.reset": "earliest",
+        "enable.auto.commit": False,
+    })
     consumer.subscribe(["orders"])
 
     while True:

@@ -125,7 +125,7 @@ class CrashTestUsageTest {
 
     @Test
     void refusesAPortOnWhichAnIpv6ServerAnswers() throws Exception {
-        InetAddress ipv6 = InetAddress.getByName("::1");
+        InetAddress ipv6 = InetAddress.getAllByName("::1")[0];
         assumeTrue(LocalMachine.hasAddress(ipv6), "this machine has no IPv6 loopback address");
 
         try (ServerSocket server = new ServerSocket(0, 1, ipv6)) {

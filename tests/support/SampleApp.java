@@ -1,6 +1,7 @@
 package support;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +77,8 @@ public final class SampleApp {
         boolean isRestart = !state.resolve("started").toFile().createNewFile();
         for (String trait : traits) {
             if (trait.startsWith("connects-to-")) {
-                otherServers.add(new Socket("127.0.0.1", Integer.parseInt(trait.replaceFirst(".*:", ""))));
+                otherServers.add(
+                        new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(trait.replaceFirst(".*:", ""))));
             }
         }
         if (traits.contains("prints-password")) {

@@ -95,7 +95,7 @@ final class SimulatedApp implements RunningApp {
     }
 
     private long committedOffset(TopicPartition partition) {
-        return (committed + PARTITIONS - 1 - partition.partition()) / PARTITIONS;
+        return ((long) committed + PARTITIONS - 1 - partition.partition()) / PARTITIONS;
     }
 
     Map<String, Long> committedOffsets() {

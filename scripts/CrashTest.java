@@ -5,6 +5,7 @@
 //DEPS com.fasterxml.jackson.jr:jackson-jr-objects:2.21.7
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //SOURCES sources/CrashTest.sources.java
+// The compression codecs load native code, and newer JVMs print a warning unless that is enabled.
 //RUNTIME_OPTIONS --enable-native-access=ALL-UNNAMED
 //JAVAC_OPTIONS -J-XX:TieredStopAtLevel=1
 //DESCRIPTION Crashes your application, and checks whether it loses or repeats records

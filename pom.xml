@@ -142,6 +142,8 @@
           <excludes>
             <exclude>scripts/sources/**</exclude>
             <exclude>tests/**</exclude>
+            <!-- CodecLibraries compiles these when a run needs them. -->
+            <exclude>scripts/codecs/**</exclude>
           </excludes>
           <!-- The formatter and the linter have libraries of their own, so only JBang builds them. -->
           <testExcludes>
@@ -188,6 +190,13 @@
                   <includes>
                     <include>default.env</include>
                     <include>fast.env</include>
+                  </includes>
+                </resource>
+                <resource>
+                  <directory>scripts/codecs</directory>
+                  <targetPath>codecs</targetPath>
+                  <includes>
+                    <include>*.java</include>
                   </includes>
                 </resource>
                 <resource>

@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.cluster.embedded.NodesFolder;
@@ -27,6 +28,7 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StatusArea;
+import scripts.lib.experiments.crash.ArgumentFiles;
 import scripts.lib.experiments.crash.CrashTestOptions;
 import scripts.lib.experiments.crash.CrashTestRun;
 import scripts.lib.experiments.crash.CrashTrials;
@@ -34,20 +36,23 @@ import scripts.lib.experiments.engine.RecordedRun;
 import scripts.lib.experiments.explore.Exploration;
 import scripts.lib.experiments.explore.ExploreOptions;
 
-/** Tests an unmodified application that reads a topic. See docs/guides/test-your-application.md. */
+/** Tests an unmodified application. See docs/guides/test-your-application.md. */
 @Command(
         name = "crash-test",
         customSynopsis = "crash-test --input TOPIC [OPTION...] -- COMMAND...",
         header = {
             "./jbang crash-test --input orders --output invoices -- python3 relay.py",
-            "./jbang crash-test --input orders --output-command ./list-ids.sh -- ./sink"
+            "./jbang crash-test --input orders --output-command ./list-ids.sh -- ./sink",
+            "./jbang crash-test --input orders --output invoices -- docker run shop:latest",
+            "./jbang crash-test @shop.args"
         },
         description = {
             "Checks whether your application loses or repeats records. It starts a Kafka cluster, feeds records to the"
                     + " input topic, and runs the application behind a proxy. It then crashes the application at the"
                     + " worst moments, injects Kafka faults, and compares the output with the input.",
             "",
-            "The exit code is 0 for PASS, 13 for FAIL and 14 for INCOMPLETE."
+            "@FILE reads options from a file, in which # starts a comment. The exit code is 0 for PASS, 13 for FAIL"
+                    + " and 14 for INCOMPLETE."
         })
 public class CrashTest implements Callable<Integer> {
     @Mixin
@@ -94,8 +99,19 @@ public class CrashTest implements Callable<Integer> {
 
     /** Runs the command in this process, and returns its exit code. */
     public static int run(PrintWriter out, PrintWriter err, String... args) {
+        List<String> arguments = List.of(args);
+        if (arguments.stream().anyMatch(argument -> argument.startsWith("@"))) {
+            try {
+                arguments = ArgumentFiles.expand(arguments, CommandSpec.forAnnotatedObject(new CrashTest()));
+            } catch (Cli.Exit e) {
+                err.println(Cli.printable(e.getMessage()));
+                err.flush();
+                return e.code;
+            }
+        }
+
         CrashTest script = new CrashTest();
-        return script.common.run(script, out, err, args);
+        return script.common.run(script, out, err, arguments.toArray(String[]::new));
     }
 
     @Override

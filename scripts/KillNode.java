@@ -1244,16 +1244,12 @@ public class KillNode implements Callable<Integer> {
         }
     }
 
-    /** Containers that compose made of the lab's file. They go by labels, since others may use the same name. */
-    private static class Docker implements NodeRuntime {
-        private static final String LABEL = "kraft-lab.node";
+    /** The Docker engine that the docker command uses too. */
+    public static class DockerEngine {
+        public final URI uri;
+        public final DockerClient engine;
 
-        private final Duration timeout;
-        private final URI uri;
-        private final DockerClient engine;
-
-        Docker(Duration timeout) {
-            this.timeout = timeout;
+        public DockerEngine(Duration timeout) {
             var settings = DefaultDockerClientConfig.createDefaultConfigBuilder();
             var config = settings.build();
             uri = config.getDockerHost();
@@ -1269,7 +1265,7 @@ public class KillNode implements Callable<Integer> {
         }
 
         /** Asks in the background: docker-java has no time limit on a socket file. Ctrl-C waits for the answer. */
-        private <T> T ask(Duration limit, Supplier<T> question) {
+        public final <T> T ask(Duration limit, Supplier<T> question) {
             try {
                 var answer = CompletableFuture.supplyAsync(question, BACKGROUND);
                 return answer.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
@@ -1281,6 +1277,18 @@ public class KillNode implements Callable<Integer> {
                 String none = "Cannot reach a Docker engine at " + uri + " (" + reason + ")";
                 throw new Exit(UNREACHABLE, none + ". Start it, or set DOCKER_HOST (ssh:// isn't supported).");
             }
+        }
+    }
+
+    /** Containers that compose made of the lab's file. They go by labels, since others may use the same name. */
+    private static class Docker extends DockerEngine implements NodeRuntime {
+        private static final String LABEL = "kraft-lab.node";
+
+        private final Duration timeout;
+
+        Docker(Duration timeout) {
+            super(timeout);
+            this.timeout = timeout;
         }
 
         private void act(SyncDockerCmd<?> command) {

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -49,10 +48,10 @@ import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessLedger;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.core.os.OwnFiles;
+import scripts.lib.core.os.ProcessTree;
 import scripts.lib.faults.wire.ActiveWireFault;
 import scripts.lib.faults.wire.WireFault;
 import scripts.lib.faults.wire.WireFaultParser;
@@ -300,7 +299,8 @@ public class Witness implements Callable<Integer> {
 
     /** Runs the program until it exits or the user presses Ctrl-C, and returns its exit code. */
     private int runProgram(WitnessProxy proxy) throws IOException, InterruptedException {
-        Process program = startProgram("localhost:" + proxy.port());
+        ProcessTree processes = startProgram("localhost:" + proxy.port());
+        Process program = processes.root();
         try {
             if (reported.readsOutput()) {
                 reported.followOutput(program, common.json ? System.err : System.out, System.err);
@@ -309,11 +309,13 @@ public class Witness implements Callable<Integer> {
             }
             return program.waitFor();
         } catch (InterruptedException e) {
-            return stopProgram(program);
+            // In a terminal, Ctrl-C has usually stopped the program already.
+            isProgramStopped = true;
+            return processes.stop(common.timeout) ? Cli.INTERRUPTED : program.waitFor();
         }
     }
 
-    private Process startProgram(String bootstrap) {
+    private ProcessTree startProgram(String bootstrap) {
         List<String> arguments = command.stream()
                 .map(argument -> argument.replace("{bootstrap}", bootstrap))
                 .toList();
@@ -329,27 +331,10 @@ public class Witness implements Callable<Integer> {
         builder.environment().put("KAFKA_BOOTSTRAP", bootstrap);
 
         try {
-            return builder.start();
+            return new ProcessTree(builder);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.USAGE, "Cannot run " + arguments.get(0) + ": " + Cli.reason(e) + ".");
         }
-    }
-
-    /** Terminates the program after an interrupt. In a terminal, Ctrl-C has usually stopped it already. */
-    private int stopProgram(Process program) throws InterruptedException {
-        isProgramStopped = true;
-
-        // A shell doesn't forward the signal to its children.
-        OperatingSystem.descendants(program.toHandle()).forEach(ProcessHandle::destroy);
-
-        // Process.destroy() would close the program's output, and discard the lines that it prints while it stops.
-        program.toHandle().destroy();
-
-        if (program.waitFor(common.timeout.toMillis(), TimeUnit.MILLISECONDS)) {
-            return Cli.INTERRUPTED;
-        }
-        program.toHandle().destroyForcibly();
-        return program.waitFor();
     }
 
     private static void copyOutputToStderr(Process program) {

@@ -91,9 +91,11 @@
 //SOURCES ../lib/checks/app/IdCheck.java
 //SOURCES ../lib/checks/app/IdCopies.java
 //SOURCES ../lib/checks/app/Judgement.java
+//SOURCES ../lib/checks/app/LateOutput.java
 //SOURCES ../lib/checks/app/OrderCheck.java
 //SOURCES ../lib/checks/app/RecordCounts.java
 //SOURCES ../lib/checks/app/ReferenceCheck.java
+//SOURCES ../lib/checks/app/RequestCheck.java
 //SOURCES ../lib/checks/app/RestartCheck.java
 //SOURCES ../lib/checks/app/SinkOutput.java
 //SOURCES ../lib/checks/app/StallCheck.java
@@ -117,6 +119,7 @@
 //SOURCES ../lib/checks/output/AppRecord.java
 //SOURCES ../lib/checks/output/IgnoredFields.java
 //SOURCES ../lib/checks/output/InputRecords.java
+//SOURCES ../lib/checks/output/Template.java
 //SOURCES ../lib/checks/output/TemplateInput.java
 //SOURCES ../lib/checks/processing/ProcessingAnomaly.java
 //SOURCES ../lib/checks/reported/IdEncoding.java

@@ -190,6 +190,7 @@
 //SOURCES ../lib/cluster/network/LinkRules.java
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
+//SOURCES ../lib/cluster/network/ProxyAccess.java
 //SOURCES ../lib/cluster/probe/Probe.java
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java
@@ -251,13 +252,17 @@
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java
 //SOURCES ../lib/core/events/StallEvent.java
+//SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/PortOwner.java
+//SOURCES ../lib/core/os/ProcessTree.java
+//SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/os/RunLock.java
+//SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java

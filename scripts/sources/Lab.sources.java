@@ -94,9 +94,11 @@
 //SOURCES ../lib/checks/app/IdCheck.java
 //SOURCES ../lib/checks/app/IdCopies.java
 //SOURCES ../lib/checks/app/Judgement.java
+//SOURCES ../lib/checks/app/LateOutput.java
 //SOURCES ../lib/checks/app/OrderCheck.java
 //SOURCES ../lib/checks/app/RecordCounts.java
 //SOURCES ../lib/checks/app/ReferenceCheck.java
+//SOURCES ../lib/checks/app/RequestCheck.java
 //SOURCES ../lib/checks/app/RestartCheck.java
 //SOURCES ../lib/checks/app/SinkOutput.java
 //SOURCES ../lib/checks/app/StallCheck.java
@@ -156,6 +158,7 @@
 //SOURCES ../lib/checks/output/AppRecord.java
 //SOURCES ../lib/checks/output/IgnoredFields.java
 //SOURCES ../lib/checks/output/InputRecords.java
+//SOURCES ../lib/checks/output/Template.java
 //SOURCES ../lib/checks/output/TemplateInput.java
 //SOURCES ../lib/checks/processing/CommitAdvances.java
 //SOURCES ../lib/checks/processing/GroupLedger.java
@@ -324,6 +327,7 @@
 //SOURCES ../lib/cluster/network/LinkRules.java
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
+//SOURCES ../lib/cluster/network/ProxyAccess.java
 //SOURCES ../lib/cluster/network/TcpProxy.java
 //SOURCES ../lib/cluster/probe/Probe.java
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
@@ -390,13 +394,17 @@
 //SOURCES ../lib/core/events/StallEvent.java
 //SOURCES ../lib/core/os/ChecksumFile.java
 //SOURCES ../lib/core/os/DockerCommand.java
+//SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalMachine.java
 //SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/LocalProcess.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
 //SOURCES ../lib/core/os/PortOwner.java
+//SOURCES ../lib/core/os/ProcessTree.java
+//SOURCES ../lib/core/os/Program.java
 //SOURCES ../lib/core/os/RunLock.java
+//SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java

@@ -119,6 +119,8 @@
 //SOURCES ../lib/clients/witness/WitnessedProducer.java
 //SOURCES ../lib/cluster/embedded/BrokerJars.java
 //SOURCES ../lib/cluster/network/Link.java
+//SOURCES ../lib/cluster/network/ProxyAccess.java
+//SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
@@ -146,9 +148,13 @@
 //SOURCES ../lib/core/events/ProducerEvent.java
 //SOURCES ../lib/core/events/RestoredEvent.java
 //SOURCES ../lib/core/events/SendErrorEvent.java
+//SOURCES ../lib/core/os/LivePrograms.java
 //SOURCES ../lib/core/os/LocalPorts.java
 //SOURCES ../lib/core/os/OwnFiles.java
 //SOURCES ../lib/core/os/Platform.java
+//SOURCES ../lib/core/os/ProcessTree.java
+//SOURCES ../lib/core/os/Program.java
+//SOURCES ../lib/core/os/TcpSockets.java
 //SOURCES ../lib/core/util/Checksum.java
 //SOURCES ../lib/core/util/Guarantee.java
 //SOURCES ../lib/core/util/OffsetRanges.java

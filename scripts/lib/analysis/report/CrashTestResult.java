@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
@@ -56,6 +57,8 @@ public record CrashTestResult(Event event) {
             case "once" -> "stored once";
             case "lost" -> "lost";
             case "duplicated" -> "stored " + (point.whole("copies") == 2 ? "twice" : point.whole("copies") + " times");
+            case "partial" -> "in one output only";
+            case "not-accepted" -> "not accepted";
             case "not-reached" -> "not reached";
             default -> "not traceable without IDs";
         };
@@ -63,7 +66,7 @@ public record CrashTestResult(Event event) {
     }
 
     boolean isFailing(Event point) {
-        return point.text("result").equals("lost")
+        return Set.of("lost", "partial").contains(point.text("result"))
                 || (point.text("result").equals("duplicated")
                         && event.text("guarantee").equals("exactly-once"));
     }

@@ -80,10 +80,15 @@ final class BadRecordCheck implements HistoryCheck {
                 return "stopped the application";
             }
 
+            if (history.inputs.isRejected(record.input())) {
+                return "rejected";
+            }
+
+            int copiesOfOneEvent = history.isMirrored() ? 2 : 1;
             boolean hasIds = !unidentifiedByPeriod.containsKey(0);
             Optional<String> destination =
                     destinationsByInput.getOrDefault(record.copyOf().orElse(record.input()), List.of()).stream()
-                            .skip(record.copyOf().isPresent() ? 1 : 0)
+                            .skip(record.copyOf().isPresent() ? copiesOfOneEvent : 0)
                             .reduce((first, second) -> second)
                             .or(() -> Optional.ofNullable(unidentifiedByPeriod.get(period.number))
                                     .filter(name -> hasIds));
@@ -92,11 +97,11 @@ final class BadRecordCheck implements HistoryCheck {
             }
 
             boolean isPassedOn = history.header.destinations().contains(destination.get())
-                    && !DestinationCheck.isForDeadLetters(destination.get());
+                    && !Entry.Header.isForDeadLetters(destination.get());
             if (isPassedOn) {
                 return "passed on";
             }
-            return (DestinationCheck.isForDeadLetters(destination.get()) ? "dead-lettered to " : "sent to ")
+            return (Entry.Header.isForDeadLetters(destination.get()) ? "dead-lettered to " : "sent to ")
                     + destination.get();
         }
     }

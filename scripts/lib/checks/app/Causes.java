@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Entry;
@@ -64,7 +65,25 @@ final class Causes {
         boolean isReread = history.last(Entry.Reread.class).isPresent();
         boolean wasStored = copies.wasSeenInTopics(index)
                 || (state(index) == WriteState.ACKNOWLEDGED && !copies.hasTombstone(index));
-        return isReread && wasStored;
+        boolean isOnlyInTopic = copies.isPartial(index) && copies.inSink(index) == 0;
+        return isReread && wasStored && !isOnlyInTopic;
+    }
+
+    /** Applies to a missing record. Returns false if the application has sent its output, which is then not just late. */
+    boolean mayBeLate(int index) {
+        return (state(index) == WriteState.NOT_SENT || copies.isPartial(index))
+                && copies.removalFromSink(index).isEmpty();
+    }
+
+    static String explainPartial(History history, IdCopies copies, int index) {
+        String topics = history.header.outputs().stream()
+                .filter(topic -> !Entry.Header.isForDeadLetters(topic))
+                .collect(Collectors.joining(" or "));
+        return "ID " + history.inputs.id(index)
+                + (copies.inSink(index) > 0
+                        ? " is in the sink, but not in " + topics
+                        : " is in " + topics + ", but not in the sink")
+                + ". Store the event in the same transaction as the row, and publish it from there (an outbox).";
     }
 
     List<Finding> explain(Differences differences) {
@@ -91,12 +110,24 @@ final class Causes {
         IntPredicate tombstoned = copies::hasTombstone;
         Map<String, Long> committed =
                 history.last(Entry.PeriodEnd.class).orElseThrow().committed();
-        int[] neverStored = IntStream.of(lost)
-                .filter(byKafka.or(removed).or(tombstoned).negate())
+        IntPredicate unexplained = byKafka.or(removed).or(tombstoned).negate();
+        Optional<String> partial = IntStream.of(lost)
+                .filter(unexplained.and(copies::isPartial))
+                .mapToObj(index -> explainPartial(history, copies, index))
+                .findFirst();
+        int[] missing = IntStream.of(lost)
+                .filter(unexplained.and(index -> !copies.isPartial(index)))
+                .toArray();
+        if (history.hasHttpInput()) {
+            return List.of(partial, explainRequests(missing));
+        }
+
+        int[] neverStored = IntStream.of(missing)
                 .filter(index -> inputs.isCommitted(index, committed))
                 .toArray();
 
         return List.of(
+                partial,
                 firstRange(lost, byKafka)
                         .map(range -> "Kafka acknowledged the output for " + range + ", and later lost it. The"
                                 + " application's code isn't the cause."),
@@ -107,6 +138,24 @@ final class Causes {
                         .map(range -> "The application wrote only a tombstone for " + range + ", which it never did"
                                 + " without a fault."),
                 neverStored.length == 0 ? Optional.empty() : explainWrites(period, neverStored));
+    }
+
+    private Optional<String> explainRequests(int[] lost) {
+        return IntStream.of(lost).boxed().max(Comparator.comparing(this::state)).map(index -> {
+            String accepted = "The application accepted the request with the ID " + inputs.id(index);
+            return accepted
+                    + switch (state(index)) {
+                        case REJECTED ->
+                            ", although Kafka rejected its output. Check the result of the write before you respond.";
+                        case SENT_WITHOUT_ACKS, ACKNOWLEDGED_BY_LEADER ->
+                            ", but wrote its output without acks=all. Use acks=all.";
+                        case ACKNOWLEDGED_IN_TRANSACTION -> ", but never committed the transaction with its output.";
+                        case UNACKNOWLEDGED ->
+                            " before Kafka had acknowledged its output. Wait for the write before you respond.";
+                        case NOT_SENT, ACKNOWLEDGED ->
+                            ", but no output for it was stored. Store the record before you respond.";
+                    };
+        });
     }
 
     private Optional<String> explainWrites(Period period, int[] lost) {

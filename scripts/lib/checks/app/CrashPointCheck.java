@@ -14,6 +14,7 @@ import scripts.lib.core.events.EventFields;
 /** Says what became of the record at each crash point. The other checks count it in the verdict. */
 final class CrashPointCheck implements HistoryCheck {
     private static final String LOST = "lost";
+    private static final String PARTIAL = "partial";
     private static final String DUPLICATED = "duplicated";
 
     @Override
@@ -35,7 +36,8 @@ final class CrashPointCheck implements HistoryCheck {
             List<String> results = new ArrayList<>();
             for (Entry.CrashPoint point : points) {
                 int copies = actual.copies(point.input());
-                results.add(resultOf(point, copies, expected.applyAsInt(point.input())));
+                String result = resultOf(point, copies, expected.applyAsInt(point.input()));
+                results.add(refine(result, point.input(), history, actual));
                 rows.add(new EventFields()
                         .with("target", point.target())
                         .with("call", point.call())
@@ -45,6 +47,8 @@ final class CrashPointCheck implements HistoryCheck {
             }
 
             describeGap(points, results, LOST, "loses")
+                    .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
+            describeGap(points, results, PARTIAL, "stores only a part of")
                     .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
             describeGap(points, results, DUPLICATED, "repeats")
                     .filter(text -> history.header.guarantee().forbidsDuplicates())
@@ -89,6 +93,16 @@ final class CrashPointCheck implements HistoryCheck {
             return "once";
         }
         return copies < expected ? LOST : DUPLICATED;
+    }
+
+    /** A request that wasn't accepted may have no effect. */
+    private static String refine(String result, int input, History history, IdCopies copies) {
+        if (result.equals(LOST) && copies.isPartial(input)) {
+            return history.inputs.isRejected(input) ? "not-accepted" : PARTIAL;
+        }
+
+        boolean isAbsent = result.equals(LOST) || (result.equals("unknown") && !copies.isAnywhere(input));
+        return isAbsent && history.hasHttpInput() && !history.inputs.isAcknowledged(input) ? "not-accepted" : result;
     }
 
     /** Describes the first consecutive crash points with this result. */

@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
@@ -13,10 +12,6 @@ import scripts.lib.checks.verdict.Quantity;
 
 /** Counts the records in each output, and notices an application that rejects all of its input. */
 final class DestinationCheck implements HistoryCheck {
-    private static final Pattern DEAD_LETTERS = Pattern.compile(
-            "(?i)(?<![a-z])dl[qt]|dl[qt](?![a-z])|dead.?letter|error|reject|invalid|fail|poison|parking|quarantine"
-                    + "|(?<![a-z])bad|unprocess|skip|discard|retry");
-
     @Override
     public List<Finding> check(History history) {
         if (history.all(Entry.PeriodEnd.class).isEmpty()) {
@@ -37,15 +32,11 @@ final class DestinationCheck implements HistoryCheck {
         List<Finding> findings = new ArrayList<>(List.of(new Finding.Field("outputs", totals)));
         findRejection(totals).ifPresent(findings::add);
         totals.keySet().stream()
-                .filter(name -> totals.get(name) == 0 && !isForDeadLetters(name))
+                .filter(name -> totals.get(name) == 0 && !Entry.Header.isForDeadLetters(name))
                 .forEach(name -> findings.add(new Finding.Untested("The writes to " + name
                         + ", which got no record. Feed" + " records that go there, with --input-file.")));
         byPeriod.forEach((name, counts) -> findings.addAll(findDiversions(history, name, counts)));
         return findings;
-    }
-
-    static boolean isForDeadLetters(String destination) {
-        return DEAD_LETTERS.matcher(destination).find();
     }
 
     /** The main output is the first one whose name doesn't suggest dead letters. */
@@ -53,7 +44,7 @@ final class DestinationCheck implements HistoryCheck {
         List<String> used =
                 totals.keySet().stream().filter(name -> totals.get(name) > 0).toList();
         Optional<String> main = totals.keySet().stream()
-                .filter(name -> !isForDeadLetters(name))
+                .filter(name -> !Entry.Header.isForDeadLetters(name))
                 .findFirst()
                 .or(() -> totals.keySet().stream().findFirst());
         if (used.isEmpty() || main.isEmpty() || used.contains(main.get())) {
@@ -73,7 +64,8 @@ final class DestinationCheck implements HistoryCheck {
                         counts[period.number]
                                 - period.all(Entry.BadRecord.class).size()));
         long duringFaults = LongStream.of(counts).sum();
-        boolean isMain = destination.equals(history.header.destinations().get(0)) && !isForDeadLetters(destination);
+        boolean isMain =
+                destination.equals(history.header.destinations().get(0)) && !Entry.Header.isForDeadLetters(destination);
         if (isMain || counts[0] > 0 || duringFaults <= 0) {
             return List.of();
         }

@@ -31,19 +31,24 @@ final class IdCheck implements HistoryCheck {
         private final Causes causes;
         private final Differences differences;
         private final String destination;
+        private final String noun;
         private final BitSet truncatedInput;
 
         private long neverSeenWithoutFault;
         private long lostByKafka;
         private long vanishedFromSink;
         private long unverifiable;
+        private boolean mayBeLate;
 
         Comparison(History history) {
             this.history = history;
             copies = new IdCopies(history);
             badRecords = new BadRecords(history);
             causes = new Causes(history, copies);
-            destination = String.join(" or ", history.header.destinations());
+            destination = history.isMirrored()
+                    ? "both " + Entry.Header.SINK + " and " + String.join(" or ", history.header.outputs())
+                    : String.join(" or ", history.header.destinations());
+            noun = history.hasHttpInput() ? "accepted requests" : "input records";
             truncatedInput = history.inputs.truncated();
 
             int[] acknowledged = IntStream.range(0, history.drainedInputs())
@@ -60,6 +65,9 @@ final class IdCheck implements HistoryCheck {
                     .forEach(this::addDuplicates);
 
             Optional<String> misfit = explainMisfit();
+            if (mayBeLate) {
+                findings.add(LateOutput.hint(history));
+            }
             if (misfit.isPresent()) {
                 findings.add(new Finding.Doubt(misfit.get()));
             } else {
@@ -86,6 +94,7 @@ final class IdCheck implements HistoryCheck {
             } else if (period == 0) {
                 neverSeenWithoutFault++;
             }
+            mayBeLate |= !causes.isLostByKafka(index) && causes.mayBeLate(index);
             differences.addInput(Differences.Kind.LOST, period, index, history.inputs.id(index));
         }
 
@@ -104,7 +113,10 @@ final class IdCheck implements HistoryCheck {
 
         /** Without a fault, missing IDs more often mean that the options don't fit than that records were lost. */
         private Optional<String> explainMisfit() {
-            int fed = history.all(Entry.PeriodEnd.class).get(0).inputs();
+            long fed = IntStream.range(
+                            0, history.all(Entry.PeriodEnd.class).get(0).inputs())
+                    .filter(history.inputs::isAcknowledged)
+                    .count();
             String missing = "Even without a fault, " + Quantity.of(neverSeenWithoutFault) + " of " + Quantity.of(fed)
                     + " input IDs didn't appear in " + destination + ". ";
             String hint = history.last(Entry.Hint.class).map(Entry.Hint::text).orElse("");
@@ -131,11 +143,17 @@ final class IdCheck implements HistoryCheck {
             String expected = Quantity.of(differences.expected);
             String valid = history.all(Entry.BadRecord.class).isEmpty() ? "" : " valid";
             findings.add(new Finding.Counts(
-                    differences, "All " + expected + valid + " input records reached " + destination));
+                    differences, "All " + expected + valid + " " + noun + " reached " + destination));
             findings.add(new Finding.Untested("The values of the output records. "
                     + (history.header.sink()
                             ? "Make the output command print only the rows whose values are right."
                             : "Add --compare records.")));
+            if (history.last(Entry.Feed.class)
+                    .filter(feed -> feed.topics().size() > 1)
+                    .isPresent()) {
+                findings.add(new Finding.Untested("Whether the output for an ID used its record from every input topic."
+                        + " Add --compare records."));
+            }
             if (differences.total(Differences.Kind.LOST) > 0) {
                 findings.add(new Finding.Failure(describeLoss(), differences.periods(Differences.Kind.LOST)));
             }
@@ -169,7 +187,7 @@ final class IdCheck implements HistoryCheck {
 
         private String describeLoss() {
             long lost = differences.total(Differences.Kind.LOST);
-            String share = Quantity.of(lost) + " of " + Quantity.of(differences.expected) + " input records";
+            String share = Quantity.of(lost) + " of " + Quantity.of(differences.expected) + " " + noun;
             if (lostByKafka == lost) {
                 return "Kafka lost the output for " + share + " after it had acknowledged the writes.";
             }
@@ -177,7 +195,8 @@ final class IdCheck implements HistoryCheck {
                 return share + " vanished from the sink after they had been stored.";
             }
 
-            String verb = lostByKafka + vanishedFromSink > 0 ? " are missing from " : " never reached ";
+            String never = history.isMirrored() ? " didn't reach " : " never reached ";
+            String verb = lostByKafka + vanishedFromSink > 0 && !history.isMirrored() ? " are missing from " : never;
             return share + verb + destination + (neverSeenWithoutFault > 0 ? ", even without a fault." : ".");
         }
     }

@@ -18,6 +18,8 @@ final class IdCopies {
     private final int[] changesAfterStop;
     private final BitSet seenInTopics = new BitSet();
     private final BitSet tombstoned = new BitSet();
+    private final BitSet deadLettered = new BitSet();
+    private final boolean isMirrored;
 
     /** The period in which each ID last disappeared from the sink. */
     private final Map<Integer, Integer> removals = new HashMap<>();
@@ -30,6 +32,7 @@ final class IdCopies {
 
     IdCopies(History history) {
         int size = Math.max(history.inputs.count(), history.drainedInputs());
+        isMirrored = history.isMirrored();
         inTopics = new int[size];
         firstPeriods = new int[size];
         inRunningSink = new int[size];
@@ -68,6 +71,10 @@ final class IdCopies {
             return;
         }
 
+        if (Entry.Header.isForDeadLetters(record.topic())) {
+            deadLettered.set(index);
+        }
+
         // The partitions are read in any order, so the first copy may be visited last.
         if (inTopics[index]++ == 0) {
             firstPeriods[index] = period;
@@ -97,8 +104,25 @@ final class IdCopies {
     }
 
     /** An ID that disappears from the sink only after the application has stopped still counts. */
+    int inSink(int index) {
+        return inRunningSink[index] + Math.max(0, changesAfterStop[index]);
+    }
+
+    /** A mirrored record has one copy if it is once in the sink and once in a topic. */
     int copies(int index) {
-        return inTopics[index] + inRunningSink[index] + Math.max(0, changesAfterStop[index]);
+        if (!isMirrored) {
+            return inTopics[index] + inSink(index);
+        }
+        return isPartial(index) ? 0 : Math.max(inTopics[index], inSink(index));
+    }
+
+    boolean isAnywhere(int index) {
+        return inTopics[index] + inSink(index) > 0;
+    }
+
+    /** Returns true if a mirrored record is either in the sink or in a topic, but not in both. */
+    boolean isPartial(int index) {
+        return isMirrored && !deadLettered.get(index) && (inTopics[index] == 0) != (inSink(index) == 0);
     }
 
     /** Returns the period of each further copy. A copy that the sink has removed again doesn't count. */

@@ -18,6 +18,7 @@ public final class Judgement {
     private static final List<HistoryCheck> CHECKS = List.of(
             new EndingCheck(),
             new DependencyCheck(),
+            new RequestCheck(),
             new IdCheck(),
             new ReferenceCheck(),
             new OrderCheck(),
@@ -61,8 +62,8 @@ public final class Judgement {
         Judgement first = new Judgement(
                 history,
                 isInputUniform
-                        ? List.of(new DependencyCheck(), new IdCheck(), new DestinationCheck())
-                        : List.of(new DependencyCheck(), new IdCheck()));
+                        ? List.of(new DependencyCheck(), new RequestCheck(), new IdCheck(), new DestinationCheck())
+                        : List.of(new DependencyCheck(), new RequestCheck(), new IdCheck()));
         return first.doubt().isPresent()
                 || first.differences()
                         .filter(found -> found.total(Differences.Kind.LOST) > 0)

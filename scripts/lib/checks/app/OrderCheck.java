@@ -51,7 +51,7 @@ final class OrderCheck implements HistoryCheck {
             badRecords = new BadRecords(history);
             keys = history.header.keys().orElseThrow();
             TopicOutput.forEach(history, (record, period) -> {
-                if (!DestinationCheck.isForDeadLetters(record.topic())
+                if (!Entry.Header.isForDeadLetters(record.topic())
                         || history.header.destinations().size() == 1) {
                     add(record.topicPartition().toString(), record.input(), period);
                 }

@@ -38,6 +38,10 @@ public final class ReferenceCheck implements HistoryCheck {
                 return List.of(new Finding.Doubt("A run without faults didn't finish. " + explainAbort(reference)));
             }
         }
+        if (RequestCheck.isUntraceable(history)) {
+            return List.of(new Finding.Doubt("The output has no IDs, so it doesn't show which of the requests without a"
+                    + " 2xx response took effect. Add --id-in-value."));
+        }
         return history.header.compare() == Compare.RECORDS ? compareRecords(history) : compareValues(history);
     }
 
@@ -102,6 +106,7 @@ public final class ReferenceCheck implements HistoryCheck {
             findings.add(new Finding.Failure(
                     "The output lacks " + Quantity.of(lost) + " of the " + expected + ".",
                     differences.periods(Differences.Kind.LOST)));
+            findings.add(LateOutput.hint(history));
         }
         long wrong = differences.total(Differences.Kind.WRONG);
         if (wrong > 0) {
@@ -163,6 +168,7 @@ public final class ReferenceCheck implements HistoryCheck {
                     Quantity.of(wrong) + " of " + Quantity.of(Math.max(differences.expected, wrong))
                             + " keys ended with another value than in a run without faults.",
                     differences.periods(Differences.Kind.WRONG)));
+            findings.add(LateOutput.hint(history));
         }
         return findings;
     }

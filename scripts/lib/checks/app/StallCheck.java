@@ -31,6 +31,14 @@ final class StallCheck implements HistoryCheck {
         }
 
         int period = history.periods().size() - 1;
+        if (history.hasHttpInput()) {
+            return List.of(
+                    new Finding.Failure(description, Set.of(period)),
+                    new Finding.RowNote(period, stall.kind() == StallKind.CRASH_LOOP ? "crash loop" : "stalled"),
+                    new Finding.Cause(period, "Kafka was healthy and no fault was active. " + adviceFor(stall)),
+                    new Finding.Field("stall", new EventFields().with("unhandled", stall.unhandled())));
+        }
+
         int index = stall.input();
         EventFields place = new EventFields()
                 .with("topic", history.inputs.partition(index).topic())
@@ -69,11 +77,12 @@ final class StallCheck implements HistoryCheck {
             return switch (stall.kind()) {
                 case STUCK, WAITS_FOR_INPUT, TOO_LONG ->
                     "The application made no progress for " + time + ", and is stuck" + place + ".";
+                case REJECTS -> "The application accepted no request for " + time + ".";
                 case BAD_RECORD -> "The application stopped at a bad record" + place + ".";
                 case CRASH_LOOP -> "The application is in a crash loop" + place + ".";
                 case NOT_STARTED ->
-                    "The application didn't read its input again within " + time + " of a restart, and is stuck" + place
-                            + ".";
+                    "The application didn't " + (history.hasHttpInput() ? "open its port" : "read its input")
+                            + " again within " + time + " of a restart, and is stuck" + place + ".";
                 case INTERMEDIATE_TOPIC -> "Records remained in a topic that the application both writes and reads.";
             };
         });
@@ -82,7 +91,7 @@ final class StallCheck implements HistoryCheck {
     private static String placeOf(History history, Entry.Stall stall) {
         InputTable inputs = history.inputs;
         int index = stall.input();
-        if (!inputs.isAcknowledged(index)) {
+        if (!inputs.isAcknowledged(index) || history.hasHttpInput()) {
             return "";
         }
         return " at offset " + inputs.offset(index) + " of " + inputs.partition(index) + " (ID " + inputs.id(index)
@@ -91,7 +100,8 @@ final class StallCheck implements HistoryCheck {
 
     /** Returns why the stall doesn't prove a defect. The text is empty if the description already says that. */
     private static Optional<String> excuse(History history, Entry.Stall stall) {
-        if (stall.kind() == StallKind.INTERMEDIATE_TOPIC || !history.inputs.isAcknowledged(stall.input())) {
+        if (stall.kind() == StallKind.INTERMEDIATE_TOPIC
+                || !(history.hasHttpInput() || history.inputs.isAcknowledged(stall.input()))) {
             return Optional.of("");
         }
         if (stall.kind() == StallKind.BAD_RECORD) {
@@ -114,6 +124,10 @@ final class StallCheck implements HistoryCheck {
 
     /** Before the first fault, a record may stay unhandled because the application filters or rejects it. */
     private static Optional<String> excuseWithoutFault(History history, Entry.Stall stall) {
+        if (history.hasHttpInput()) {
+            return Optional.of("Its requests got no response even without a fault. Check --input-url.");
+        }
+
         boolean hasHandledAny = stall.unhandled() < history.inputs.count();
         if (!hasHandledAny && stall.kind() != StallKind.WAITS_FOR_INPUT) {
             return Optional.of(
@@ -138,16 +152,19 @@ final class StallCheck implements HistoryCheck {
     private static String explain(Entry.Stall stall) {
         String unhandled = "Kafka was healthy and no fault was active, but the application neither committed nor wrote "
                 + Quantity.of(stall.unhandled(), "record") + ".";
-        return unhandled + " "
-                + switch (stall.kind()) {
-                    case STUCK, INTERMEDIATE_TOPIC, BAD_RECORD ->
-                        "If it only needs more time, allow that with --max-stall.";
-                    case WAITS_FOR_INPUT ->
-                        "It continued only when much more input arrived, so the last records of a quiet topic"
-                                + " stay unhandled. If it buffers records, flush them on a timer too.";
-                    case TOO_LONG -> "That lasted longer than --max-stall allows.";
-                    case CRASH_LOOP -> "It ended again after every restart.";
-                    case NOT_STARTED -> "If it only starts slowly, increase --startup-timeout.";
-                };
+        return unhandled + " " + adviceFor(stall);
+    }
+
+    private static String adviceFor(Entry.Stall stall) {
+        return switch (stall.kind()) {
+            case STUCK, INTERMEDIATE_TOPIC, BAD_RECORD, REJECTS ->
+                "If it only needs more time, allow that with --max-stall.";
+            case WAITS_FOR_INPUT ->
+                "It continued only when much more input arrived, so the last records of a quiet topic"
+                        + " stay unhandled. If it buffers records, flush them on a timer too.";
+            case TOO_LONG -> "That lasted longer than --max-stall allows.";
+            case CRASH_LOOP -> "It ended again after every restart.";
+            case NOT_STARTED -> "If it only starts slowly, increase --startup-timeout.";
+        };
     }
 }

@@ -92,7 +92,7 @@ public final class VerdictFields {
             judgement.doubt().ifPresent(notes::add);
         }
         judgement.all(Finding.Note.class).forEach(note -> notes.add(note.text()));
-        return notes;
+        return notes.stream().distinct().toList();
     }
 
     private List<EventFields> rows() {

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.core.util.Guarantee;
@@ -40,6 +41,14 @@ public sealed interface Entry {
         public static final int FORMAT = 1;
         public static final String SINK = "the sink";
 
+        private static final Pattern DEAD_LETTERS = Pattern.compile(
+                "(?i)(?<![a-z])dl[qt]|dl[qt](?![a-z])|dead.?letter|error|reject|invalid|fail|poison|parking|quarantine"
+                        + "|(?<![a-z])bad|unprocess|skip|discard|retry");
+
+        public static boolean isForDeadLetters(String destination) {
+            return DEAD_LETTERS.matcher(destination).find();
+        }
+
         /** Returns the sink, if there is one, followed by the output topics. */
         public List<String> destinations() {
             return Stream.concat(sink ? Stream.of(SINK) : Stream.empty(), outputs.stream())
@@ -47,15 +56,33 @@ public sealed interface Entry {
         }
     }
 
+    /**
+     * Describes the input.
+     *
+     * @param topics is empty if the input records are sent as HTTP requests
+     * @param outputDelayMs how long the run waits for output that follows its commit
+     */
+    record Feed(List<String> topics, long outputDelayMs) implements Entry {}
+
+    /** Without a fault, each record reached both the sink and a topic, so every later one must do that too. */
+    record Mirrored() implements Entry {}
+
+    /** For an HTTP request, these stand for a 2xx response, another response, and no response. */
     enum Outcome {
         ACKNOWLEDGED,
         FAILED,
         INDETERMINATE
     }
 
-    /** @param offset is negative unless the record was acknowledged */
+    /** The offset is negative unless Kafka acknowledged the record. For an HTTP request, the topic is empty. */
     record Input(int index, String id, String topic, int partition, long offset, long timestampMs, Outcome outcome)
             implements Entry {}
+
+    /** Kafka acknowledged the record that an input record has in a further input topic. */
+    record Joined(int input, String topic, int partition, long offset) implements Entry {}
+
+    /** The first response with this status that didn't accept a request, and the beginning of its body. */
+    record Rejection(int input, int status, String body) implements Entry {}
 
     /**
      * A record of an output topic. Its key and value are summarized, and a tombstone has no value.
@@ -164,6 +191,8 @@ public sealed interface Entry {
         BAD_RECORD,
         /** An instance doesn't read its input again after a restart. */
         NOT_STARTED,
+        /** The application accepts no HTTP request. */
+        REJECTS,
         /** Records remain in a topic that the application both writes and reads. */
         INTERMEDIATE_TOPIC
     }

@@ -48,6 +48,10 @@ public final class History {
             inputs.put(input);
             return;
         }
+        if (entry instanceof Entry.Joined joined) {
+            inputs.put(joined);
+            return;
+        }
         if (entry instanceof Entry.Output
                 || entry instanceof Entry.SinkChange
                 || entry instanceof Entry.Write
@@ -95,6 +99,15 @@ public final class History {
                 .filter(period -> period.firstInput <= index)
                 .reduce((first, second) -> second)
                 .orElseThrow();
+    }
+
+    /** Returns true if the input records were sent as HTTP requests. */
+    public boolean hasHttpInput() {
+        return last(Entry.Feed.class).filter(feed -> feed.topics().isEmpty()).isPresent();
+    }
+
+    public boolean isMirrored() {
+        return last(Entry.Mirrored.class).isPresent();
     }
 
     public boolean isComplete() {

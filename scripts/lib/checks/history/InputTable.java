@@ -4,6 +4,8 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.common.TopicPartition;
 
 /** The input records by their index, in a compact form. This class is thread-safe. */
@@ -18,6 +20,9 @@ public final class InputTable {
     private long[] offsets = new long[0];
     private long[] timestampsMs = new long[0];
     private volatile int count;
+
+    /** The offsets of the records in the further input topics. */
+    private final Map<Integer, Map<TopicPartition, Long>> joinedOffsets = new HashMap<>();
 
     /** Adds a record, or replaces the one with the same index. */
     public synchronized void put(Entry.Input input) {
@@ -40,6 +45,12 @@ public final class InputTable {
         count = Math.max(count, index + 1);
     }
 
+    public synchronized void put(Entry.Joined joined) {
+        TopicPartition partition =
+                knownPartitions.computeIfAbsent(new TopicPartition(joined.topic(), joined.partition()), same -> same);
+        joinedOffsets.computeIfAbsent(joined.input(), unused -> new HashMap<>()).put(partition, joined.offset());
+    }
+
     public int count() {
         return count;
     }
@@ -51,6 +62,10 @@ public final class InputTable {
 
     public synchronized boolean isAcknowledged(int index) {
         return has(index) && outcomes[index] == Entry.Outcome.ACKNOWLEDGED;
+    }
+
+    public synchronized boolean isRejected(int index) {
+        return has(index) && outcomes[index] == Entry.Outcome.FAILED;
     }
 
     public synchronized String id(int index) {
@@ -70,8 +85,20 @@ public final class InputTable {
     }
 
     public boolean isCommitted(int index, Map<String, Long> committed) {
+        return isCommitted(index, partition -> Optional.ofNullable(committed.get(partition.toString())));
+    }
+
+    /**
+     * Returns true if the record is committed in every input topic.
+     *
+     * @param committed returns nothing for a further topic that the application reads without commits, as a table
+     */
+    public synchronized boolean isCommitted(int index, Function<TopicPartition, Optional<Long>> committed) {
         return has(index)
-                && offset(index) < committed.getOrDefault(partition(index).toString(), 0L);
+                && offset(index) < committed.apply(partitions[index]).orElse(0L)
+                && joinedOffsets.getOrDefault(index, Map.of()).entrySet().stream()
+                        .allMatch(joined -> joined.getValue()
+                                < committed.apply(joined.getKey()).orElse(NO_OFFSET));
     }
 
     /** Returns the records whose offsets Kafka gave to later ones, which proves that it had truncated the log. */
@@ -82,6 +109,15 @@ public final class InputTable {
             if (offset(index) != NO_OFFSET) {
                 truncated.set(index, offsets[index] >= lowestLaterOffsets.getOrDefault(partitions[index], NO_OFFSET));
                 lowestLaterOffsets.merge(partitions[index], offsets[index], Math::min);
+            }
+        }
+
+        for (int index = count - 1; index >= 0; index--) {
+            for (var joined : joinedOffsets.getOrDefault(index, Map.of()).entrySet()) {
+                if (joined.getValue() >= lowestLaterOffsets.getOrDefault(joined.getKey(), NO_OFFSET)) {
+                    truncated.set(index);
+                }
+                lowestLaterOffsets.merge(joined.getKey(), joined.getValue(), Math::min);
             }
         }
         return truncated;

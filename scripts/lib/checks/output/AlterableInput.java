@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.reported.RecordId;
 
@@ -70,6 +71,11 @@ public final class AlterableInput implements InputRecords {
     @Override
     public void avoidIdsIn(Stream<String> lines) {
         original.avoidIdsIn(lines);
+    }
+
+    @Override
+    public IntStream sourcesIn(byte[] text) {
+        return original.sourcesIn(text);
     }
 
     /** A bad record may lack the part that usually carries the ID, so its ID is searched in the other parts too. */

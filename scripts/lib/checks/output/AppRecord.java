@@ -19,8 +19,16 @@ public record AppRecord(byte[] key, byte[] value, Headers headers) {
         return new AppRecord(null, line.getBytes(UTF_8), new RecordHeaders());
     }
 
+    public AppRecord withKey(byte[] otherKey) {
+        return new AppRecord(otherKey, value, headers);
+    }
+
+    public AppRecord withValue(byte[] otherValue) {
+        return new AppRecord(key, otherValue, headers);
+    }
+
     /** Returns a short text that differs whenever the bytes differ. It isn't escaped. */
-    static String summarize(byte[] bytes) {
+    public static String summarize(byte[] bytes) {
         return summarize(bytes, text -> text);
     }
 
@@ -38,7 +46,7 @@ public record AppRecord(byte[] key, byte[] value, Headers headers) {
         return beginning + "... (checksum " + Long.toHexString(Checksum.of(ByteBuffer.wrap(bytes))) + ")";
     }
 
-    int sizeBytes() {
+    public int sizeBytes() {
         int size = length(key) + length(value);
         for (var header : headers) {
             size += header.key().length() + length(header.value());

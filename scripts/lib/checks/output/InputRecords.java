@@ -1,6 +1,7 @@
 package scripts.lib.checks.output;
 
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.reported.RecordId;
@@ -53,7 +54,12 @@ public interface InputRecords {
         return NOT_FOUND;
     }
 
-    /** Does the same for a line of --output-command. It may be the ID alone, even if the topics carry IDs elsewhere. */
+    /** Returns the input records whose IDs appear anywhere in a text. Only generated IDs can be told from other text. */
+    default IntStream sourcesIn(byte[] text) {
+        return IntStream.empty();
+    }
+
+    /** A line of --output-command may be the ID alone, even if the topics carry IDs elsewhere. */
     default int sourceOfLine(String line, RecordId location) {
         int index = indexOf(line);
         return index == NOT_FOUND ? sourceOf(AppRecord.ofLine(line), location) : index;

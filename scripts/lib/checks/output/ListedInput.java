@@ -7,17 +7,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import scripts.lib.checks.reported.RecordId;
 
 /** A fixed list of the user's own records. Each one is fed once. */
-final class ListedInput implements InputRecords {
+public final class ListedInput implements InputRecords {
     private final List<AppRecord> records;
     private final RecordId location;
+    private final BiFunction<AppRecord, String, AppRecord> completion;
     private final Map<String, Integer> indexesById = new HashMap<>();
     private String repeatedId;
 
-    /** @param location where the output carries IDs; a record that has no ID there is identified by its key */
-    ListedInput(List<AppRecord> records, RecordId location) {
+    /**
+     * @param location where the records carry IDs; a record that has no ID there is identified by its key
+     * @param completion receives each record with its ID, and returns the record to feed
+     */
+    public ListedInput(
+            List<AppRecord> records, RecordId location, BiFunction<AppRecord, String, AppRecord> completion) {
+        this.completion = completion;
         this.records = records;
         this.location = location;
 
@@ -43,7 +50,7 @@ final class ListedInput implements InputRecords {
 
     @Override
     public AppRecord get(int index) {
-        return records.get(index);
+        return completion.apply(records.get(index), id(index));
     }
 
     @Override
@@ -67,7 +74,7 @@ final class ListedInput implements InputRecords {
 
     @Override
     public int indexOf(String id) {
-        return indexesById.getOrDefault(id, NOT_FOUND);
+        return indexesById.getOrDefault(id, indexesById.getOrDefault(Template.withoutUuid(id), NOT_FOUND));
     }
 
     @Override

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.apache.kafka.common.header.Header;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Invocation;
 
@@ -26,9 +25,9 @@ public final class OutputAdvice {
     /** @param unmatched output records that carry no known ID in the expected place */
     public static String suggest(InputRecords input, List<AppRecord> unmatched) {
         for (AppRecord record : unmatched) {
-            Optional<String> option = findInHeaders(input, record).or(() -> findInValue(input, record));
-            if (option.isPresent()) {
-                return "The output carries the IDs elsewhere. Add " + option.get() + ".";
+            Optional<RecordId> location = findLocations(input, record).findFirst();
+            if (location.isPresent()) {
+                return "The output carries the IDs elsewhere. Add " + toOption(location.get()) + ".";
             }
         }
 
@@ -43,26 +42,22 @@ public final class OutputAdvice {
         return "If the application filters, splits or transforms records, add --compare records.";
     }
 
-    private static Optional<String> findInHeaders(InputRecords input, AppRecord record) {
-        for (Header header : record.headers()) {
-            if (input.sourceOf(record, new RecordId(null, header.key())) != InputRecords.NOT_FOUND) {
-                return Optional.of(option("--id-in-header", header.key()));
-            }
-        }
-        return Optional.empty();
+    /** Returns the places in an output record's headers and value that contain an ID. */
+    static Stream<RecordId> findLocations(InputRecords input, AppRecord record) {
+        Stream<RecordId> headers =
+                Stream.of(record.headers().toArray()).map(header -> new RecordId(null, header.key()));
+        return Stream.concat(headers, findInValue(input, record))
+                .filter(location -> input.sourceOf(record, location) != InputRecords.NOT_FOUND);
     }
 
-    private static Optional<String> findInValue(InputRecords input, AppRecord record) {
+    private static Stream<RecordId> findInValue(InputRecords input, AppRecord record) {
         String value = record.value() == null ? "" : new String(record.value(), ISO_8859_1);
         return Stream.of(DIGITS, POSSIBLE_ID)
                 .flatMap(shape -> shape.matcher(value)
                         .results()
                         .filter(match -> input.indexOf(match.group()) != InputRecords.NOT_FOUND)
                         .map(match -> regexFor(value.substring(0, match.start()), match.group())))
-                .filter(regex ->
-                        input.sourceOf(record, new RecordId(Pattern.compile(regex), null)) != InputRecords.NOT_FOUND)
-                .findFirst()
-                .map(regex -> option("--id-in-value", regex));
+                .map(regex -> new RecordId(Pattern.compile(regex), null));
     }
 
     private static String regexFor(String textBefore, String id) {
@@ -70,7 +65,9 @@ public final class OutputAdvice {
         return (label.find() ? label.group() : "") + (DIGITS.matcher(id).matches() ? "(\\d+)" : "([\\w.@-]+)");
     }
 
-    private static String option(String name, String value) {
-        return name + " " + Invocation.quote(value);
+    static String toOption(RecordId location) {
+        return location.header() == null
+                ? "--id-in-value " + Invocation.quote(location.valuePattern().pattern())
+                : "--id-in-header " + Invocation.quote(location.header());
     }
 }

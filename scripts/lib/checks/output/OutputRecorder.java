@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
-import scripts.lib.checks.reported.RecordId;
+import scripts.lib.clients.schema.RecordCodec;
 import scripts.lib.core.util.Secrets;
 
 /**
@@ -35,7 +35,8 @@ public final class OutputRecorder {
     private static final Pattern KEY_SEPARATOR = Pattern.compile("[\\s|,:]");
 
     private final InputRecords input;
-    private final RecordId location;
+    private final IdFinder ids;
+    private final RecordCodec codec;
     private final Compare compare;
     private final IgnoredFields ignoredFields;
     private final Secrets secrets;
@@ -43,6 +44,9 @@ public final class OutputRecorder {
 
     private final BitSet inTopics = new BitSet();
     private final BitSet inSink = new BitSet();
+    private final BitSet inDeadLetters = new BitSet();
+    private final Set<String> notes = new HashSet<>();
+    private boolean isMirrored;
     private final List<AppRecord> unmatched = new ArrayList<>();
     private long topicRecords;
     private long sinkRecords;
@@ -60,11 +64,12 @@ public final class OutputRecorder {
     private boolean hasEqualRecords;
 
     /** Says how to read the output. */
-    public record Rules(RecordId location, Compare compare, IgnoredFields ignoredFields, Secrets secrets) {}
+    public record Rules(RecordCodec codec, Compare compare, IgnoredFields ignoredFields, Secrets secrets) {}
 
-    public OutputRecorder(InputRecords input, Rules rules, Consumer<Entry> history) {
-        this.input = input;
-        location = rules.location;
+    public OutputRecorder(IdFinder ids, Rules rules, Consumer<Entry> history) {
+        this.ids = ids;
+        input = ids.input;
+        codec = rules.codec;
         compare = rules.compare;
         ignoredFields = rules.ignoredFields;
         secrets = rules.secrets;
@@ -81,19 +86,37 @@ public final class OutputRecorder {
         return compare == Compare.RECORDS;
     }
 
+    private AppRecord decode(AppRecord raw) {
+        return new AppRecord(
+                codec.decodeKey(raw.key(), raw.headers()),
+                codec.decodeValue(raw.value(), raw.headers()),
+                raw.headers());
+    }
+
+    /** Returns the index of the input record whose ID a record carries, or {@link InputRecords#NOT_FOUND}. */
+    public int sourceOf(String topic, AppRecord raw) {
+        return ids.sourceOf(topic, raw, decode(raw));
+    }
+
     /** Adds a record that was seen while the application was running. */
-    public synchronized void add(TopicPartition partition, long offset, AppRecord record) {
-        Entry.Output output = describe(false, partition, offset, record);
+    public synchronized void add(TopicPartition partition, long offset, AppRecord raw) {
+        AppRecord record = decode(raw);
+        Entry.Output output = describe(false, partition, offset, raw, record);
+        ids.describePlace(partition.topic())
+                .filter(notes::add)
+                .map(Entry.Note::new)
+                .ifPresent(history);
         history.accept(output);
         sample(partition.toString(), partition.topic() + ": " + output.key(), record.value());
-        topicRecords += count(record, output.input(), inTopics);
+        boolean isDeadLetter = Entry.Header.isForDeadLetters(partition.topic());
+        topicRecords += count(record, output.input(), isDeadLetter ? inDeadLetters : inTopics);
         firstRecords.ifPresent(
                 known -> hasEqualRecords |= !known.add(partition.topic() + " " + output.key() + " " + output.value()));
     }
 
     /** Adds a record that was read at the end of the run. */
     public void addReread(TopicPartition partition, long offset, AppRecord record) {
-        history.accept(describe(true, partition, offset, record));
+        history.accept(describe(true, partition, offset, record, decode(record)));
     }
 
     /** A summary may end before the field in which two runs differ, so the first values are also stored whole. */
@@ -106,13 +129,14 @@ public final class OutputRecorder {
         }
     }
 
-    private Entry.Output describe(boolean isReread, TopicPartition partition, long offset, AppRecord record) {
+    private Entry.Output describe(
+            boolean isReread, TopicPartition partition, long offset, AppRecord raw, AppRecord record) {
         return new Entry.Output(
                 isReread,
                 partition.topic(),
                 partition.partition(),
                 offset,
-                input.repeatedId().isPresent() ? Entry.NO_INPUT : input.sourceOf(record, location),
+                ids.sourceOf(partition.topic(), raw, record),
                 summarize(record.key()),
                 Optional.ofNullable(record.value()).map(this::summarizeValue));
     }
@@ -177,7 +201,7 @@ public final class OutputRecorder {
     }
 
     private Entry.SinkChange describeLine(String text) {
-        int index = input.sourceOfLine(text, location);
+        int index = ids.sourceOfLine(text);
         if (compare != Compare.FINAL_VALUES) {
             return new Entry.SinkChange(0, index, Optional.empty(), summarize(ignoredFields.removeFromLine(text)));
         }
@@ -200,7 +224,27 @@ public final class OutputRecorder {
 
     /** Returns true if the output is known to contain the input record with this index. */
     public synchronized boolean contains(int inputIndex) {
-        return tracksIds() && (inTopics.get(inputIndex) || inSink.get(inputIndex));
+        return isTouchedBy(inputIndex)
+                && (!isMirrored || inDeadLetters.get(inputIndex) || isInSinkAndTopic(inputIndex));
+    }
+
+    /** Returns true if any output contains the input record. A mirrored record may still be missing from another. */
+    public synchronized boolean isTouchedBy(int inputIndex) {
+        return tracksIds() && (inTopics.get(inputIndex) || inDeadLetters.get(inputIndex) || inSink.get(inputIndex));
+    }
+
+    public synchronized boolean isInSinkAndTopic(int inputIndex) {
+        return inTopics.get(inputIndex) && inSink.get(inputIndex);
+    }
+
+    public synchronized boolean isDeadLettered(int inputIndex) {
+        return inDeadLetters.get(inputIndex);
+    }
+
+    /** From now on, a record is in the output only if it is in the sink and in a topic. */
+    public synchronized void requireMirror() {
+        isMirrored = true;
+        history.accept(new Entry.Mirrored());
     }
 
     /** Returns true if there is no reason to wait for an input record's output. */

@@ -6,16 +6,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.header.Headers;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
 
 /** Generates any number of records by cycling through templates, and replaces {id} with a new number in each. */
 public final class TemplateInput implements InputRecords {
-    public static final String PLACEHOLDER = "{id}";
     public static final String DEFAULT_VALUE = "{\"id\":\"{id}\"}";
 
     /** Every ID has ten digits, so that it can't be mistaken for another number, and fits into a 32-bit integer. */
@@ -34,7 +32,7 @@ public final class TemplateInput implements InputRecords {
     /** The number of keys that the records get in turn, or 0 if they keep the keys of their templates. */
     private int keys;
 
-    TemplateInput(List<AppRecord> templates) {
+    public TemplateInput(List<AppRecord> templates) {
         this.templates = templates;
     }
 
@@ -59,19 +57,10 @@ public final class TemplateInput implements InputRecords {
                 + ThreadLocalRandom.current().nextLong((bounds[widest] - bounds[widest - 1]) / 2);
     }
 
-    /** Returns records whose key is their ID. */
-    public static InputRecords withValue(String template) {
-        if (!template.contains(PLACEHOLDER)) {
-            throw new Cli.Exit(Cli.USAGE, "--input-value must contain {id}, as in '" + DEFAULT_VALUE + "'.");
-        }
-        return new TemplateInput(
-                List.of(new AppRecord(PLACEHOLDER.getBytes(UTF_8), template.getBytes(UTF_8), new RecordHeaders())));
-    }
-
     /** Gives the records the keys "key-0", "key-1" and so on, in turn. Call this before the first record is fed. */
     public void spreadOver(int keyCount) {
         if (!templates.stream()
-                .allMatch(template -> hasPlaceholder(new AppRecord(null, template.value(), template.headers())))) {
+                .allMatch(template -> Template.hasId(new AppRecord(null, template.value(), template.headers())))) {
             throw new Cli.Exit(Cli.USAGE, "--keys replaces the records' keys, so each value must contain {id}.");
         }
         keys = keyCount;
@@ -87,19 +76,17 @@ public final class TemplateInput implements InputRecords {
         if (keys == 0 || !location.equals(RecordId.KEY) || output.value() == null) {
             return InputRecords.super.sourceOf(output, location);
         }
+        return sourcesIn(output.value()).findFirst().orElseGet(() -> InputRecords.super.sourceOf(output, location));
+    }
+
+    @Override
+    public IntStream sourcesIn(byte[] text) {
         return POSSIBLE_ID
-                .matcher(new String(output.value(), ISO_8859_1))
+                .matcher(new String(text, ISO_8859_1))
                 .results()
                 .mapToInt(match -> indexOf(match.group()))
                 .filter(index -> index != NOT_FOUND)
-                .findFirst()
-                .orElseGet(() -> InputRecords.super.sourceOf(output, location));
-    }
-
-    static boolean hasPlaceholder(AppRecord record) {
-        Stream<byte[]> headerValues = Stream.of(record.headers().toArray()).map(header -> header.value());
-        return Stream.concat(Stream.of(record.key(), record.value()), headerValues)
-                .anyMatch(bytes -> bytes != null && new String(bytes, ISO_8859_1).contains(PLACEHOLDER));
+                .distinct();
     }
 
     @Override
@@ -111,19 +98,8 @@ public final class TemplateInput implements InputRecords {
     public synchronized AppRecord get(int index) {
         issued = Math.max(issued, index + 1);
 
-        AppRecord template = templates.get(index % templates.size());
-        String id = id(index);
-        Headers headers = new RecordHeaders();
-        template.headers().forEach(header -> headers.add(header.key(), fill(header.value(), id)));
-        byte[] key = keys == 0 ? fill(template.key(), id) : keyName(index, keys).getBytes(UTF_8);
-        return new AppRecord(key, fill(template.value(), id), headers);
-    }
-
-    /** Latin-1 maps each byte to one character and back, so binary data stays intact. */
-    private static byte[] fill(byte[] template, String id) {
-        return template == null
-                ? null
-                : new String(template, ISO_8859_1).replace(PLACEHOLDER, id).getBytes(ISO_8859_1);
+        AppRecord record = Template.withId(templates.get(index % templates.size()), id(index));
+        return keys == 0 ? record : record.withKey(keyName(index, keys).getBytes(UTF_8));
     }
 
     @Override
@@ -132,7 +108,8 @@ public final class TemplateInput implements InputRecords {
     }
 
     @Override
-    public int indexOf(String id) {
+    public int indexOf(String text) {
+        String id = Template.withoutUuid(text);
         if (id.length() != ID_DIGITS || !id.chars().allMatch(digit -> digit >= '0' && digit <= '9')) {
             return NOT_FOUND;
         }

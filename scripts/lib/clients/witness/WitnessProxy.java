@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.ApiKeys;
+import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalPorts;
 import scripts.lib.faults.wire.ActiveWireFault;
@@ -36,6 +38,9 @@ public final class WitnessProxy implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
+    /** If this is empty, any client may connect, and the proxy advertises the address that the client has used. */
+    private final Optional<ProxyAccess> access;
+
     private final Upstream upstream;
     private final TrafficObserver observer;
     private final WireFaults faults;
@@ -50,11 +55,21 @@ public final class WitnessProxy implements AutoCloseable {
      * @param address the bootstrap address, where port 0 selects any free port
      */
     public WitnessProxy(InetSocketAddress address, Upstream upstream, WitnessLedger ledger) {
-        this(address, upstream, new RequestDispatcher(ledger), new WireFaults(ledger.common));
+        this(address, Optional.empty(), upstream, new RequestDispatcher(ledger), new WireFaults(ledger.common));
     }
 
     /** Starts a proxy without a ledger. Several proxies may share their faults. */
-    public WitnessProxy(InetSocketAddress address, Upstream upstream, TrafficObserver observer, WireFaults faults) {
+    public WitnessProxy(ProxyAccess access, int port, Upstream upstream, TrafficObserver observer, WireFaults faults) {
+        this(new InetSocketAddress(access.bindAddress(), port), Optional.of(access), upstream, observer, faults);
+    }
+
+    private WitnessProxy(
+            InetSocketAddress address,
+            Optional<ProxyAccess> access,
+            Upstream upstream,
+            TrafficObserver observer,
+            WireFaults faults) {
+        this.access = access;
         this.upstream = upstream;
         this.observer = observer;
         this.faults = faults;
@@ -109,6 +124,11 @@ public final class WitnessProxy implements AutoCloseable {
         startDaemon("witness-port-" + listener.getLocalPort(), () -> {
             while (true) {
                 Socket client = listener.accept();
+                if (access.isPresent() && !access.get().admits().test(client.getInetAddress())) {
+                    client.close();
+                    continue;
+                }
+
                 observer.onConnect();
                 startDaemon("witness-requests", () -> serve(client, connector));
             }
@@ -141,7 +161,7 @@ public final class WitnessProxy implements AutoCloseable {
             return;
         }
 
-        String proxyHost = client.getLocalAddress().getHostAddress();
+        String proxyHost = access.map(ProxyAccess::host).orElseGet(client.getLocalAddress()::getHostAddress);
         AddressRewriter rewriter =
                 new AddressRewriter((host, port) -> new AddressRewriter.Address(proxyHost, proxyPortFor(host, port)));
         ProxyConnection connection = new ProxyConnection(client, broker, rewriter, observer, faults);

@@ -3,7 +3,6 @@ package scripts.lib.cluster.network;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -21,21 +20,29 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 
 /**
- * Forwards the connections from a loopback port to one server, inside this process. It uses the same connections as
+ * Forwards the connections from a local port to one server, inside this process. It uses the same connections as
  * the {@link LinkForwarder}, and can likewise delay or discard their traffic. This class is thread-safe.
  */
 public final class TcpProxy implements Closeable {
     /** Sees one connection's bytes on the proxy's thread. Each method returns false to reset the connection. */
     public interface Tap {
-        boolean onRequest(ByteBuffer bytes);
+        /** Lets everything pass. */
+        Tap NONE = new Tap() {};
 
-        boolean onResponse(ByteBuffer bytes);
+        default boolean onRequest(ByteBuffer bytes) {
+            return true;
+        }
+
+        default boolean onResponse(ByteBuffer bytes) {
+            return true;
+        }
     }
 
     private static final int ACCEPT_BACKLOG = 1024;
     private static final int POLL_INTERVAL_MS = 20;
     private static final int DELAY_RESOLUTION_MS = 1;
 
+    private final ProxyAccess access;
     private final InetSocketAddress server;
     private final Supplier<Optional<Tap>> onConnect;
     private final Selector selector = Selector.open();
@@ -51,10 +58,12 @@ public final class TcpProxy implements Closeable {
     private volatile boolean isClosed;
 
     /** @param onConnect returns the tap for a new connection, or nothing to reset the connection at once */
-    public TcpProxy(InetSocketAddress server, Supplier<Optional<Tap>> onConnect) throws IOException {
+    public TcpProxy(ProxyAccess access, InetSocketAddress server, Supplier<Optional<Tap>> onConnect)
+            throws IOException {
+        this.access = access;
         this.server = server;
         this.onConnect = onConnect;
-        listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), ACCEPT_BACKLOG);
+        listener.bind(new InetSocketAddress(access.bindAddress(), 0), ACCEPT_BACKLOG);
         listener.configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT, (Runnable) this::accept);
 
         Thread thread = new Thread(this::run, "proxy-for-" + server.getPort());
@@ -122,7 +131,8 @@ public final class TcpProxy implements Closeable {
     private void accept() {
         try {
             for (SocketChannel caller = listener.accept(); caller != null; caller = listener.accept()) {
-                Optional<Tap> tap = onConnect.get();
+                Optional<Tap> tap =
+                        access.admits().test(caller.socket().getInetAddress()) ? onConnect.get() : Optional.empty();
                 if (tap.isPresent()) {
                     var connection = new ForwardedConnection(
                             caller, state, selector, delayedConnections, tap.get()::onRequest, tap.get()::onResponse);

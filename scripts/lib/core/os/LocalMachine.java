@@ -62,4 +62,9 @@ public final class LocalMachine {
             return false;
         }
     }
+
+    public static boolean isLocal(InetSocketAddress address) {
+        return !address.isUnresolved()
+                && (address.getAddress().isLoopbackAddress() || hasAddress(address.getAddress()));
+    }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.List;
 
 /** Finds out whether a local port is in use by connecting to it. */
@@ -24,6 +25,21 @@ public final class LocalPorts {
             if (answers(new InetSocketAddress(host, port))) {
                 throw new BindException("Address already in use by a server on " + host);
             }
+        }
+    }
+
+    /** Returns true if a server keeps a connection open. Docker accepts one for a closed port too, and then ends it. */
+    public static boolean isServed(InetSocketAddress address) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address, CONNECT_TIMEOUT_MS);
+            socket.setSoTimeout(CONNECT_TIMEOUT_MS);
+            try {
+                return socket.getInputStream().read() >= 0;
+            } catch (SocketTimeoutException stillOpen) {
+                return socket.getLocalPort() != address.getPort();
+            }
+        } catch (IOException closed) {
+            return false;
         }
     }
 

@@ -3,6 +3,7 @@ package scripts.lib.core.os;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.OperatingSystem;
 
@@ -72,5 +73,14 @@ public final class Platform {
     /** Returns a command that the user can type to stop a process. */
     public static String stopCommand(long pid) {
         return OperatingSystem.IS_WINDOWS ? "taskkill /F /T /PID " + pid : "kill " + pid;
+    }
+
+    /** Returns the name that Maven Central uses for the native programs of this system, such as "linux-x86_64". */
+    public static String mavenClassifier() {
+        String name = System.getProperty("os.name");
+        String system =
+                name.startsWith("Mac") ? "osx" : name.toLowerCase(Locale.ROOT).replaceFirst(" .*", "");
+        boolean isArm = System.getProperty("os.arch").equals("aarch64") && hasPosixShell();
+        return system + (isArm ? "-aarch_64" : "-x86_64");
     }
 }

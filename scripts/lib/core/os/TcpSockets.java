@@ -18,13 +18,15 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Reads the TCP sockets of local processes from /proc. It only observes, and never opens a connection. */
 public final class TcpSockets {
-    private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+    private static final Path OWN_NETWORK = Path.of("/proc/net");
+    private static final List<String> TABLES = List.of("tcp", "tcp6");
     private static final Pattern SOCKET_LINK = Pattern.compile("socket:\\[(\\d+)]");
     private static final Pattern SPACES = Pattern.compile(" +");
 
@@ -41,7 +43,7 @@ public final class TcpSockets {
 
     /** Returns false on macOS and Windows. */
     public static boolean areVisible() {
-        return Files.isReadable(TABLES.get(0));
+        return Files.isReadable(OWN_NETWORK.resolve(TABLES.get(0)));
     }
 
     /** Returns the inodes of a process's sockets of all kinds. This is much faster than {@link #find}. */
@@ -68,12 +70,22 @@ public final class TcpSockets {
 
     /** Returns the TCP sockets that have one of these inodes. */
     public static List<TcpSocket> find(Set<String> inodes) {
+        return read(OWN_NETWORK, inodes::contains);
+    }
+
+    /** Returns the open sockets in the network namespace of a process. Any user may read those. */
+    public static List<TcpSocket> inNetworkOf(long pid) {
+        // A closed socket stays in the table for a while, without an inode.
+        return read(Path.of("/proc", String.valueOf(pid), "net"), inode -> inode.matches("[1-9]\\d*"));
+    }
+
+    private static List<TcpSocket> read(Path directory, Predicate<String> isWantedInode) {
         List<TcpSocket> sockets = new ArrayList<>();
-        for (Path table : TABLES) {
+        for (String table : TABLES) {
             try {
-                for (String line : Files.readAllLines(table)) {
+                for (String line : Files.readAllLines(directory.resolve(table))) {
                     String[] columns = SPACES.split(line.strip(), INODE_COLUMN + 2);
-                    if (inodes.contains(columns[INODE_COLUMN])) {
+                    if (isWantedInode.test(columns[INODE_COLUMN])) {
                         sockets.add(new TcpSocket(
                                 parseAddress(columns[LOCAL_COLUMN]),
                                 parseAddress(columns[REMOTE_COLUMN]),

@@ -1,8 +1,11 @@
 package scripts.lib.experiments.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -12,14 +15,16 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.Platform;
 
-/** The command that starts the application, as the user typed it after "--". */
+/** The command that starts the application or a companion, as the user typed it. */
 public record AppCommand(List<String> words) {
     private static final Pattern ASSIGNMENT = Pattern.compile("(?s)[A-Za-z_]\\w*=.*");
     private static final Pattern SHELL = Pattern.compile("(.*/)?(a|ba|da|k|z)?sh");
+    private static final Pattern DOCKER_LINE =
+            Pattern.compile("\\s*(\\w+=\\S*\\s+)*(\\S*/)?docker\\s+(container\\s+)?run\\s");
     private static final Pattern SCRIPT_OPTION = Pattern.compile("-[a-z]*c");
 
     /** Throws {@link Cli.Exit} if the program doesn't exist, so that a typo is reported before the cluster starts. */
-    public void requireProgram() throws IOException, InterruptedException {
+    void requireProgram() throws IOException, InterruptedException {
         List<String> command = withoutAssignments();
         if (command.isEmpty() || command.get(0).isBlank()) {
             throw new Cli.Exit(Cli.USAGE, "Specify the application's command after '--', as in '-- python3 relay.py'.");
@@ -27,7 +32,7 @@ public record AppCommand(List<String> words) {
 
         String program = isShellLine() ? command.get(0).strip().split("\\s")[0] : command.get(0);
         if (program.matches("[\\w./+-]+") && Platform.isUnknownProgram(program)) {
-            throw new Cli.Exit(Cli.USAGE, "The program '" + program + "' wasn't found. Check the command after '--'.");
+            throw new Cli.Exit(Cli.USAGE, "The program '" + program + "' wasn't found. Check its name and your PATH.");
         }
     }
 
@@ -35,7 +40,7 @@ public record AppCommand(List<String> words) {
         return words.stream().anyMatch(word -> word.contains(placeholder));
     }
 
-    private List<String> withoutAssignments() {
+    List<String> withoutAssignments() {
         return isShellLine()
                 ? words
                 : words.stream().dropWhile(ASSIGNMENT.asMatchPredicate()).toList();
@@ -49,18 +54,42 @@ public record AppCommand(List<String> words) {
     /** @param variables the command's own assignments take precedence over these */
     ProcessBuilder toProcess(Map<String, String> placeholders, Map<String, String> variables) {
         ProcessBuilder process = new ProcessBuilder(expand(placeholders));
-        Map<String, String> environment = process.environment();
-        environment.putAll(variables);
+        process.environment().putAll(variables);
+        process.environment().putAll(assignments(placeholders));
+        return process;
+    }
 
-        // A Python program would otherwise lose its buffered output when it is killed.
-        environment.putIfAbsent("PYTHONUNBUFFERED", "1");
-
+    Map<String, String> assignments(Map<String, String> placeholders) {
+        Map<String, String> values = new HashMap<>();
         for (String assignment :
                 words.subList(0, words.size() - withoutAssignments().size())) {
             String[] parts = assignment.split("=", 2);
-            environment.put(parts[0], Placeholders.inArgument(parts[1], placeholders));
+            values.put(parts[0], Placeholders.inArgument(parts[1], placeholders));
         }
-        return process;
+        return values;
+    }
+
+    /** Lets the shell split a quoted "docker run" command, because its options must be read. */
+    AppCommand withDockerWords() throws IOException, InterruptedException {
+        if (!isShellLine() || !DOCKER_LINE.matcher(words.get(0)).lookingAt() || !Platform.hasPosixShell()) {
+            return this;
+        }
+
+        String line = words.get(0);
+        if (line.replaceAll("'[^']*'|\"(?:[^\"\\\\]|\\\\.)*\"|\\\\\n", "")
+                .strip()
+                .matches("(?s).*[;&|<>\n].*")) {
+            throw new Cli.Exit(Cli.USAGE, "'docker run' must be the whole command, without a pipe or a redirection.");
+        }
+
+        Process shell = new ProcessBuilder(OperatingSystem.inShell("printf '%s\\0' " + line.strip()))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
+        if (shell.waitFor() != 0) {
+            throw new Cli.Exit(Cli.USAGE, "The shell can't read the 'docker run' command. Check its quotes.");
+        }
+        return new AppCommand(List.of(output.split("\0")));
     }
 
     private List<String> expand(Map<String, String> placeholders) {

@@ -4,7 +4,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The environment variables that point an application to the proxy, whatever its own configuration says. */
 final class AppEnvironment {
@@ -36,6 +38,20 @@ final class AppEnvironment {
     private static final List<String> STATE_VARIABLES =
             List.of("SPRING_KAFKA_STREAMS_STATE_DIR", "KAFKA_STREAMS_STATE_DIR", "kafka-streams.state.dir");
 
+    private static final List<String> REGISTRY_VARIABLES = Stream.of(
+                    "",
+                    "KAFKA_",
+                    "SPRING_KAFKA_PROPERTIES_",
+                    "SPRING_KAFKA_CONSUMER_PROPERTIES_",
+                    "SPRING_KAFKA_PRODUCER_PROPERTIES_",
+                    "SPRING_KAFKA_STREAMS_PROPERTIES_",
+                    "SPRING_CLOUD_STREAM_KAFKA_BINDER_CONFIGURATION_",
+                    "SPRING_CLOUD_STREAM_KAFKA_STREAMS_BINDER_CONFIGURATION_",
+                    "MP_MESSAGING_CONNECTOR_SMALLRYE_KAFKA_",
+                    "QUARKUS_KAFKA_STREAMS_")
+            .map(prefix -> prefix + "SCHEMA_REGISTRY_URL")
+            .toList();
+
     private final Set<String> channelVariables;
 
     /** @param command the application's command, whose JAR files may contain its configuration */
@@ -44,7 +60,8 @@ final class AppEnvironment {
     }
 
     /** @param writesToSecondCluster true to leave the producers' own addresses alone */
-    Map<String, String> variables(String bootstrap, Path state, boolean writesToSecondCluster) {
+    Map<String, String> variables(
+            String bootstrap, Optional<String> registryUrl, Path state, boolean writesToSecondCluster) {
         Map<String, String> variables = new HashMap<>();
         BOOTSTRAP_VARIABLES.forEach(name -> variables.put(name, bootstrap));
         if (!writesToSecondCluster) {
@@ -55,6 +72,10 @@ final class AppEnvironment {
                 .forEach(name -> variables.put(name, bootstrap));
 
         STATE_VARIABLES.forEach(name -> variables.put(name, state.toString()));
+        registryUrl.ifPresent(url -> REGISTRY_VARIABLES.forEach(name -> variables.put(name, url)));
+
+        // A Python program would otherwise lose its buffered output when it is killed.
+        variables.put("PYTHONUNBUFFERED", System.getenv().getOrDefault("PYTHONUNBUFFERED", "1"));
         return variables;
     }
 }

@@ -1,17 +1,11 @@
 package scripts.lib.experiments.app;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -22,7 +16,9 @@ import scripts.lib.checks.history.Entry;
 import scripts.lib.clients.witness.WitnessProxy;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.util.Secrets;
+import scripts.lib.core.os.LocalPorts;
+import scripts.lib.core.os.Program;
+import scripts.lib.experiments.feed.HttpInput;
 import scripts.lib.faults.model.AppChange;
 
 /** One instance of the application, with its own proxy, state directory and log. It outlives its processes. */
@@ -32,8 +28,6 @@ public final class AppInstance {
 
     private static final Duration DISCONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DELIVERY_TIMEOUT = Duration.ofSeconds(2);
-    private static final int TAIL_BYTES = 4_000;
-    private static final int TAIL_LINES = 10;
 
     private static final Set<ApiKeys> CONSUMER_APIS = Set.of(
             ApiKeys.FETCH,
@@ -48,7 +42,7 @@ public final class AppInstance {
             AppSetup setup,
             AppDirectories directories,
             AppEnvironment environment,
-            Map<String, ServerAddress> dependencyProxies,
+            AppServices services,
             BooleanSupplier isSinkASecondCluster,
             TimeoutShortcut shortcut,
             Consumer<Entry.Instance> changes) {}
@@ -63,12 +57,17 @@ public final class AppInstance {
     private final WitnessProxy proxy;
 
     /** Is null while the instance is down. */
-    private volatile ProcessTree process;
+    private volatile Program process;
 
     private volatile boolean isWanted;
     private volatile boolean isPaused;
     private volatile boolean isBeingCrashed;
     private volatile boolean isClosed;
+
+    /** Is true from the moment at which an aimed crash hits a container. The lock is held until the container is dead. */
+    private volatile boolean isDying;
+
+    private final Object deathLock = new Object();
 
     AppInstance(int number, Context context, InstanceTraffic traffic, WitnessProxy proxy) {
         this.number = number;
@@ -79,9 +78,8 @@ public final class AppInstance {
         log = context.directories.run().resolve("app-" + number + ".log");
     }
 
-    /** Clients that resolve "localhost" would try IPv6 first, and log an error. */
     private String bootstrap() {
-        return InetAddress.getLoopbackAddress().getHostAddress() + ":" + proxy.port();
+        return context.setup.launcher().access().host() + ":" + proxy.port();
     }
 
     public synchronized void start() throws IOException {
@@ -89,22 +87,37 @@ public final class AppInstance {
             return;
         }
 
-        Files.createDirectories(state);
-        ProcessBuilder builder = context.setup
-                .command()
-                .toProcess(
-                        context.setup.placeholders(bootstrap(), number, state, context.dependencyProxies),
-                        context.environment.variables(bootstrap(), state, context.isSinkASecondCluster.getAsBoolean()))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
+        var launch = new Launcher.Launch(
+                context.setup.placeholders(bootstrap(), number, state, context.services.proxyPlaceholders()),
+                context.environment.variables(
+                        bootstrap(),
+                        context.services.proxiedRegistryUrl(),
+                        state,
+                        context.isSinkASecondCluster.getAsBoolean()),
+                state,
+                log,
+                context.directories.cluster());
         traffic.onStart();
         isWanted = true;
         try {
-            process = new ProcessTree(builder, context.directories.cluster());
+            process = context.setup.launcher().start(launch);
         } catch (IOException e) {
             throw new Cli.Exit(Cli.INCOMPLETE, "The application couldn't be started: " + Cli.reason(e) + ".");
         }
         report("started", OptionalInt.empty());
+    }
+
+    /** An application with HTTP input is ready once its port is open. Call this several times a second. */
+    void probePort(HttpInput input) {
+        Program probed = process;
+        if (probed != null && !traffic.isReady && LocalPorts.isServed(input.address(number))) {
+            synchronized (this) {
+                if (process == probed) {
+                    traffic.onResume();
+                    traffic.isReady = true;
+                }
+            }
+        }
     }
 
     /** Returns false once the instance has been removed. It stays true during a restart. */
@@ -117,7 +130,7 @@ public final class AppInstance {
     }
 
     /** Returns the process if the supervisor may judge it. It isn't paused, and no crash is aimed at it. */
-    Optional<ProcessTree> undisturbedProcess() {
+    Optional<Program> undisturbedProcess() {
         boolean isDisturbed = isPaused
                 || isBeingCrashed
                 || isClosed
@@ -125,27 +138,13 @@ public final class AppInstance {
         return isDisturbed ? Optional.empty() : Optional.ofNullable(process);
     }
 
-    /** @param findsOrphans true for a slower search, which also finds the processes whose parents have exited */
-    List<ProcessHandle> processes(boolean findsOrphans) {
-        ProcessTree current = process;
-        if (current == null) {
-            return List.of();
-        }
-
-        if (findsOrphans) {
-            current.refreshFully();
-        } else if (!traffic.isReady) {
-            // A launcher may start the actual program at any moment.
-            current.refresh();
-        }
-        return current.members();
+    Optional<Program> program() {
+        return Optional.ofNullable(process);
     }
 
     boolean isProxy(InetSocketAddress address) {
-        return address.getAddress().isLoopbackAddress()
-                && (proxy.listensOn(address.getPort())
-                        || context.dependencyProxies.values().stream()
-                                .anyMatch(other -> other.port() == address.getPort()));
+        return address.getAddress().equals(context.setup.launcher().access().bindAddress())
+                && (proxy.listensOn(address.getPort()) || context.services.hasProxyOn(address.getPort()));
     }
 
     /** Returns false once the instance has closed the consumer of its input. */
@@ -164,17 +163,16 @@ public final class AppInstance {
     /** Kills the instance without waiting for its lock, and prevents any restart. */
     void killForGood() {
         isClosed = true;
-        Optional.ofNullable(process).ifPresent(tree -> {
-            tree.killKnown();
-            tree.kill();
+        program().ifPresent(program -> {
+            program.killAtOnce();
+            program.kill();
         });
     }
 
     /** The trigger stays in place until {@link #disarm} or {@link #crash}. */
     public synchronized CrashTrigger arm(AppChange.Kind kind) {
-        Optional.ofNullable(process).ifPresent(ProcessTree::refreshFully);
-        CrashTrigger trigger =
-                new CrashTrigger(kind, () -> Optional.ofNullable(process).ifPresent(ProcessTree::killKnown));
+        program().ifPresent(program -> program.processes(Program.Search.ORPHANS));
+        CrashTrigger trigger = new CrashTrigger(kind, this::killAtOnce);
         traffic.trigger = Optional.of(trigger);
         return trigger;
     }
@@ -183,10 +181,26 @@ public final class AppInstance {
         traffic.trigger = Optional.empty();
     }
 
-    /** Sends SIGKILL without any delay or lock, so that a proxy's thread can call this. {@link #crash} must follow. */
+    /** Sends SIGKILL without the instance's lock, so that a proxy's thread can call this. {@link #crash} must follow. */
     public void killAtOnce() {
         isBeingCrashed = true;
-        Optional.ofNullable(process).ifPresent(ProcessTree::killKnown);
+        synchronized (deathLock) {
+            isDying = context.setup.launcher().container.isPresent();
+            program().ifPresent(Program::killAtOnce);
+        }
+    }
+
+    /**
+     * A container lives on for a moment after an aimed crash, and its calls must have no effect in that time. This
+     * holds such a call until the container is dead, and then returns true.
+     */
+    boolean diesMeanwhile() {
+        if (!isDying) {
+            return false;
+        }
+        synchronized (deathLock) {
+            return true;
+        }
     }
 
     /** Kills the instance. Its held requests are discarded, and its other requests still reach the brokers. */
@@ -197,6 +211,7 @@ public final class AppInstance {
         }
         disarm();
         isBeingCrashed = false;
+        isDying = false;
     }
 
     /** Returns false if the instance didn't exit in time after SIGTERM, and was killed. */
@@ -215,7 +230,7 @@ public final class AppInstance {
     }
 
     /** Cleans up after a process that has exited or has stopped consuming, unless a fault has replaced it meanwhile. */
-    synchronized boolean endIfCurrent(ProcessTree ended, OptionalInt exitCode) throws InterruptedException {
+    synchronized boolean endIfCurrent(Program ended, OptionalInt exitCode) throws InterruptedException {
         if (undisturbedProcess().orElse(null) != ended) {
             return false;
         }
@@ -230,7 +245,7 @@ public final class AppInstance {
         }
 
         // The search for further processes takes time, which would move an aimed crash.
-        process.killKnown();
+        process.killAtOnce();
         process.kill();
         process = null;
         isPaused = false;
@@ -239,7 +254,7 @@ public final class AppInstance {
             throw new Cli.Exit(
                     Cli.INCOMPLETE,
                     "The application stayed connected after its processes were killed. Its command must run it"
-                            + " directly, and not through a daemon such as Docker.");
+                            + " directly, or start with 'docker run'.");
         }
     }
 
@@ -257,7 +272,7 @@ public final class AppInstance {
     public synchronized void pause() throws IOException {
         if (process != null) {
             isPaused = true;
-            process.signal("STOP");
+            process.pause();
             report("paused", OptionalInt.empty());
         }
     }
@@ -270,7 +285,7 @@ public final class AppInstance {
     public synchronized void resume() throws IOException {
         if (isPaused) {
             traffic.onResume();
-            process.signal("CONT");
+            process.resume();
             isPaused = false;
             report("resumed", OptionalInt.empty());
         }
@@ -288,34 +303,18 @@ public final class AppInstance {
 
     /** Returns the last lines that the instance printed. They aren't escaped. */
     List<String> tail() {
-        return tail(log, context.setup.secrets());
-    }
-
-    static List<String> tail(Path file, Secrets secrets) {
-        try (RandomAccessFile in = new RandomAccessFile(file.toFile(), "r")) {
-            byte[] bytes = new byte[(int) Math.min(in.length(), 2 * TAIL_BYTES)];
-            in.seek(in.length() - bytes.length);
-            in.readFully(bytes);
-
-            // The text is cut after it has been masked, because a part of a secret wouldn't be recognized.
-            String text = secrets.hide(new String(bytes, UTF_8));
-            List<String> lines = text.substring(Math.max(0, text.length() - TAIL_BYTES))
-                    .replace("\t", "    ")
-                    .strip()
-                    .lines()
-                    .toList();
-            return lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
-        } catch (IOException e) {
-            return List.of();
-        }
+        return ProgramLog.tail(log, context.setup.secrets());
     }
 
     /** Kills the instance for good, and closes its proxy. */
     synchronized void close() throws IOException, InterruptedException {
         isClosed = true;
-        Optional.ofNullable(process).ifPresent(ProcessTree::kill);
-        process = null;
-        proxy.close();
-        context.setup.secrets().hideIn(log);
+        try {
+            program().ifPresent(Program::kill);
+        } finally {
+            process = null;
+            proxy.close();
+            context.setup.secrets().hideIn(log);
+        }
     }
 }

@@ -1,7 +1,11 @@
 package scripts.lib.experiments.app;
 
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -17,9 +21,11 @@ final class AppOffsets {
 
     private final Admin admin;
     private final AppTraffic traffic;
+    private final List<String> inputTopics;
     private final Map<String, Map<TopicPartition, Long>> byGroup = new ConcurrentHashMap<>();
 
-    AppOffsets(Admin admin, AppTraffic traffic) {
+    AppOffsets(Admin admin, AppTraffic traffic, List<String> inputTopics) {
+        this.inputTopics = inputTopics;
         this.admin = admin;
         this.traffic = traffic;
     }
@@ -45,11 +51,14 @@ final class AppOffsets {
         return byGroup.getOrDefault(group, Map.of()).getOrDefault(partition, 0L);
     }
 
-    /** Returns the offset that every group that reads the input has reached. */
-    long ofInput(TopicPartition partition) {
-        return traffic.inputGroups.stream()
-                .mapToLong(group -> get(group, partition))
-                .min()
-                .orElse(0);
+    /**
+     * Returns the offset that all of an input topic's groups have reached. The result is empty for a further input
+     * topic that no group commits.
+     */
+    Optional<Long> ofInput(TopicPartition partition) {
+        return traffic.groupsByInputTopic.getOrDefault(partition.topic(), Set.of()).stream()
+                .map(group -> get(group, partition))
+                .min(Comparator.naturalOrder())
+                .or(() -> inputTopics.indexOf(partition.topic()) == 0 ? Optional.of(0L) : Optional.empty());
     }
 }

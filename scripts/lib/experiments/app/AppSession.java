@@ -1,13 +1,9 @@
 package scripts.lib.experiments.app;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +12,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -24,6 +19,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.checks.history.InputTable;
 import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
@@ -32,6 +28,9 @@ import scripts.lib.core.events.EventFields;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.InputProgress;
 import scripts.lib.experiments.drain.StallWatch;
+import scripts.lib.experiments.feed.HttpChannel;
+import scripts.lib.experiments.feed.InputFeeder;
+import scripts.lib.experiments.feed.TopicChannel;
 import scripts.lib.faults.dependency.Call;
 import scripts.lib.faults.dependency.Dependency;
 import scripts.lib.faults.dependency.Dependent;
@@ -51,6 +50,11 @@ public final class AppSession implements Dependent {
     public final AppTraffic traffic = new AppTraffic();
     public final WireFaults wireFaults;
     public final InputFeeder feeder;
+    public final TopicChannel inputTopics;
+
+    /** Is present if the input is sent as HTTP requests. */
+    public final Optional<HttpChannel> requests;
+
     public final InputProgress progress;
 
     public final OutputRecorder output;
@@ -71,9 +75,9 @@ public final class AppSession implements Dependent {
     final OutputTopics outputTopics;
     final IntermediateTopics intermediateTopics;
     final Optional<SinkCommand> sink;
+    final AppServices services;
     final BackgroundTasks tasks = new BackgroundTasks();
 
-    private final Map<String, Dependency> dependencies = new LinkedHashMap<>();
     private final AtomicInteger exits = new AtomicInteger();
     private final AppInstance.Context context;
     private final List<AppInstance> instances = new CopyOnWriteArrayList<>();
@@ -89,27 +93,38 @@ public final class AppSession implements Dependent {
         this.connection = connection;
         this.history = history;
         timeouts = new AppTimeouts(setup, traffic, connection.timeout, instances);
-        output = new OutputRecorder(
-                setup.input(),
-                new OutputRecorder.Rules(
-                        setup.idLocation(), setup.header().compare(), setup.ignoredFields(), setup.secrets()),
-                history);
         admin = connection.admin();
         int partitionCount = createTopics();
+        history.accept(
+                new Entry.Feed(setup.plan().topicNames(), setup.outputDelay().toMillis()));
 
-        ProcessTree.killLeftOver(directories.cluster());
+        services = new AppServices(setup, connection, directories);
+        output = new OutputRecorder(
+                setup.ids(),
+                new OutputRecorder.Rules(
+                        services.registry.codec, setup.header().compare(), setup.ignoredFields(), setup.secrets()),
+                history);
         guard = new ConnectionGuard(setup, connection.bootstrapServer);
         wireFaults = new WireFaults(connection);
-        offsets = new AppOffsets(admin, traffic);
-        feeder = new InputFeeder(setup, partitionCount, connection, history);
-        progress = new InputProgress(feeder.inputs, offsets::ofInput, output);
+        offsets = new AppOffsets(admin, traffic, setup.plan().topicNames());
+
+        InputTable inputs = new InputTable();
+        inputTopics = new TopicChannel(setup.plan(), partitionCount, connection, inputs, history);
+        requests = setup.plan()
+                .http()
+                .map(http -> new HttpChannel(setup.plan(), inputs, history, this::readyInstances, setup.secrets()));
+        feeder = new InputFeeder(setup.input(), inputs, requests.isPresent() ? requests.get() : inputTopics);
+        progress = requests.map(channel -> InputProgress.ofRequests(inputs, channel::isFinished, output))
+                .orElseGet(() -> InputProgress.ofTopics(inputs, offsets::ofInput, output));
+
         List<TopicPartition> outputPartitions = setup.outputTopics().stream()
                 .flatMap(topic ->
                         IntStream.range(0, partitionCount).mapToObj(number -> new TopicPartition(topic, number)))
                 .toList();
         outputTopics = new OutputTopics(connection, outputPartitions, output, history);
         intermediateTopics = new IntermediateTopics(traffic, offsets, connection);
-        sink = setup.outputCommand().map(command -> new SinkCommand(setup, connection, directories, guard, output));
+        sink = setup.outputCommand()
+                .map(command -> new SinkCommand(setup, connection, directories, services, guard, output));
         app = new LiveApp(new LiveApp.Parts(
                 instances,
                 traffic,
@@ -117,6 +132,7 @@ public final class AppSession implements Dependent {
                 excuses,
                 tasks,
                 feeder,
+                inputTopics,
                 progress,
                 output,
                 outputTopics,
@@ -128,32 +144,30 @@ public final class AppSession implements Dependent {
         context = new AppInstance.Context(
                 setup,
                 directories,
-                new AppEnvironment(setup.command()),
-                startDependencyProxies(),
+                new AppEnvironment(setup.launcher().command),
+                services,
                 guard::isSinkASecondCluster,
                 new TimeoutShortcut(admin, connection.client(), traffic),
                 this::report);
     }
 
-    private Map<String, ServerAddress> startDependencyProxies() throws IOException {
-        Map<String, ServerAddress> addresses = new HashMap<>();
-        for (DeclaredDependency declared : setup.dependencies()) {
-            Dependency dependency = new Dependency(declared.name(), declared.reachable(), this::mayProceed);
-            dependencies.put(declared.name(), dependency);
-            addresses.put(
-                    declared.name(),
-                    new ServerAddress(InetAddress.getLoopbackAddress().getHostAddress(), dependency.proxyPort()));
-        }
-        return addresses;
+    private List<Integer> readyInstances() {
+        return wantedInstances().stream()
+                .filter(instance -> !instance.isStarting())
+                .map(instance -> instance.number)
+                .toList();
     }
 
-    private boolean mayProceed(Call call) {
-        return callGate.test(call);
+    /** The proxy doesn't know which instance calls. If others are running, it therefore only delays the call. */
+    private boolean mayCallDependency(Call call) {
+        List<AppInstance> running = wantedInstances();
+        boolean isFromDeadInstance = running.stream().anyMatch(AppInstance::diesMeanwhile) && running.size() == 1;
+        return !isFromDeadInstance && callGate.test(call);
     }
 
     @Override
     public Dependency dependency(String name) {
-        return dependencies.get(name);
+        return services.dependency(name);
     }
 
     @Override
@@ -192,22 +206,28 @@ public final class AppSession implements Dependent {
                     .map(topic -> new NewTopic(topic, Optional.empty(), Optional.empty()))
                     .toList());
             result.all().get();
-            return result.numPartitions(setup.inputTopic()).get();
+            return setup.topics().isEmpty()
+                    ? 0
+                    : result.numPartitions(setup.topics().get(0)).get();
         } catch (ExecutionException e) {
             admin.close(Duration.ZERO);
             throw new Cli.Exit(Cli.INCOMPLETE, "The topics couldn't be created: " + Cli.reason(e));
         }
     }
 
-    /** Starts the first instance and the background threads. No input is fed yet. */
-    void start() throws IOException, InterruptedException {
-        createInstance();
+    /** Starts the services, the first instance and the background threads. No input is fed yet. */
+    void start() throws Exception {
+        AppInstance first = createInstance();
+        tasks.run(() -> guard.watch(instances, services.companions));
+        services.start(first.state);
+        tasks.run(services::watchCompanions);
+        services.startProxies(this::mayCallDependency, waits);
+        inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {
             sink.get().requireUnused(instances);
         }
 
-        tasks.run(() -> guard.watch(instances));
-        instances.get(0).start();
+        first.start();
         tasks.run(feeder::run);
         tasks.run(this::followProgress);
         setup.maxStall().ifPresent(limit -> tasks.run(() -> watchForStall(new StallWatch(app, limit))));
@@ -218,14 +238,12 @@ public final class AppSession implements Dependent {
 
     private AppInstance createInstance() {
         int number = instances.size() + 1;
+        Predicate<Call> mayCallKafka = call -> !instances.get(number - 1).diesMeanwhile() && callGate.test(call);
         InstanceTraffic observer = new InstanceTraffic(
-                number, new TrafficContext(setup, traffic, wireFaults, offsets, history, this::mayProceed));
+                number, new TrafficContext(setup, traffic, wireFaults, offsets, output, history, mayCallKafka));
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
-        WitnessProxy proxy = new WitnessProxy(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), setup.listenPort()),
-                upstream,
-                observer,
-                wireFaults);
+        WitnessProxy proxy =
+                new WitnessProxy(setup.launcher().access(), setup.listenPort(), upstream, observer, wireFaults);
 
         AppInstance instance = new AppInstance(number, context, observer, proxy);
         instances.add(instance);
@@ -265,8 +283,11 @@ public final class AppSession implements Dependent {
     /** Asks the coordinators for the committed offset of each input partition. */
     public Map<String, Long> currentInputOffsets() throws InterruptedException {
         offsets.refresh();
-        return new TreeMap<>(
-                feeder.allPartitions().stream().collect(Collectors.toMap(TopicPartition::toString, offsets::ofInput)));
+        Map<String, Long> committed = new TreeMap<>();
+        for (TopicPartition partition : inputTopics.allPartitions()) {
+            offsets.ofInput(partition).ifPresent(offset -> committed.put(partition.toString(), offset));
+        }
+        return committed;
     }
 
     public void note(String sentence) {
@@ -374,17 +395,30 @@ public final class AppSession implements Dependent {
             return;
         }
 
-        for (AppInstance instance : instances) {
-            instance.close();
+        // Ctrl-C must not keep a later container from being removed.
+        boolean isInterrupted = Thread.interrupted();
+        try {
+            for (AppInstance instance : instances) {
+                instance.close();
+            }
+            tasks.awaitEnd(CLOSE_TIMEOUT);
+            if (sink.isPresent()) {
+                sink.get().hideSecrets(instances);
+            }
+        } finally {
+            services.close();
+            requests.ifPresent(HttpChannel::close);
+            inputTopics.close();
+            intermediateTopics.close();
+            admin.close(Duration.ZERO);
+            if (isInterrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
+    }
 
-        tasks.awaitEnd(CLOSE_TIMEOUT);
-        if (sink.isPresent()) {
-            sink.get().hideSecrets(instances);
-        }
-        dependencies.values().forEach(Dependency::close);
-        feeder.close();
-        intermediateTopics.close();
-        admin.close(Duration.ZERO);
+    /** Makes the start of this session fail unless the sink has been emptied since an earlier session. */
+    public void expectResetSince(AppSession earlier) {
+        sink.ifPresent(own -> own.expectResetSince(earlier.sink.orElseThrow()));
     }
 }

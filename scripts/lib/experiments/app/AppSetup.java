@@ -6,42 +6,49 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.AlterableInput;
+import scripts.lib.checks.output.IdFinder;
 import scripts.lib.checks.output.IgnoredFields;
-import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.util.Secrets;
+import scripts.lib.experiments.feed.InputPlan;
 
 /**
  * Describes the application under test.
  *
  * @param outputCommand prints the contents of a sink such as a database
- * @param idLocation where an output record carries the ID of its input record
  * @param listenPort the bootstrap port of the first instance, or 0 for any free port
  * @param header what the checks need to know, which starts each history
- * @param allowedAddresses servers that the application may use although they look like Kafka brokers
+ * @param outputDelay how long the output may follow its commit
  */
 public record AppSetup(
-        AppCommand command,
-        String inputTopic,
+        Launcher launcher,
+        InputPlan plan,
         List<String> outputTopics,
         Optional<String> outputCommand,
-        AlterableInput input,
-        RecordId idLocation,
+        IdFinder ids,
         IgnoredFields ignoredFields,
         Entry.Header header,
         int instances,
         int listenPort,
         Duration startupTimeout,
         Optional<Duration> maxStall,
-        List<ServerAddress> allowedAddresses,
-        List<DeclaredDependency> dependencies,
+        Duration outputDelay,
+        ServiceSetup services,
         Secrets secrets) {
-    /** Returns the input topic, followed by the output topics. */
+    public AlterableInput input() {
+        return plan.records();
+    }
+
+    /** Returns the input topics, followed by the output topics and the preloaded ones. */
     public List<String> topics() {
-        return Stream.concat(Stream.of(inputTopic), outputTopics.stream()).toList();
+        return Stream.of(
+                        plan.topicNames().stream(),
+                        outputTopics.stream(),
+                        plan.preloads().stream().map(InputPlan.Preload::name))
+                .flatMap(names -> names)
+                .toList();
     }
 
     /** Returns true to end the sessions and transactions of a dead instance instead of awaiting their timeouts. */
@@ -49,31 +56,14 @@ public record AppSetup(
         return header.shortTimeouts();
     }
 
-    /** @param dependencyAddresses the address that each dependency's placeholder stands for */
-    Map<String, String> placeholders(
-            String bootstrap, int instance, Path state, Map<String, ServerAddress> dependencyAddresses) {
-        Map<String, String> values = new HashMap<>(Map.of(
-                "bootstrap",
-                bootstrap,
-                "input",
-                inputTopic,
-                "output",
-                outputTopics.isEmpty() ? "-" : outputTopics.get(0),
-                "instance",
-                String.valueOf(instance),
-                "state",
-                state.toString()));
-        dependencyAddresses.forEach((name, address) -> values.putAll(Map.of(
-                name,
-                address.toString(),
-                name + ".host",
-                address.host(),
-                name + ".port",
-                String.valueOf(address.port()))));
+    /** @param servers the placeholders for the dependencies and the registry */
+    Map<String, String> placeholders(String bootstrap, int instance, Path state, Map<String, String> servers) {
+        Map<String, String> values = new HashMap<>(servers);
+        values.put("bootstrap", bootstrap);
+        values.put("input", plan.isHttp() ? "-" : plan.topicNames().get(0));
+        values.put("output", outputTopics.isEmpty() ? "-" : outputTopics.get(0));
+        values.put("instance", String.valueOf(instance));
+        values.put("state", state.toString());
         return values;
-    }
-
-    Map<String, ServerAddress> realAddresses() {
-        return dependencies.stream().collect(Collectors.toMap(DeclaredDependency::name, DeclaredDependency::address));
     }
 }

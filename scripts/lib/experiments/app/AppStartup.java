@@ -1,6 +1,7 @@
 package scripts.lib.experiments.app;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -10,8 +11,10 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.TcpSockets;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.InputProgress;
+import scripts.lib.experiments.feed.HttpInput;
 
 /** Starts the application, and learns how it commits. */
 public final class AppStartup {
@@ -43,8 +46,12 @@ public final class AppStartup {
         }
 
         awaitStartup(() -> session.startingInstance().isEmpty()
-                && (traffic.fetchedPartitions.containsAll(session.feeder.allPartitions()) || traffic.pollsEndOffsets));
+                && (traffic.fetchedPartitions.containsAll(session.inputTopics.allPartitions())
+                        || traffic.pollsEndOffsets));
         awaitFirstRebalance();
+        for (Companion companion : session.services.companions) {
+            waits.within(session.setup.startupTimeout(), companion::hasStarted);
+        }
 
         // An output command that asks the application itself works only now.
         if (session.sink.isPresent()) {
@@ -64,6 +71,15 @@ public final class AppStartup {
         AppInstance instance =
                 session.startingInstance().orElse(session.instances().get(0));
         session.tasks.suspect(instance);
+        String failure = session.setup
+                .plan()
+                .http()
+                .map(http -> describeClosedPort(http, instance, timeout))
+                .orElseGet(() -> describeUnreadInput(instance, timeout));
+        throw new Cli.Exit(Cli.INCOMPLETE, failure + " If it is only slow, increase --startup-timeout.");
+    }
+
+    private String describeUnreadInput(AppInstance instance, Duration timeout) {
         String problem = instance.explainConnectionProblem();
         if (problem.isEmpty()) {
             Set<String> topics = traffic.fetchedPartitions.stream()
@@ -72,16 +88,34 @@ public final class AppStartup {
             problem = topics.isEmpty()
                     ? "It connected to the proxy, but fetched no records. Check --input."
                     : "It read from " + String.join(", ", topics) + ". Check --input.";
+        } else if (session.setup.launcher().container.isPresent()) {
+            problem += " A firewall on this machine may also block the container's connections.";
         }
-        throw new Cli.Exit(
-                Cli.INCOMPLETE,
-                "The application didn't read all partitions of " + session.setup.inputTopic() + " within "
-                        + timeout.toSeconds() + " s. " + problem + " If it is only slow, increase --startup-timeout.");
+
+        String unread = session.inputTopics.allPartitions().stream()
+                .filter(partition -> !traffic.fetchedPartitions.contains(partition))
+                .map(TopicPartition::topic)
+                .findFirst()
+                .orElse(session.setup.plan().topicNames().get(0));
+        return "The application didn't read all partitions of " + unread + " within " + timeout.toSeconds() + " s. "
+                + problem;
+    }
+
+    private static String describeClosedPort(HttpInput http, AppInstance instance, Duration timeout) {
+        List<String> open = instance.program().stream()
+                .flatMap(program -> Destinations.socketsOf(program).stream())
+                .filter(TcpSockets.TcpSocket::isListening)
+                .map(socket -> ServerAddress.of(socket.local()).toString())
+                .toList();
+        return "The application didn't accept connections on " + ServerAddress.of(http.address(instance.number))
+                + " within " + timeout.toSeconds() + " s."
+                + (open.isEmpty() ? "" : " It listens on " + String.join(" and ", open) + ".")
+                + " Check --input-url.";
     }
 
     /** The first instance may have fetched every partition before the others joined. An idle instance never fetches. */
     private void awaitFirstRebalance() throws Exception {
-        if (session.instances().size() > 1) {
+        if (session.instances().size() > 1 && !session.setup.plan().isHttp()) {
             waits.within(
                     REBALANCE_TIMEOUT,
                     () -> session.instances().stream().allMatch(instance -> instance.traffic.hasFetchedInput));
@@ -91,7 +125,7 @@ public final class AppStartup {
 
     /** Finds out whether and how often the application commits. Call this after the first input has drained. */
     public void measureCommits() throws Exception {
-        if (traffic.shareGroups.isEmpty()) {
+        if (traffic.shareGroups.isEmpty() && !session.setup.plan().isHttp()) {
             boolean usesGroup = traffic.hasJoinedGroup() || !traffic.partitionsByGroup.isEmpty();
             waits.within(
                     usesGroup ? AppTimeouts.FIRST_COMMIT_TIMEOUT : FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP,
@@ -106,7 +140,16 @@ public final class AppStartup {
                     .collect(Collectors.toSet());
             waits.within(
                     session.connection.timeout,
-                    () -> fed.stream().allMatch(partition -> session.offsets.ofInput(partition) > 0));
+                    () -> fed.stream()
+                            .allMatch(partition ->
+                                    session.offsets.ofInput(partition).orElseThrow() > 0));
+
+            // Another group may read a further topic, and commit later. A table has no commits at all.
+            waits.within(
+                    FIRST_COMMIT_TIMEOUT_WITHOUT_GROUP,
+                    () -> traffic.groupsByInputTopic
+                            .keySet()
+                            .containsAll(session.setup.plan().topicNames()));
             measureCommitInterval();
         }
         session.timeouts.usualDelay =

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.Program;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.IdleTimer;
 import scripts.lib.experiments.drain.RunningApp;
@@ -42,9 +43,10 @@ final class AppSupervisor {
     Void supervise() throws IOException, InterruptedException {
         while (true) {
             Thread.sleep(POLL_INTERVAL.toMillis());
+            setup.plan().http().ifPresent(instance::probePort);
             hasEverBeenReady |= instance.traffic.isReady;
 
-            Optional<ProcessTree> process = instance.undisturbedProcess();
+            Optional<Program> process = instance.undisturbedProcess();
             if (isExcused() || process.isEmpty()) {
                 withoutProgress.reset();
             }
@@ -61,7 +63,7 @@ final class AppSupervisor {
         return excuses.isKafkaImpaired.getAsBoolean() || isIdle;
     }
 
-    private void restartIfEnded(ProcessTree process, Duration idle) throws IOException, InterruptedException {
+    private void restartIfEnded(Program process, Duration idle) throws IOException, InterruptedException {
         OptionalInt exitCode = process.exitCode();
         if (exitCode.isEmpty() && !hasStoppedWorking(idle)) {
             return;
@@ -106,7 +108,7 @@ final class AppSupervisor {
             return silence.compareTo(AppTimeouts.MAX_SILENCE) > 0;
         }
 
-        Duration limit = instance.hasOpenConsumer()
+        Duration limit = instance.hasOpenConsumer() || setup.plan().isHttp()
                 ? timeouts.slowHandlerTimeout()
                 : AppWaits.max(
                         AppTimeouts.MAX_SILENCE,
@@ -120,7 +122,8 @@ final class AppSupervisor {
         if (!hasEverBeenReady && !instance.traffic.isReady) {
             String subject =
                     instance.number == 1 ? "The application" : "Instance " + instance.number + " of the application";
-            throw new Cli.Exit(Cli.INCOMPLETE, subject + " failed to start: it " + what + " before it read any input.");
+            String goal = setup.plan().isHttp() ? "opened its port" : "read any input";
+            throw new Cli.Exit(Cli.INCOMPLETE, subject + " failed to start: it " + what + " before it " + goal + ".");
         }
 
         long handled = app.progress().handled();

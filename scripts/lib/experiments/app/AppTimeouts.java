@@ -42,6 +42,10 @@ public final class AppTimeouts {
         this.instances = instances;
     }
 
+    Duration outputDelay() {
+        return setup.outputDelay();
+    }
+
     public Duration commitDelay() {
         return traffic.commitsOffsets() ? usualDelay.orElse(Duration.ZERO) : Duration.ZERO;
     }

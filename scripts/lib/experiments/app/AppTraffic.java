@@ -38,8 +38,11 @@ public final class AppTraffic {
     /** Maps a group to the partitions for which it has fetched or committed offsets. */
     final Map<String, Set<TopicPartition>> partitionsByGroup = new ConcurrentSkipListMap<>();
 
-    /** The groups that have tried to commit an offset of the input topic. */
-    final SortedSet<String> inputGroups = new ConcurrentSkipListSet<>();
+    /** The groups that have tried to commit an offset of the first input topic. */
+    private final SortedSet<String> inputGroups = new ConcurrentSkipListSet<>();
+
+    /** The same for each input topic. */
+    final Map<String, Set<String>> groupsByInputTopic = new ConcurrentHashMap<>();
 
     /** The consumer groups and Streams groups that an instance has joined. */
     final SortedSet<String> joinedGroups = new ConcurrentSkipListSet<>();
@@ -71,7 +74,16 @@ public final class AppTraffic {
                 .addAll(partitions);
     }
 
-    /** Returns true if the application commits offsets of the input topic to Kafka. */
+    void addInputGroup(String topic, String group, boolean isFirstTopic) {
+        groupsByInputTopic
+                .computeIfAbsent(topic, unused -> ConcurrentHashMap.newKeySet())
+                .add(group);
+        if (isFirstTopic) {
+            inputGroups.add(group);
+        }
+    }
+
+    /** Returns true if the application commits offsets of the first input topic to Kafka. */
     public boolean commitsOffsets() {
         return !inputGroups.isEmpty();
     }

@@ -4,7 +4,9 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -13,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.os.TcpSockets;
+import scripts.lib.core.os.Program;
 
 /**
  * Watches which servers the application connects to. An application with a fixed address would otherwise consume and
@@ -30,6 +32,7 @@ public final class ConnectionGuard {
 
     private final List<ServerAddress> allowed;
     private final List<ServerAddress> ownBrokers;
+    private final boolean areConnectionsVisible;
     private final KafkaAddresses kafka = new KafkaAddresses();
 
     /** The brokers of another cluster that the output command reads. */
@@ -39,7 +42,8 @@ public final class ConnectionGuard {
     private volatile Optional<String> foreignBroker = Optional.empty();
 
     ConnectionGuard(AppSetup setup, String ownBootstrap) {
-        allowed = new ArrayList<>(setup.allowedAddresses());
+        allowed = new ArrayList<>(setup.services().allowedAddresses());
+        areConnectionsVisible = setup.launcher().areConnectionsVisible();
         ownBrokers = ServerAddress.findIn(ownBootstrap);
 
         String command = expandVariables(setup.outputCommand().orElse(""));
@@ -71,29 +75,52 @@ public final class ConnectionGuard {
         return !sinkBrokers.isEmpty();
     }
 
-    /** Runs until it is interrupted. Kills all instances and throws {@link Cli.Exit} if one uses another cluster. */
-    Void watch(List<AppInstance> instances) throws InterruptedException {
-        Destinations destinations = new Destinations();
+    /** Runs until it is interrupted. Kills all programs and throws {@link Cli.Exit} if one uses another cluster. */
+    Void watch(List<AppInstance> instances, List<Companion> companions) throws InterruptedException {
+        Map<Object, Destinations> destinations = new HashMap<>();
         for (int poll = 0; ; poll++) {
-            List<ProcessHandle> processes = new ArrayList<>();
+            boolean isThorough = poll % POLLS_PER_ORPHAN_SEARCH == 0;
             for (AppInstance instance : instances) {
-                processes.addAll(instance.processes(poll % POLLS_PER_ORPHAN_SEARCH == 0));
+                Destinations own = destinations.computeIfAbsent(instance, unused -> new Destinations());
+                for (InetSocketAddress found : poll(own, instance.program(), isThorough, !instance.traffic.isReady)) {
+                    if (instances.stream().noneMatch(other -> other.isProxy(found)) && !isAmong(ownBrokers, found)) {
+                        requireHarmless("The application", found, instances, companions);
+                        otherAddresses.add(ServerAddress.of(found).toString());
+                    }
+                }
             }
 
-            for (InetSocketAddress destination : destinations.pollNew(processes)) {
-                if (instances.stream().noneMatch(instance -> instance.isProxy(destination))) {
-                    judge(destination, instances);
+            for (Companion companion : companions) {
+                Destinations own = destinations.computeIfAbsent(companion, unused -> new Destinations());
+                boolean isStarting = instances.stream().noneMatch(instance -> instance.traffic.isReady);
+                for (InetSocketAddress found : poll(own, companion.program(), isThorough, isStarting)) {
+                    if (!companion.isProxy(found) && !isAmong(ownBrokers, found)) {
+                        requireHarmless("A companion", found, instances, companions);
+                    }
                 }
             }
             Thread.sleep(POLL_INTERVAL.toMillis());
         }
     }
 
-    private void judge(InetSocketAddress destination, List<AppInstance> instances) {
-        if (isAmong(ownBrokers, destination)) {
-            return;
+    /** @param isStarting true if a launcher may start the actual program at any moment */
+    private static List<InetSocketAddress> poll(
+            Destinations destinations, Optional<Program> program, boolean isThorough, boolean isStarting) {
+        if (program.isEmpty()) {
+            return List.of();
         }
 
+        Program.Search search = isStarting ? Program.Search.DESCENDANTS : Program.Search.KNOWN;
+        List<InetSocketAddress> found = new ArrayList<>(
+                destinations.pollNew(program.get().processes(isThorough ? Program.Search.ORPHANS : search)));
+        if (isThorough || isStarting) {
+            found.addAll(destinations.pollNewOutside(program.get().isolatedSockets()));
+        }
+        return found;
+    }
+
+    private void requireHarmless(
+            String subject, InetSocketAddress destination, List<AppInstance> instances, List<Companion> companions) {
         // The output command needn't connect to every broker of its cluster. The others share a host or a port with it.
         boolean isNearSink = sinkBrokers.stream()
                 .anyMatch(broker -> broker.port() == destination.getPort()
@@ -101,16 +128,16 @@ public final class ConnectionGuard {
         boolean mayBeSink = isAmong(sinkBrokers, destination)
                 || (isNearSink && instances.stream().anyMatch(AppInstance::usesProxy));
         if (mayBeSink || isAmong(allowed, destination) || !kafka.looksLikeKafka(destination)) {
-            otherAddresses.add(ServerAddress.of(destination).toString());
             return;
         }
 
         instances.forEach(AppInstance::killForGood);
+        companions.forEach(Companion::killForGood);
         String address = ServerAddress.of(destination).toString();
         foreignBroker = Optional.of(address);
         throw new Cli.Exit(
                 Cli.INCOMPLETE,
-                "The application was killed, because it connected to " + address + ", which looks like another Kafka"
+                subject + " was killed, because it connected to " + address + ", which looks like another Kafka"
                         + " cluster. Make all of its clients connect to $KAFKA_BOOTSTRAP. If the connection is"
                         + " intended, add --allow-address " + address + ".");
     }
@@ -121,6 +148,6 @@ public final class ConnectionGuard {
 
     /** Lists the servers that the application has used besides the proxy, such as its database. */
     public Entry.Connections toEntry() {
-        return new Entry.Connections(TcpSockets.areVisible(), List.copyOf(otherAddresses), foreignBroker);
+        return new Entry.Connections(areConnectionsVisible, List.copyOf(otherAddresses), foreignBroker);
     }
 }

@@ -13,14 +13,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.os.LocalPorts;
 import scripts.lib.core.util.Secrets;
 
-/**
- * The value of one --dependency option.
- *
- * @param reachable the one of the host's addresses on which the server listens
- */
-public record DeclaredDependency(String name, ServerAddress address, InetSocketAddress reachable) {
+/** The value of one --dependency option. */
+public record DeclaredDependency(String name, ServerAddress address) {
     private static final int CONNECT_TIMEOUT_MS = 3_000;
     private static final Pattern NAME = Pattern.compile("[A-Za-z][\\w-]{0,29}");
 
@@ -28,7 +25,7 @@ public record DeclaredDependency(String name, ServerAddress address, InetSocketA
     private static final Set<String> RESERVED_NAMES =
             Set.of("bootstrap", "input", "output", "instance", "state", "id", "app", "kafka");
 
-    /** Throws {@link Cli.Exit} if a value is invalid, or if its server doesn't accept a connection. */
+    /** Throws {@link Cli.Exit} if a value is invalid. */
     public static List<DeclaredDependency> parseAll(List<String> values) {
         Map<String, ServerAddress> addresses = new LinkedHashMap<>();
         for (String value : values) {
@@ -52,25 +49,31 @@ public record DeclaredDependency(String name, ServerAddress address, InetSocketA
             }
         }
         return addresses.entrySet().stream()
-                .map(entry -> connect(entry.getKey(), entry.getValue()))
+                .map(entry -> new DeclaredDependency(entry.getKey(), entry.getValue()))
                 .toList();
     }
 
-    private static DeclaredDependency connect(String name, ServerAddress address) {
+    boolean isServed() {
+        return resolve(address.host()).stream()
+                .anyMatch(host -> LocalPorts.isServed(new InetSocketAddress(host, address.port())));
+    }
+
+    /** Returns the one of the host's addresses on which the server listens. Throws {@link Cli.Exit} if there is none. */
+    public InetSocketAddress reach(int exitCode) {
         String problem = "the host is unknown";
         for (InetAddress host : resolve(address.host())) {
             InetSocketAddress candidate = new InetSocketAddress(host, address.port());
             try (Socket socket = new Socket()) {
                 socket.connect(candidate, CONNECT_TIMEOUT_MS);
-                return new DeclaredDependency(name, address, candidate);
+                return candidate;
             } catch (IOException e) {
                 problem = Cli.reason(e);
             }
         }
         throw new Cli.Exit(
-                Cli.USAGE,
+                exitCode,
                 "Cannot reach the dependency " + name + " at " + address + ": " + problem
-                        + ". Start the server, or correct --dependency.");
+                        + ". Start the server, or correct its address.");
     }
 
     private static List<InetAddress> resolve(String host) {

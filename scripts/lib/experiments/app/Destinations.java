@@ -6,6 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.core.os.Program;
 import scripts.lib.core.os.TcpSockets;
 
 /** Follows the outgoing TCP connections of some processes. One thread must make all calls. */
@@ -32,7 +34,24 @@ final class Destinations {
             return List.of();
         }
 
-        List<TcpSockets.TcpSocket> sockets = TcpSockets.find(inodes);
+        return selectNew(TcpSockets.find(inodes));
+    }
+
+    /** Does the same for the sockets of a container, in which a loopback address means the container itself. */
+    List<InetSocketAddress> pollNewOutside(List<TcpSockets.TcpSocket> sockets) {
+        return selectNew(sockets.stream()
+                .filter(socket -> !socket.remote().getAddress().isLoopbackAddress())
+                .toList());
+    }
+
+    static List<TcpSockets.TcpSocket> socketsOf(Program program) {
+        Set<String> inodes = new HashSet<>();
+        program.processes(Program.Search.ORPHANS).forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
+        return Stream.concat(TcpSockets.find(inodes).stream(), program.isolatedSockets().stream())
+                .toList();
+    }
+
+    private List<InetSocketAddress> selectNew(List<TcpSockets.TcpSocket> sockets) {
         Set<Integer> ownPorts = sockets.stream()
                 .filter(TcpSockets.TcpSocket::isListening)
                 .map(socket -> socket.local().getPort())

@@ -5,6 +5,8 @@ import java.util.Optional;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.experiments.engine.LabJournal;
+import scripts.lib.experiments.feed.InputFeeder;
+import scripts.lib.experiments.feed.TopicChannel;
 
 /**
  * Decides how much input each period gets. A slow application gets only as much as it can handle in a few seconds, and
@@ -40,6 +42,7 @@ public final class InputPacing {
     private static final double TRICKLE_FRACTION = 0.25;
 
     private final InputFeeder feeder;
+    private final TopicChannel inputTopics;
     private final int limit;
     private final double rate;
     private final double baselineSeconds;
@@ -53,6 +56,7 @@ public final class InputPacing {
      */
     public InputPacing(AppSession session, double rate, int faults, int reserve) {
         feeder = session.feeder;
+        inputTopics = session.inputTopics;
         limit = session.setup.input().limit();
         this.rate = rate;
         this.reserve = reserve;
@@ -75,7 +79,8 @@ public final class InputPacing {
         int share = takeShare();
         int usual = Math.min(share, (int) Math.ceil(rate * baselineSeconds));
         int records = Math.max(
-                usual, feeder.recordsToCoverPartitions(Math.min((limit - reserve) / 2, MAX_BASELINE_FACTOR * usual)));
+                usual,
+                inputTopics.recordsToCoverPartitions(Math.min((limit - reserve) / 2, MAX_BASELINE_FACTOR * usual)));
         feeder.setPace(new InputFeeder.Pace(rateFor(share), records, 0, records));
         return records;
     }

@@ -67,7 +67,7 @@ final class InstanceTraffic implements TrafficObserver {
     final EvictionDetector evictions;
     volatile Optional<CrashTrigger> trigger = Optional.empty();
 
-    /** Whether the current process reads the input, waits for it, or is a member of a group. */
+    /** Whether the current process reads the input, waits for it, is a member of a group, or has opened its port. */
     volatile boolean isReady;
 
     volatile boolean hasFetchedInput;
@@ -83,7 +83,7 @@ final class InstanceTraffic implements TrafficObserver {
 
     private final int instance;
     private final TrafficContext context;
-    private final AppSetup setup;
+    private final List<String> inputTopics;
     private final AppTraffic app;
     private final WireFaults topics;
     private final AppOffsets offsets;
@@ -98,7 +98,7 @@ final class InstanceTraffic implements TrafficObserver {
     InstanceTraffic(int instance, TrafficContext context) {
         this.instance = instance;
         this.context = context;
-        setup = context.setup();
+        inputTopics = context.setup().plan().topicNames();
         app = context.traffic();
         topics = context.wireFaults();
         offsets = context.offsets();
@@ -201,7 +201,7 @@ final class InstanceTraffic implements TrafficObserver {
 
     private void onFetched(Client client, TopicPartition partition) {
         app.fetchedPartitions.add(partition);
-        if (partition.topic().equals(setup.inputTopic())) {
+        if (inputTopics.contains(partition.topic())) {
             consumerIds.add(client.id());
             activeAtNanos = System.nanoTime();
             hasFetchedInput = true;
@@ -211,7 +211,7 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler onListOffsets(ListOffsetsRequestData request) {
         request.topics().stream()
-                .filter(topic -> topic.name().equals(setup.inputTopic()))
+                .filter(topic -> inputTopics.contains(topic.name()))
                 .forEach(topic -> topic.partitions().forEach(entry -> {
                     TopicPartition partition = new TopicPartition(topic.name(), entry.partitionIndex());
                     if (entry.timestamp() == ListOffsetsRequest.LATEST_TIMESTAMP) {
@@ -312,9 +312,10 @@ final class InstanceTraffic implements TrafficObserver {
     /** Returns true if the commit would advance an offset. */
     private boolean recordCommit(String group, Map<TopicPartition, Long> committed) {
         app.addPartitions(group, committed.keySet());
-        if (committed.keySet().stream().anyMatch(partition -> partition.topic().equals(setup.inputTopic()))) {
-            app.inputGroups.add(group);
-        }
+        committed.keySet().stream()
+                .map(TopicPartition::topic)
+                .filter(inputTopics::contains)
+                .forEach(topic -> app.addInputGroup(topic, group, topic.equals(inputTopics.get(0))));
 
         Map<String, Long> advanced = new TreeMap<>();
         committed.forEach((partition, offset) -> {
@@ -335,8 +336,8 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler fireCommit() {
         productiveAtNanos = System.nanoTime();
-        if (trigger.filter(CrashTrigger::onCommit).isPresent()
-                || !context.callGate().test(Call.toKafka("commit"))) {
+        if (!context.callGate().test(Call.toKafka("commit"))
+                || trigger.filter(CrashTrigger::onCommit).isPresent()) {
             return HOLD;
         }
 
@@ -394,7 +395,7 @@ final class InstanceTraffic implements TrafficObserver {
         if (readsRecords(member)) {
             consumerIds.add(client.id());
             activeAtNanos = System.nanoTime();
-            if (isKnown) {
+            if (isKnown && !inputTopics.isEmpty()) {
                 isReady = true;
             }
         }

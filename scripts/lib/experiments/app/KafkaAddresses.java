@@ -27,7 +27,7 @@ final class KafkaAddresses {
         if (USUAL_PORT.matcher(String.valueOf(address.getPort())).matches()) {
             return true;
         }
-        if (!isLocal(address)) {
+        if (!LocalMachine.isLocal(address)) {
             return false;
         }
 
@@ -35,10 +35,5 @@ final class KafkaAddresses {
             localBrokerPorts = TcpSockets.portsOfCommands(BROKER_COMMAND);
         }
         return localBrokerPorts.contains(address.getPort());
-    }
-
-    static boolean isLocal(InetSocketAddress address) {
-        return !address.isUnresolved()
-                && (address.getAddress().isLoopbackAddress() || LocalMachine.hasAddress(address.getAddress()));
     }
 }

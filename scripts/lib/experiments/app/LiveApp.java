@@ -20,6 +20,8 @@ import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.experiments.drain.AppWaits;
 import scripts.lib.experiments.drain.InputProgress;
 import scripts.lib.experiments.drain.RunningApp;
+import scripts.lib.experiments.feed.InputFeeder;
+import scripts.lib.experiments.feed.TopicChannel;
 
 /** Presents the real application and the real clock to the code that waits for them. */
 public final class LiveApp implements RunningApp {
@@ -31,6 +33,7 @@ public final class LiveApp implements RunningApp {
             StallExcuses excuses,
             BackgroundTasks tasks,
             InputFeeder feeder,
+            TopicChannel inputTopics,
             InputProgress progress,
             OutputRecorder output,
             OutputTopics outputTopics,
@@ -111,6 +114,11 @@ public final class LiveApp implements RunningApp {
         return parts.timeouts.patience();
     }
 
+    @Override
+    public Duration outputDelay() {
+        return parts.timeouts.outputDelay();
+    }
+
     /** An application that is evicted again and again writes the same records each time, which isn't useful work. */
     @Override
     public long otherActivity() {
@@ -167,7 +175,7 @@ public final class LiveApp implements RunningApp {
 
     @Override
     public boolean isKafkaHealthy() throws InterruptedException {
-        List<TopicPartition> partitions = new ArrayList<>(parts.feeder.allPartitions());
+        List<TopicPartition> partitions = new ArrayList<>(parts.inputTopics.allPartitions());
         partitions.addAll(parts.outputTopics.partitions());
         return !parts.excuses.isFaultToBlame() && highWatermarks(partitions).isPresent();
     }

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -57,5 +58,10 @@ public record ServerAddress(String host, int port) {
     @Override
     public String toString() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+
+    /** Returns the values of {NAME}, {NAME.host} and {NAME.port}. */
+    Map<String, String> toPlaceholders(String name) {
+        return Map.of(name, toString(), name + ".host", host, name + ".port", String.valueOf(port));
     }
 }

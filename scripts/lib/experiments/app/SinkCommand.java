@@ -1,23 +1,29 @@
 package scripts.lib.experiments.app;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.core.cli.Cli;
-import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.cli.TextFile;
+import scripts.lib.core.os.ProcessTree;
+import scripts.lib.core.os.Program;
+import scripts.lib.core.util.Checksum;
 
 /** Runs --output-command, which prints the contents of a database or another sink. */
 final class SinkCommand {
@@ -29,18 +35,27 @@ final class SinkCommand {
     private final String line;
     private final Cli.Common connection;
     private final AppDirectories directories;
+    private final AppServices services;
     private final ConnectionGuard guard;
     private final OutputRecorder output;
+
+    /** Is present in a reference run, and has read the sink of the run before it. */
+    private Optional<SinkCommand> predecessor = Optional.empty();
+
+    /** Is 0 for an empty sink, and doesn't depend on the order of the lines. */
+    private volatile long lastChecksum;
 
     SinkCommand(
             AppSetup setup,
             Cli.Common connection,
             AppDirectories directories,
+            AppServices services,
             ConnectionGuard guard,
             OutputRecorder output) {
         this.setup = setup;
         this.connection = connection;
         this.directories = directories;
+        this.services = services;
         this.guard = guard;
         this.output = output;
         line = setup.outputCommand().orElseThrow();
@@ -60,12 +75,12 @@ final class SinkCommand {
 
     /** Returns the problem if the command fails. */
     Optional<String> tryRead(List<AppInstance> instances) throws IOException, InterruptedException {
-        return tryRead(instances, lines -> output.replaceSink(lines.iterator(), false));
+        return tryRead(instances, lines -> record(lines, false));
     }
 
     /** The command may need the running application, so a failure only leaves the previous result in place. */
     void readAfterStop(List<AppInstance> instances) throws IOException, InterruptedException {
-        tryRead(instances, lines -> output.replaceSink(lines.iterator(), true));
+        tryRead(instances, lines -> record(lines, true));
     }
 
     /**
@@ -79,15 +94,51 @@ final class SinkCommand {
 
         InputRecords input = setup.input();
         tryRead(instances, lines -> {
-            if (input.limit() == InputRecords.UNLIMITED) {
+            if (predecessor.isPresent()) {
+                requireReset(lines, predecessor.get().lastChecksum);
+            } else if (input.limit() == InputRecords.UNLIMITED) {
                 input.avoidIdsIn(lines);
-            } else if (lines.anyMatch(text -> input.sourceOfLine(text, setup.idLocation()) != InputRecords.NOT_FOUND)) {
+            } else if (lines.anyMatch(this::hasId)) {
                 throw new Cli.Exit(
                         Cli.INCOMPLETE,
-                        "The sink already contains output, which would hide a loss. Empty it before the run, or keep it"
+                        "The sink already contains output, which would hide a loss. Empty it with --setup, or keep it"
                                 + " in {state}.");
             }
         });
+    }
+
+    private boolean hasId(String text) {
+        return setup.ids().sourceOfLine(text) != InputRecords.NOT_FOUND;
+    }
+
+    void expectResetSince(SinkCommand earlier) {
+        predecessor = Optional.of(earlier);
+    }
+
+    /** An idempotent application would leave the old rows as they are, and both runs would seem to agree. */
+    private void requireReset(Stream<String> lines, long earlierChecksum) {
+        List<String> all = lines.toList();
+        long checksum = all.stream().mapToLong(SinkCommand::checksumOf).sum();
+        boolean hasGeneratedId = all.stream()
+                .anyMatch(text ->
+                        setup.input().sourcesIn(text.getBytes(UTF_8)).findAny().isPresent());
+        if (hasGeneratedId || (checksum != 0 && checksum == earlierChecksum)) {
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE, "The sink still contains the output of the previous run. Empty it with --setup.");
+        }
+    }
+
+    private static long checksumOf(String text) {
+        return Checksum.of(ByteBuffer.wrap(text.getBytes(UTF_8)));
+    }
+
+    private void record(Stream<String> lines, boolean isAfterStop) {
+        AtomicLong checksum = new AtomicLong();
+        output.replaceSink(
+                lines.peek(text -> checksum.addAndGet(checksumOf(text))).iterator(), isAfterStop);
+        if (checksum.get() != 0 || !isAfterStop) {
+            lastChecksum = checksum.get();
+        }
     }
 
     boolean isPerInstance() {
@@ -115,15 +166,11 @@ final class SinkCommand {
 
     private Optional<String> run(AppInstance instance, Path result) throws IOException, InterruptedException {
         Path errors = directories.run().resolve("sink-errors.log");
-        String command = Placeholders.inShellLine(
-                line,
-                setup.placeholders(connection.bootstrapServer, instance.number, instance.state, setup.realAddresses()));
-        ProcessBuilder builder = new ProcessBuilder(OperatingSystem.inShell(command))
+        ProcessBuilder builder = services.toShell(line, instance.number, instance.state)
                 .redirectOutput(result.toFile())
                 .redirectError(errors.toFile());
-        builder.environment().put("KAFKA_BOOTSTRAP", connection.bootstrapServer);
 
-        ProcessTree process = new ProcessTree(builder, directories.cluster());
+        ProcessTree process = ProcessTree.ownedBy(directories.cluster(), builder);
         try {
             OptionalInt exitCode =
                     instance.isWanted() ? process.awaitRoot(connection.timeout) : awaitWhileWatching(process);
@@ -132,10 +179,7 @@ final class SinkCommand {
                         "didn't finish within " + connection.timeout.toSeconds() + " s. Increase --timeout.");
             }
 
-            String lastError = AppInstance.tail(errors, setup.secrets()).stream()
-                    .reduce((first, second) -> second)
-                    .map(text -> ": " + text)
-                    .orElse(".");
+            String lastError = ProgramLog.lastWords(errors, setup.secrets());
             return exitCode.getAsInt() == 0
                     ? Optional.empty()
                     : Optional.of("failed with exit code " + exitCode.getAsInt() + lastError);
@@ -152,8 +196,7 @@ final class SinkCommand {
         List<InetSocketAddress> used = new ArrayList<>();
         OptionalInt exitCode = OptionalInt.empty();
         while (exitCode.isEmpty() && System.nanoTime() - deadlineNanos < 0) {
-            process.refresh();
-            used.addAll(destinations.pollNew(process.members()));
+            used.addAll(destinations.pollNew(process.processes(Program.Search.DESCENDANTS)));
             exitCode = process.awaitRoot(WATCH_INTERVAL);
         }
 

@@ -2,6 +2,7 @@ package scripts.lib.experiments.app;
 
 import java.util.function.Predicate;
 import scripts.lib.checks.history.HistoryFile;
+import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.faults.dependency.Call;
 import scripts.lib.faults.wire.WireFaults;
 
@@ -15,5 +16,6 @@ record TrafficContext(
         AppTraffic traffic,
         WireFaults wireFaults,
         AppOffsets offsets,
+        OutputRecorder output,
         HistoryFile history,
         Predicate<Call> callGate) {}

@@ -21,6 +21,7 @@ import scripts.lib.checks.history.Entry.WriteState;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.clients.witness.ResponseHandler;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.dependency.Call;
 
 /** Records which input records one Produce request contains the output for, and how the broker responds. */
@@ -50,7 +51,7 @@ final class WriteRecorder implements ResponseHandler {
                 for (var data : topic.partitionData()) {
                     TopicPartition partition = new TopicPartition(name, data.index());
                     traffic.writeGate.onWrite(partition);
-                    inputsByPartition.put(partition, findInputs((MemoryRecords) data.records(), context.setup()));
+                    inputsByPartition.put(partition, findInputs(name, (MemoryRecords) data.records()));
                 }
             } else if (context.setup().input().hasAlteredRecords()) {
                 topic.partitionData()
@@ -67,7 +68,7 @@ final class WriteRecorder implements ResponseHandler {
 
     /** A bad record may go to a dead-letter topic that the user hasn't listed. */
     private void addBadRecords(TopicPartition partition, MemoryRecords records) {
-        List<Integer> bad = findInputs(records, context.setup()).stream()
+        List<Integer> bad = findInputs(partition.topic(), records).stream()
                 .filter(context.setup().input()::isAltered)
                 .toList();
         if (!bad.isEmpty()) {
@@ -75,12 +76,7 @@ final class WriteRecorder implements ResponseHandler {
         }
     }
 
-    private static List<Integer> findInputs(MemoryRecords records, AppSetup setup) {
-        // An ID that several input records share doesn't identify the one that is being written.
-        if (setup.input().repeatedId().isPresent()) {
-            return List.of();
-        }
-
+    private List<Integer> findInputs(String topic, MemoryRecords records) {
         List<Integer> indexes = new ArrayList<>();
         try {
             for (var record : records.records()) {
@@ -88,10 +84,10 @@ final class WriteRecorder implements ResponseHandler {
                         Utils.toNullableArray(record.key()),
                         Utils.toNullableArray(record.value()),
                         new RecordHeaders(record.headers()));
-                indexes.add(setup.input().sourceOf(output, setup.idLocation()));
+                indexes.add(context.output().sourceOf(topic, output));
             }
-        } catch (KafkaException corrupt) {
-            // The broker will reject the batch.
+        } catch (KafkaException | Cli.Exit unreadable) {
+            // The broker will reject a corrupt batch, and the reader of the output reports an unreachable registry.
         }
         indexes.removeIf(index -> index == InputRecords.NOT_FOUND);
         return indexes;

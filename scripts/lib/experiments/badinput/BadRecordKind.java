@@ -33,17 +33,13 @@ enum BadRecordKind {
     AppRecord alter(InputRecords input, int index) {
         AppRecord valid = input.get(index);
         return switch (this) {
-            case MALFORMED -> withValue(valid, ("{malformed " + input.id(index)).getBytes(UTF_8));
-            case TOMBSTONE -> withValue(valid, null);
-            case EMPTY -> withValue(valid, new byte[0]);
-            case KEYLESS -> new AppRecord(null, valid.value(), valid.headers());
-            case LARGE -> withValue(valid, enlarge(Objects.requireNonNullElse(valid.value(), new byte[0])));
+            case MALFORMED -> valid.withValue(("{malformed " + input.id(index)).getBytes(UTF_8));
+            case TOMBSTONE -> valid.withValue(null);
+            case EMPTY -> valid.withValue(new byte[0]);
+            case KEYLESS -> valid.withKey(null);
+            case LARGE -> valid.withValue(enlarge(Objects.requireNonNullElse(valid.value(), new byte[0])));
             case REPEATED -> input.get(index - 1);
         };
-    }
-
-    private static AppRecord withValue(AppRecord record, byte[] value) {
-        return new AppRecord(record.key(), value, record.headers());
     }
 
     /** A JSON object gets another field, so that it stays valid. */

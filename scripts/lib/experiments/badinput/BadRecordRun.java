@@ -51,7 +51,7 @@ final class BadRecordRun {
             int bad = fed.getAsInt();
             session.history.accept(
                     new Entry.BadRecord(bad, Optional.of(bad - 1).filter(index -> kind == BadRecordKind.REPEATED)));
-            if (session.excuses.mayStop && hasStopped(bad, exitsBefore)) {
+            if (session.excuses.mayStop && !progress.hasRequests && hasStopped(bad, exitsBefore)) {
                 movePast(bad);
             }
         } finally {

@@ -3,10 +3,10 @@ package scripts.lib.experiments.badinput;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import scripts.lib.checks.output.InputRecords;
@@ -31,12 +31,13 @@ final class Downtime {
     /** A running consumer would notice the partitions only after minutes, when it refreshes its metadata. */
     static void addPartitions(AppSession session, InputPacing pacing) throws Exception {
         whileStopped(session, () -> {
-            int count = session.feeder.partitionCount() + ADDED_PARTITIONS;
+            int count = session.inputTopics.partitionCount() + ADDED_PARTITIONS;
             session.admin
-                    .createPartitions(Map.of(session.setup.inputTopic(), NewPartitions.increaseTo(count)))
+                    .createPartitions(session.setup.plan().topicNames().stream()
+                            .collect(Collectors.toMap(topic -> topic, topic -> NewPartitions.increaseTo(count))))
                     .all()
                     .get();
-            session.feeder.spreadOver(count);
+            session.inputTopics.spreadOver(count);
             pacing.feedBurst(NEW_PARTITIONS_TIME);
         });
     }
@@ -49,6 +50,9 @@ final class Downtime {
             return Optional.of("Kafka Streams can't change the partitions of its state");
         }
 
+        if (!session.setup.plan().preloads().isEmpty()) {
+            return Optional.of("the preloaded topics would no longer have the same partitions as the input");
+        }
         if (!session.output.tracksIds()) {
             return Optional.of("a run without faults wouldn't have the same partitions");
         }

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.SessionFault;
+import scripts.lib.experiments.feed.InputPlan;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultSite;
 import scripts.lib.faults.model.FaultTexts;
@@ -87,6 +88,18 @@ public final class InputFault extends SessionFault {
 
     @Override
     public Optional<String> whyInapplicable(AppSession session) {
+        InputPlan plan = session.setup.plan();
+        if (plan.isHttp()
+                && (!BAD_RECORDS.contains(this)
+                        || words.equals(BadRecordKind.KEYLESS.words)
+                        || words.equals(BadRecordKind.TOMBSTONE.words))) {
+            return Optional.of("the input isn't a Kafka topic");
+        }
+        if (words.equals(BadRecordKind.LARGE.words)
+                && !plan.isHttp()
+                && plan.topics().get(0).schema().isPresent()) {
+            return Optional.of("the input's schema has no field for padding");
+        }
         return this == PARTITIONS ? Downtime.whyPartitionsAreFixed(session) : Optional.empty();
     }
 

@@ -103,6 +103,10 @@ final class AppFaultRunner {
     private void holdWrites(CrashTrigger trigger, Duration limit) throws Exception {
         long startNanos = System.nanoTime();
         waits.within(limit, () -> trigger.heldInputs().anyMatch(session.progress::isCommitted));
+        if (session.progress.hasRequests) {
+            return;
+        }
+
         session.history.accept(new Entry.Hold(
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos),
                 trigger.hasCommittedDuringHold(),

@@ -9,13 +9,16 @@ import java.util.stream.IntStream;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.checks.output.OutputAdvice;
+import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppStartup;
+import scripts.lib.experiments.app.DeclaredDependency;
 import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.ServerAddress;
 import scripts.lib.experiments.drain.AppDrain;
+import scripts.lib.faults.dependency.Dependency;
 
 /** Runs the period without a fault, which shows whether the options fit the application, and how fast it is. */
 final class Baseline {
@@ -49,12 +52,12 @@ final class Baseline {
         }
         pacing.describeReduction().ifPresent(session.history);
 
-        session.setup
-                .dependencies()
-                .forEach(declared -> session.history.accept(new Entry.DependencyUse(
-                        declared.name(),
-                        ServerAddress.of(declared.reachable()).toString(),
-                        session.dependency(declared.name()).isUsed())));
+        for (DeclaredDependency declared : session.setup.services().dependencies()) {
+            Dependency proxy = session.dependency(declared.name());
+            session.history.accept(new Entry.DependencyUse(
+                    declared.name(), ServerAddress.of(proxy.server).toString(), proxy.isUsed()));
+        }
+        recognizeMirror();
         requireProxiedWrites();
         if (hasMissingIds()) {
             session.history.accept(new Entry.Hint(suggest()));
@@ -83,11 +86,35 @@ final class Baseline {
 
     private boolean hasMissingIds() {
         return session.output.tracksIds()
-                && !IntStream.range(0, session.feeder.count()).allMatch(session.output::contains);
+                && IntStream.range(0, session.feeder.count()).anyMatch(session.progress::awaitsOutput);
+    }
+
+    /** Finds out whether the application stores each record and also publishes it, as in a dual write or an outbox. */
+    private void recognizeMirror() throws Exception {
+        Entry.Header header = session.setup.header();
+        OutputRecorder output = session.output;
+        if (!header.sink()
+                || !output.tracksIds()
+                || header.outputs().stream().allMatch(Entry.Header::isForDeadLetters)) {
+            return;
+        }
+
+        int[] stored = IntStream.range(0, session.feeder.count())
+                .filter(session.progress.inputs::isAcknowledged)
+                .filter(index -> !output.isDeadLettered(index))
+                .toArray();
+        boolean isMirrored = session.waits.within(session.setup.outputDelay(), () -> {
+            session.app.pollOutput();
+            return IntStream.of(stored).allMatch(output::isInSinkAndTopic);
+        });
+        if (isMirrored && stored.length > 0) {
+            output.requireMirror();
+        }
     }
 
     private void requireProxiedWrites() {
         if (session.setup.outputCommand().isEmpty()
+                && session.setup.services().companions().isEmpty()
                 && session.output.size() > 0
                 && Collections.disjoint(session.traffic.writtenTopics(), session.setup.outputTopics())) {
             throw new Cli.Exit(
@@ -104,6 +131,14 @@ final class Baseline {
 
         boolean isAllMissing = session.output.size() == 0;
         List<AppRecord> unmatched = session.output.unmatched();
+
+        boolean isFramed = unmatched.stream()
+                .anyMatch(record ->
+                        record.value() != null && record.value().length > Long.BYTES && record.value()[0] == 0);
+        if (isFramed && !session.setup.services().registry().isUsed()) {
+            return "The output seems to come from a serializer with a schema registry. Add --registry built-in, so that"
+                    + " it can be decoded.";
+        }
 
         // A sink usually contains other rows too.
         if (!unmatched.isEmpty()

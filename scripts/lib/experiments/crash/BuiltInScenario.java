@@ -7,9 +7,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.AppTraffic;
 import scripts.lib.experiments.app.InputPacing;
+import scripts.lib.experiments.app.RegistrySetup;
 import scripts.lib.experiments.badinput.InputFault;
 import scripts.lib.experiments.crashpoint.CrashPointFault;
 import scripts.lib.faults.model.AppFault;
@@ -32,6 +34,9 @@ enum BuiltInScenario {
             + " from others\nawait out-of-isr\nwait 3s\nheal\nawait in-sync";
 
     private static final String BUSY_CRASHES = "crash app while busy";
+
+    /** Serializers keep the schemas that they have used, so only a new process notices an outage. */
+    private static final String REGISTRY_OUTAGE = "down " + RegistrySetup.NAME + " for 3s\ncrash app\nawait caught-up";
 
     private static final List<String> MAIN_DEPENDENCY_FAULTS = List.of("down %s for 3s", "drop %s responses");
     private static final List<String> FURTHER_DEPENDENCY_FAULTS =
@@ -64,22 +69,34 @@ enum BuiltInScenario {
 
     /** Returns the most steps that the application can get, whatever its traffic turns out to be. */
     List<String> possibleSteps(AppSetup setup) {
-        if (this == DEPENDENCIES && setup.dependencies().isEmpty()) {
+        if (this == DEPENDENCIES && setup.services().faultTargets().isEmpty()) {
             throw new Cli.Exit(
                     Cli.USAGE, "--scenario dependencies needs a dependency. Add --dependency NAME=HOST:PORT.");
         }
-        return fit(steps(setup, Optional.empty(), !setup.outputTopics().isEmpty()), setup, true);
+        return fit(
+                steps(
+                        setup,
+                        Optional.empty(),
+                        !setup.outputTopics().isEmpty(),
+                        setup.services().registry().hasProxy()),
+                setup,
+                true);
     }
 
     /** Returns the steps that fit the application's traffic. */
-    List<String> steps(AppSetup setup, AppTraffic traffic) {
+    List<String> steps(AppSession session) {
+        AppSetup setup = session.setup;
+        AppTraffic traffic = session.traffic;
+
         // A dead-letter topic gets no writes without a fault.
         Optional<String> output = setup.outputTopics().stream()
                 .filter(traffic.writtenTopics()::contains)
                 .findFirst();
         boolean isolates =
                 traffic.writesWithoutAllAcks() && possibleSteps(setup).contains(ISOLATE_LEADER);
-        return fit(steps(setup, output, isolates), setup, traffic.commitsOffsets());
+        boolean usesRegistry = setup.services().registry().hasProxy()
+                && session.dependency(RegistrySetup.NAME).isUsed();
+        return fit(steps(setup, output, isolates, usesRegistry), setup, traffic.commitsOffsets());
     }
 
     /**
@@ -92,20 +109,25 @@ enum BuiltInScenario {
                 .toList();
     }
 
-    private List<String> steps(AppSetup setup, Optional<String> output, boolean isolates) {
+    private List<String> steps(AppSetup setup, Optional<String> output, boolean isolates, boolean usesRegistry) {
         List<String> steps = new ArrayList<>();
         if (this == DEFAULT || this == ALL) {
             steps.addAll(processAndKafkaFaults(setup, output, isolates));
         }
         if (this == DEFAULT || this == ALL || this == DEPENDENCIES) {
             steps.addAll(onDependencies(setup, MAIN_DEPENDENCY_FAULTS));
+            if (usesRegistry) {
+                steps.add(REGISTRY_OUTAGE);
+            }
         }
         if (this == ALL || this == DEPENDENCIES) {
             steps.addAll(onDependencies(setup, FURTHER_DEPENDENCY_FAULTS));
         }
         if (this == ALL
                 || this == CRASH_POINTS
-                || (this == DEFAULT && !setup.dependencies().isEmpty())) {
+                || (this == DEFAULT
+                        && (setup.plan().isHttp()
+                                || !setup.services().dependencies().isEmpty()))) {
             steps.add(CrashPointFault.STEP);
         }
         if (this == ALL || this == BAD_RECORDS) {
@@ -134,15 +156,19 @@ enum BuiltInScenario {
         if (isolates) {
             steps.add(ISOLATE_LEADER);
         }
-        steps.add("step Death of a partition leader\nkill leader:" + output.orElse(setup.inputTopic()) + "-0"
-                + FAIL_OVER);
+        output.or(() -> setup.topics().stream().findFirst())
+                .ifPresent(topic ->
+                        steps.add("step Death of a partition leader\nkill leader:" + topic + "-0" + FAIL_OVER));
         steps.add("step Death of the group coordinator\nkill coordinator:" + AppFault.APP + FAIL_OVER);
+        if (setup.plan().isHttp()) {
+            steps.removeIf(step -> step.matches("crash app \\w+ commit|(?s)step Lost commit.*"));
+        }
         return steps;
     }
 
     /** Without the wait, each fault would overlap the next. */
     private static List<String> onDependencies(AppSetup setup, List<String> templates) {
-        return setup.dependencies().stream()
+        return setup.services().dependencies().stream()
                 .flatMap(dependency ->
                         templates.stream().map(step -> step.replace("%s", dependency.name()) + "\nawait caught-up"))
                 .toList();

@@ -13,7 +13,6 @@ import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.experiments.app.AppSetup;
-import scripts.lib.experiments.app.DeclaredDependency;
 import scripts.lib.experiments.app.InputPacing;
 import scripts.lib.experiments.app.SessionFault;
 import scripts.lib.experiments.badinput.InputFault;
@@ -102,8 +101,7 @@ final class CrashScenario {
 
     /** Throws {@link Cli.Exit} if a step refers to a dependency that the user hasn't declared. */
     void requireDependencies(AppSetup setup) {
-        List<String> names =
-                setup.dependencies().stream().map(DeclaredDependency::name).toList();
+        List<String> names = setup.services().faultTargets();
         for (ScenarioAction action : parsed.actions) {
             if (action.isFaultOf(DependencyFault.class) && !names.contains(action.target())) {
                 parsed.requireNone(
@@ -144,6 +142,13 @@ final class CrashScenario {
 
         if (running.isEmpty()) {
             return Optional.of("This would remove the last instance. Use 'stop app' to restart it instead.");
+        }
+        if (running.size() > 1
+                && setup.plan()
+                        .http()
+                        .filter(http -> !http.hasAddressForEachInstance())
+                        .isPresent()) {
+            return Optional.of(InputOptions.NEEDS_PORT_FOR_EACH_INSTANCE);
         }
         return running.size() > 1 && setup.listenPort() != 0
                 ? Optional.of("--listen works only with one instance, because each instance needs its own port.")

@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -17,12 +16,12 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.internals.Topic;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 import scripts.lib.checks.history.Compare;
-import scripts.lib.checks.output.InputFile;
 import scripts.lib.checks.output.InputRecords;
-import scripts.lib.checks.output.TemplateInput;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.cluster.embedded.BrokerProperties;
@@ -32,17 +31,17 @@ import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.RegexConverter;
 import scripts.lib.core.os.LocalPorts;
 import scripts.lib.core.util.Guarantee;
-import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppSession;
-import scripts.lib.experiments.app.DeclaredDependency;
 import scripts.lib.experiments.app.InputPacing;
-import scripts.lib.experiments.app.ServerAddress;
+import scripts.lib.experiments.app.Launcher;
+import scripts.lib.experiments.app.ServiceSetup;
+import scripts.lib.experiments.feed.HttpInput;
+import scripts.lib.experiments.feed.InputPlan;
 import scripts.lib.experiments.scenario.TypedOptions;
 
 /** The options of crash-test that describe the application, its records and the experiment. */
 public final class CrashTestOptions {
     private static final int MAX_RATE = 100_000;
-    private static final int MAX_KEYS = 10_000;
 
     /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
     private static final String DEFAULT_PARTITIONS = "4";
@@ -55,46 +54,16 @@ public final class CrashTestOptions {
             paramLabel = "COMMAND",
             arity = "0..*",
             description =
-                    "The application's command, after '--'. It must connect to $$KAFKA_BOOTSTRAP or to {bootstrap}."
-                        + " The other placeholders are {input}, {output}, {instance} and {state}, which is a directory"
-                        + " that survives the instance's restarts.")
+                    "The application's command, after '--'. It may be 'docker run [OPTION...] IMAGE'. The application"
+                        + " must connect to $$KAFKA_BOOTSTRAP or to {bootstrap}. The other placeholders are {input},"
+                        + " {output}, {instance} and {state}, which is a directory that survives the instance's"
+                        + " restarts.")
     List<String> command = new ArrayList<>();
 
-    @HelpLayout.Group("Input options")
-    @Option(
-            names = "--input",
-            paramLabel = "TOPIC",
-            required = true,
-            description = "The topic that the application reads.")
-    String input;
+    @Mixin
+    InputOptions input = new InputOptions();
 
-    @Option(
-            names = "--input-value",
-            paramLabel = "TEMPLATE",
-            description =
-                    "Feed this value, in which {id} is replaced with the record's ID (default: {\"id\":\"{id}\"}). The"
-                            + " ID is a number, and is also the key.")
-    String inputValue;
-
-    @Option(
-            names = "--input-file",
-            paramLabel = "FILE",
-            description =
-                    "Feed the records in this file, which has KEY:VALUE lines or JSON Lines. If they contain {id},"
-                            + " they are repeated with new IDs.")
-    Path inputFile;
-
-    @Option(
-            names = "--keys",
-            paramLabel = "N",
-            description = "Spread the input over this many keys, find the ID in the output's value, and check the order"
-                    + " of the output within each key.")
-    Integer keys;
-
-    @Option(names = "--rate", paramLabel = "N", description = "Feed this many records per second (default: 200).")
-    double rate = InputPacing.DEFAULT_RATE;
-
-    @HelpLayout.Group("Options for checking the output")
+    @HelpLayout.Group(InputOptions.FIRST_RUN)
     @Option(
             names = "--output",
             paramLabel = "TOPIC",
@@ -107,6 +76,18 @@ public final class CrashTestOptions {
             description = "For a database or another sink, a shell command that prints the stored IDs, one per line.")
     String outputCommand;
 
+    @Option(
+            names = "--scenario",
+            paramLabel = "FILE|NAME",
+            description = "Inject the faults in this file, or in a built-in scenario: dependencies, crash-points,"
+                    + " bad-records, all, or none, which only checks that the options fit the application.")
+    String scenario;
+
+    @HelpLayout.Group("Input options")
+    @Option(names = "--rate", paramLabel = "N", description = "Feed this many records per second (default: 200).")
+    double rate = InputPacing.DEFAULT_RATE;
+
+    @HelpLayout.Group("Options for checking the output")
     @Option(
             names = "--id-in-value",
             paramLabel = "REGEX",
@@ -145,15 +126,16 @@ public final class CrashTestOptions {
                     + " counted, but only exactly-once fails on them.")
     Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
 
-    @HelpLayout.Group("Application options")
     @Option(
-            names = "--dependency",
-            paramLabel = "NAME=HOST:PORT",
-            description = "Put a proxy in front of this server, such as a database, and test its failures. In the"
-                    + " application's command, {NAME}, {NAME.host} and {NAME.port} give the proxy's address. You can"
-                    + " repeat this option.")
-    List<String> dependencies = new ArrayList<>();
+            names = "--output-delay",
+            paramLabel = "DURATION",
+            description = "How long the output may follow its commit, as with an outbox that is polled (default: 6s).")
+    Duration outputDelay = Duration.ofSeconds(6);
 
+    @Mixin
+    ServiceOptions serviceOptions = new ServiceOptions();
+
+    @HelpLayout.Group("Application options")
     @Option(
             names = "--instances",
             paramLabel = "N",
@@ -168,26 +150,12 @@ public final class CrashTestOptions {
     int listenPort;
 
     @Option(
-            names = "--allow-address",
-            paramLabel = "HOST:PORT",
-            description = "Let the application connect to this address, although it looks like another Kafka cluster."
-                    + " Otherwise, the application is killed. You can repeat this option.")
-    List<String> allowedAddresses = new ArrayList<>();
-
-    @Option(
             names = "--startup-timeout",
             paramLabel = "DURATION",
-            description = "How long the application may take to start reading its input (default: 60s).")
+            description = "How long the application may take to start, and --setup to finish (default: 60s).")
     Duration startupTimeout = Duration.ofSeconds(60);
 
     @HelpLayout.Group("Experiment options")
-    @Option(
-            names = "--scenario",
-            paramLabel = "FILE|NAME",
-            description = "Inject the faults in this file, or in a built-in scenario: dependencies, crash-points,"
-                    + " bad-records, all, or none, which only checks that the options fit the application.")
-    String scenario;
-
     @Option(
             names = "--max-stall",
             paramLabel = "DURATION",
@@ -213,50 +181,65 @@ public final class CrashTestOptions {
     @Mixin
     BrokerProperties brokerProperties = new BrokerProperties();
 
-    /** Is set by {@link #validate}. */
-    List<DeclaredDependency> declaredDependencies = List.of();
+    @Spec(Spec.Target.MIXEE)
+    CommandSpec spec;
 
-    /** Checks everything that doesn't depend on the scenario, and reads the input file. */
-    InputRecords validate() throws IOException, InterruptedException {
-        new AppCommand(command).requireProgram();
-        validateTopics();
+    // validate() sets these.
+    Launcher launcher;
+    InputPlan plan;
+    ServiceSetup services;
+
+    /** Checks everything that doesn't depend on the scenario, and reads the input files. */
+    void validate() throws IOException, InterruptedException {
+        launcher = new Launcher(command);
         require(
                 instances >= 1 && instances <= AppSession.MAX_INSTANCES,
                 "--instances must be between 1 and " + AppSession.MAX_INSTANCES + ".");
         require(rate >= 1 && rate <= MAX_RATE, "--rate must be between 1 and " + MAX_RATE + ".");
         require(!startupTimeout.isZero(), "--startup-timeout must be greater than 0.");
+        require(!outputDelay.isZero(), "--output-delay must be greater than 0.");
         require(maxStall == null || !maxStall.isZero(), "--max-stall must be greater than 0.");
-        require(inputValue == null || inputFile == null, "Use either --input-value or --input-file, not both.");
         validateListenPort();
-        allowedAddresses();
         brokerProperties.validate();
         kafka = kafka == null ? null : BrokerJars.fullVersion(kafka);
 
-        RecordId location = idLocation();
-        InputRecords records = inputFile == null
-                ? TemplateInput.withValue(Objects.requireNonNullElse(inputValue, TemplateInput.DEFAULT_VALUE))
-                : InputFile.read(inputFile, location);
-        spreadOverKeys(records);
-        chooseComparison(records);
+        plan = input.toPlan(spec.commandLine().getParseResult(), idLocation());
+        validateTopics();
+        plan.http().ifPresent(this::validateHttp);
+        chooseComparison(plan.records());
         require(
                 ignoredFields.isEmpty() || compare != Compare.IDS,
                 "--ignore-field has no effect if only IDs are compared. Add --compare records or --compare"
                         + " final-values.");
         require(ignoredFields.stream().noneMatch(String::isBlank), "--ignore-field needs the name of a JSON field.");
-        declaredDependencies = DeclaredDependency.parseAll(dependencies);
-        return records;
+        services = serviceOptions.toSetup(plan, launcher.command);
     }
 
-    private void spreadOverKeys(InputRecords records) {
-        if (keys == null) {
-            return;
-        }
-
-        require(keys >= 1 && keys <= MAX_KEYS, "--keys must be between 1 and " + MAX_KEYS + ".");
+    /** Made-up requests must not reach a server that was already running. */
+    private void validateHttp(HttpInput http) {
+        require(instances == 1 || http.hasAddressForEachInstance(), InputOptions.NEEDS_PORT_FOR_EACH_INSTANCE);
         require(
-                records instanceof TemplateInput,
-                "--keys needs generated records. Put {id} into each value in " + inputFile + ".");
-        ((TemplateInput) records).spreadOver(keys);
+                compare != Compare.FINAL_VALUES,
+                "--compare final-values doesn't work with --input-url, because a request without a response may or may"
+                        + " not count. Use --compare ids or --compare records.");
+        require(
+                launcher.container.isEmpty()
+                        || launcher.container.get().sharesHostNetwork()
+                        || launcher.container
+                                .get()
+                                .command
+                                .value("-p", "--publish")
+                                .isPresent(),
+                "--input-url can't reach the container. Publish its port, as in 'docker run -p 127.0.0.1:"
+                        + http.address(1).getPort() + ":8080'.");
+
+        for (int instance = 1; instance <= instances; instance++) {
+            InetSocketAddress address = http.address(instance);
+            require(
+                    !LocalPorts.isServed(address),
+                    "A server is already running on port " + address.getPort() + ", and would get the requests of"
+                            + " --input-url. Stop it, because crash-test starts the application itself.");
+        }
     }
 
     BrokerProperties effectiveBrokerProperties() {
@@ -270,12 +253,6 @@ public final class CrashTestOptions {
     List<String> argumentsWith(Path scenarioFile, Cli.Common common) {
         List<String> typed = TypedOptions.withScenario(scenarioFile, common, name -> !NOT_REPEATED.contains(name));
         return Stream.of(typed, List.of("--"), command).flatMap(List::stream).toList();
-    }
-
-    List<ServerAddress> allowedAddresses() {
-        return allowedAddresses.stream()
-                .map(text -> ServerAddress.parse(text, "--allow-address"))
-                .toList();
     }
 
     RecordId idLocation() {
@@ -294,7 +271,14 @@ public final class CrashTestOptions {
         require(
                 outputs.stream().noneMatch(topic -> topic.contains(",")),
                 "--output takes one topic. Repeat the option for each further topic.");
-        for (String topic : Stream.concat(Stream.of(input), outputs.stream()).toList()) {
+        require(
+                plan.topicNames().stream().noneMatch(topic -> topic.contains(",")),
+                "--input takes one topic. Repeat the option for each further topic.");
+
+        List<String> topics = new ArrayList<>(plan.topicNames());
+        topics.addAll(outputs);
+        plan.preloads().forEach(preload -> topics.add(preload.name()));
+        for (String topic : topics) {
             try {
                 Topic.validate(topic);
             } catch (InvalidTopicException e) {
@@ -306,7 +290,7 @@ public final class CrashTestOptions {
             }
             require(
                     seen.add(topic),
-                    "The topic " + topic + " appears twice. --input and each --output must be different topics.");
+                    "The topic " + topic + " appears twice. Each --input, --preload and --output needs its own topic.");
         }
     }
 
@@ -316,6 +300,9 @@ public final class CrashTestOptions {
         }
 
         require(instances == 1, "--listen works only with one instance, because each instance needs its own port.");
+        require(
+                launcher.container.isEmpty() || launcher.container.get().sharesHostNetwork(),
+                "Inside a container, localhost is the container itself. For --listen, add '--network host'.");
         try (ServerSocket socket = new ServerSocket()) {
             LocalPorts.requireUnanswered(listenPort);
             socket.setReuseAddress(true);
@@ -330,7 +317,10 @@ public final class CrashTestOptions {
 
     /** If IDs repeat, a duplicate of one record would hide the loss of another, so whole records are compared. */
     private void chooseComparison(InputRecords records) {
-        boolean canRepeatRun = outputCommand == null || outputCommand.contains("{state}");
+        boolean canRepeatRun = outputCommand == null
+                || outputCommand.contains("{state}")
+                || serviceOptions.setupCommand != null
+                || !serviceOptions.companions.isEmpty();
         Optional<String> repeatedId = records.repeatedId();
         if (compare == null) {
             compare = repeatedId.isPresent() && canRepeatRun ? Compare.RECORDS : Compare.IDS;
@@ -338,14 +328,14 @@ public final class CrashTestOptions {
 
         require(
                 compare != Compare.IDS || repeatedId.isEmpty(),
-                "Several records in " + inputFile + " have the ID '" + repeatedId.orElse("")
+                "Several records in " + input.firstFile() + " have the ID '" + repeatedId.orElse("")
                         + "', so a duplicate could hide a loss. Locate a"
                         + " unique ID with --id-in-value or --id-in-header, or use --compare records.");
         require(
                 compare == Compare.IDS || canRepeatRun,
                 "--compare " + compare
-                        + " runs the application again, which needs an empty sink. Keep the sink in {state},"
-                        + " and use that placeholder in --output-command.");
+                        + " runs the application again, which needs an empty sink. Empty it with --setup, or"
+                        + " keep it in {state} and use that placeholder in --output-command.");
     }
 
     private static void require(boolean condition, String problem) {

@@ -17,9 +17,8 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.history.HistoryFile;
-import scripts.lib.checks.output.AlterableInput;
+import scripts.lib.checks.output.IdFinder;
 import scripts.lib.checks.output.IgnoredFields;
-import scripts.lib.checks.output.InputRecords;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.embedded.Timeouts;
 import scripts.lib.cluster.runtime.ClusterRequest;
@@ -31,12 +30,10 @@ import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Secrets;
-import scripts.lib.experiments.app.AppCommand;
 import scripts.lib.experiments.app.AppDirectories;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.AppSetup;
 import scripts.lib.experiments.app.InputPacing;
-import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.engine.LabFolder;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.RecordedRun;
@@ -46,6 +43,7 @@ import scripts.lib.experiments.engine.ScenarioFailure;
 import scripts.lib.experiments.engine.ScenarioRun;
 import scripts.lib.experiments.engine.SetupReporter;
 import scripts.lib.experiments.engine.Workload;
+import scripts.lib.experiments.feed.InputPlan;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
 import scripts.lib.experiments.scenario.ScenarioTargets;
@@ -104,7 +102,8 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     protected void prepare() throws Exception {
-        InputRecords input = options.validate();
+        options.validate();
+        InputPlan plan = options.plan;
         builtIn = BuiltInScenario.of(options.scenario);
         Optional<CrashScenario> own =
                 builtIn.isPresent() ? Optional.empty() : Optional.of(CrashScenario.read(options.scenario, words));
@@ -119,12 +118,11 @@ public final class CrashTestRun extends RecordedRun {
                 .map(Double::valueOf)
                 .orElse(options.rate);
         setup = new AppSetup(
-                new AppCommand(options.command),
-                options.input,
+                options.launcher,
+                plan,
                 options.outputs,
                 Optional.ofNullable(options.outputCommand),
-                new AlterableInput(input),
-                options.idLocation(),
+                new IdFinder(plan.records(), options.idLocation()),
                 new IgnoredFields(options.ignoredFields),
                 new Entry.Header(
                         Entry.Header.FORMAT,
@@ -133,16 +131,16 @@ public final class CrashTestRun extends RecordedRun {
                         options.guarantee,
                         options.outputs,
                         options.outputCommand != null,
-                        input.repeatedId().isPresent(),
+                        plan.records().repeatedId().isPresent(),
                         timeouts == Timeouts.FAST,
-                        Optional.ofNullable(options.keys),
+                        Optional.ofNullable(options.input.keys),
                         builtIn.equals(Optional.of(BuiltInScenario.NONE))),
                 options.instances,
                 options.listenPort,
                 options.startupTimeout,
                 Optional.ofNullable(options.maxStall),
-                options.allowedAddresses(),
-                options.declaredDependencies,
+                options.outputDelay,
+                options.services,
                 Secrets.in(commandLine.expandedArgs(), System.getenv()));
 
         scenario = own.orElseGet(
@@ -158,6 +156,7 @@ public final class CrashTestRun extends RecordedRun {
         journal.source = "crash-test";
         history = new HistoryFile(folder.file(""));
         history.accept(setup.header());
+        options.input.remarks.forEach(remark -> history.accept(new Entry.Note(remark)));
     }
 
     private void requireEnoughInput() {
@@ -165,7 +164,8 @@ public final class CrashTestRun extends RecordedRun {
         if (setup.input().limit() < needed) {
             throw new Cli.Exit(
                     Cli.USAGE,
-                    "The scenario needs at least " + needed + " input records, but " + options.inputFile + " has only "
+                    "The scenario needs at least " + needed + " input records, but " + options.input.firstFile()
+                            + " has only "
                             + setup.input().limit()
                             + ". Add records, or put {id} into each, so that they can be repeated.");
         }
@@ -229,8 +229,7 @@ public final class CrashTestRun extends RecordedRun {
 
     @Override
     public LabScenario scenario() throws IOException {
-        builtIn.ifPresent(
-                name -> scenario = CrashScenario.of(name, name.steps(setup, workload.session.traffic), words));
+        builtIn.ifPresent(name -> scenario = CrashScenario.of(name, name.steps(workload.session), words));
         workload.scenario = scenario;
         folder.write(SCENARIO_FILE, scenario.text());
         return scenario.parsed;
@@ -335,11 +334,6 @@ public final class CrashTestRun extends RecordedRun {
     protected RunReport newReport() {
         hasReported = true;
         return new CrashReport(common, journal, folder, verdict);
-    }
-
-    @Override
-    protected void killPrograms() {
-        ProcessTree.killAll();
     }
 
     @Override

@@ -14,7 +14,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.DeclaredDependency;
-import scripts.lib.experiments.app.ProcessTree;
 import scripts.lib.experiments.explore.ScheduleGenerator;
 import scripts.lib.experiments.explore.TrialResult;
 import scripts.lib.experiments.explore.Trials;
@@ -48,7 +47,7 @@ public final class CrashTrials extends Trials {
                 cluster.timeouts,
                 !options.outputs.isEmpty(),
                 options.instances > 1 && options.instances < AppSession.MAX_INSTANCES,
-                options.declaredDependencies.stream()
+                options.services.dependencies().stream()
                         .map(DeclaredDependency::name)
                         .toList());
     }
@@ -116,10 +115,5 @@ public final class CrashTrials extends Trials {
     @Override
     protected boolean needsEmptyCluster() {
         return true;
-    }
-
-    @Override
-    protected void killPrograms() {
-        ProcessTree.killAll();
     }
 }

@@ -39,8 +39,11 @@ record FailureFiles(
         InputTable inputs = judgement.history.inputs;
         String lines = failing.stream()
                 .flatMapToInt(period -> IntStream.of(differences.inputs(period.number, Differences.Kind.LOST)))
-                .mapToObj(index -> Cli.printable(inputs.id(index)) + "\t" + inputs.partition(index) + "\t"
-                        + inputs.offset(index) + "\n")
+                .mapToObj(index -> Cli.printable(inputs.id(index))
+                        + (judgement.history.hasHttpInput()
+                                ? ""
+                                : "\t" + inputs.partition(index) + "\t" + inputs.offset(index))
+                        + "\n")
                 .collect(Collectors.joining());
         if (!lines.isEmpty()) {
             tryWrite(MISSING_FILE, lines);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import scripts.lib.checks.app.ReferenceCheck;
+import scripts.lib.checks.app.RequestCheck;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.history.HistoryFile;
@@ -33,12 +34,14 @@ final class ReferenceRuns {
     private final LabFolder folder;
     private final Cli.Common common;
     private final Clusters clusters;
+    private AppSession previous;
 
     ReferenceRuns(CrashWorkload original, LabFolder folder, Cli.Common common, Clusters clusters) {
         this.original = original;
         this.folder = folder;
         this.common = common;
         this.clusters = clusters;
+        previous = original.session;
     }
 
     /** Makes as many runs as the check needs. */
@@ -73,6 +76,10 @@ final class ReferenceRuns {
             var directories = new AppDirectories(directory, cluster.dataDir().orElseThrow());
             AppSession session = new AppSession(original.session.setup, connection, directories, history);
             try (AutoCloseable application = session::close) {
+                session.expectResetSince(previous);
+                previous = session;
+                session.requests.ifPresent(
+                        channel -> RequestCheck.withoutEffect(recorded).forEach(channel::withhold));
                 replay(session, recorded.inputs, periods);
                 history.accept(
                         new Entry.End(Entry.Ending.COMPLETE, session.feeder.count(), Optional.empty(), List.of()));

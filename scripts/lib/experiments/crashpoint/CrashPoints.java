@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import scripts.lib.checks.history.Entry;
+import scripts.lib.core.cli.Await;
 import scripts.lib.experiments.app.AppInstance;
 import scripts.lib.experiments.app.AppSession;
 import scripts.lib.experiments.app.DeclaredDependency;
@@ -32,6 +33,7 @@ final class CrashPoints {
 
     private static final Duration BACKGROUND_TIME = Duration.ofMillis(1_500);
     private static final Duration QUIET_TIME = Duration.ofMillis(150);
+    private static final Duration RESPONSE_TIME = Duration.ofMillis(500);
     private static final Duration MIN_OUTPUT_WAIT = Duration.ofSeconds(1);
 
     private final AppSession session;
@@ -107,7 +109,7 @@ final class CrashPoints {
                     + String.join(", ", ignored) + ".");
         }
 
-        for (DeclaredDependency dependency : session.setup.dependencies()) {
+        for (DeclaredDependency dependency : session.setup.services().dependencies()) {
             List<Point> own = points.stream()
                     .filter(point -> point.target().equals(dependency.name()))
                     .toList();
@@ -146,7 +148,7 @@ final class CrashPoints {
         long startNanos = System.nanoTime();
         long outputBefore = session.output.size();
         session.app.feedMore(1);
-        awaitOutput(outputBefore, AppDrain.MAX_OUTPUT_DELAY);
+        awaitOutput(outputBefore, session.setup.outputDelay());
         outputDelay = AppWaits.max(outputDelay, Duration.ofNanos(System.nanoTime() - startNanos));
         awaitCommit();
         waits.watchFor(QUIET_TIME);
@@ -196,15 +198,25 @@ final class CrashPoints {
         }
 
         if (!hasKilled && sequence.add(call).filter(point::equals).isPresent()) {
+            awaitEarlyResponse();
             session.wantedInstances().forEach(AppInstance::killAtOnce);
             hasKilled = true;
         }
         return !hasKilled;
     }
 
+    /** An application that responds without waiting for the held call must get the time to send its response. */
+    private void awaitEarlyResponse() {
+        try {
+            Await.within(RESPONSE_TIME, () -> !progress.hasRequests || isCommitted());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /** For an application that never commits, there is nothing to wait for. */
     private boolean isCommitted() {
-        return !session.traffic.commitsOffsets() || progress.isCommitted(progress.fed() - 1);
+        return !(progress.hasRequests || session.traffic.commitsOffsets()) || progress.isCommitted(progress.fed() - 1);
     }
 
     private boolean hasRecovered() {
@@ -219,7 +231,9 @@ final class CrashPoints {
     private void awaitOutput(long sizeBefore, Duration timeout) throws Exception {
         waits.within(timeout, () -> {
             session.app.readOutput();
-            return session.output.size() > sizeBefore;
+            return session.output.tracksIds()
+                    ? session.output.contains(progress.fed() - 1)
+                    : session.output.size() > sizeBefore;
         });
     }
 }

@@ -9,9 +9,6 @@ import scripts.lib.checks.output.OutputRecorder;
 
 /** Decides when the application has caught up with its input, and when its output is complete. */
 public final class AppDrain {
-    /** An application may produce output this long after its commit, for example through an outbox table. */
-    public static final Duration MAX_OUTPUT_DELAY = Duration.ofSeconds(6);
-
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
 
     private static final int NUDGE_RECORDS = 24;
@@ -38,6 +35,11 @@ public final class AppDrain {
 
     /** Waits until every instance works, and the application has committed a record that was fed after this call. */
     public void awaitCaughtUp() throws Exception {
+        if (progress.hasRequests) {
+            awaitAcceptedRequest();
+            return;
+        }
+
         int end = progress.fed() + (app.willFeedMore() ? 1 : 0);
         Callable<Boolean> isCaughtUp = () -> !app.isStarting()
                 && (app.commitsOffsets() ? progress.committedPrefix() >= end : hasOutputFrom(end - 1));
@@ -51,6 +53,17 @@ public final class AppDrain {
                     waits::nudgeDelay, () -> !app.isStarting() && progress.handledPrefix() >= end)) {
                 throw stalled(waited);
             }
+        }
+    }
+
+    /** A rejected request is handled too, so only an accepted one shows that the application has recovered. */
+    private void awaitAcceptedRequest() throws Exception {
+        int first = progress.fed();
+        Callable<Boolean> hasRecovered = () -> !app.isStarting()
+                && (IntStream.range(first, progress.fed()).anyMatch(progress.inputs::isAcknowledged)
+                        || (!app.willFeedMore() && progress.backlog() == 0));
+        if (!waits.whileHandling(first, hasRecovered)) {
+            throw Stalled.record(app, app.isStarting() ? StallKind.NOT_STARTED : StallKind.REJECTS, app.patience());
         }
     }
 
@@ -70,7 +83,7 @@ public final class AppDrain {
         app.readOutput();
         if (!isAllInOutput()) {
             // Only IDs show that something is missing. For other comparisons, settle() waits longer.
-            awaitLateOutput(output.tracksIds() ? MAX_OUTPUT_DELAY : QUIET_TIME);
+            awaitLateOutput(output.tracksIds() ? app.outputDelay() : QUIET_TIME);
         }
         drainedCount = progress.fed();
     }
@@ -79,7 +92,7 @@ public final class AppDrain {
     public void settle() throws Exception {
         long size = output.size();
         drainedCount = 0;
-        awaitLateOutput(MAX_OUTPUT_DELAY);
+        awaitLateOutput(app.outputDelay());
         drainedCount = progress.fed();
         hasSeenLateOutput |= output.size() != size;
     }
@@ -120,7 +133,7 @@ public final class AppDrain {
     /** An application may skip the last records of a partition, and commit past them only when more arrive. */
     private void awaitHandled() throws Exception {
         Callable<Boolean> isHandled = () -> isHandledUpTo(progress.fed());
-        for (int nudge = 0; nudge < MAX_NUDGES && app.usualDelay().isPresent(); nudge++) {
+        for (int nudge = 0; nudge < MAX_NUDGES && app.usualDelay().isPresent() && !progress.hasRequests; nudge++) {
             if (waits.whileProgressing(waits::nudgeDelay, isHandled)) {
                 return;
             }
@@ -133,7 +146,7 @@ public final class AppDrain {
     }
 
     private boolean skipLostRecords() {
-        return !app.commitsOffsets() && progress.skipOvertakenRecords();
+        return !app.commitsOffsets() && !progress.hasRequests && progress.skipOvertakenRecords();
     }
 
     /** Finds out whether the application is dead, or only waits for a full buffer. */
@@ -143,6 +156,10 @@ public final class AppDrain {
         }
 
         Entry.Stall stall = progress.toStall(StallKind.STUCK, waited, app.isKafkaHealthy());
+        if (progress.hasRequests) {
+            return Stalled.record(app, stall);
+        }
+
         int fed = progress.fed();
         app.feedMore(BUFFER_RECORDS);
         boolean isUnstuck =
@@ -168,6 +185,6 @@ public final class AppDrain {
 
     /** Checks only the records since the previous drain. */
     private boolean isAllInOutput() {
-        return IntStream.range(drainedCount, progress.fed()).allMatch(output::isSettled);
+        return IntStream.range(drainedCount, progress.fed()).noneMatch(progress::awaitsOutput);
     }
 }

@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.checks.history.Entry;
@@ -14,13 +15,16 @@ import scripts.lib.checks.output.OutputRecorder;
 
 /**
  * Tracks how far the application has got through its input. A record is handled once its offset is committed or its
- * output has appeared. This class is thread-safe.
+ * output has appeared. An HTTP request counts as committed and handled once it has ended. This class is thread-safe.
  */
 public final class InputProgress {
     public final InputTable inputs;
     public final OutputRecorder output;
 
-    private final ToLongFunction<TopicPartition> committedOffsets;
+    /** Is true if the input is sent as HTTP requests. */
+    public final boolean hasRequests;
+
+    private final IntPredicate isCommitted;
 
     /** All records before these indexes are committed or handled, respectively. */
     private int committedPrefix;
@@ -32,10 +36,20 @@ public final class InputProgress {
     private long longestWaitMs;
     private long longestCommitDelayMs;
 
-    public InputProgress(InputTable inputs, ToLongFunction<TopicPartition> committedOffsets, OutputRecorder output) {
+    private InputProgress(InputTable inputs, boolean hasRequests, IntPredicate isCommitted, OutputRecorder output) {
         this.inputs = inputs;
-        this.committedOffsets = committedOffsets;
+        this.hasRequests = hasRequests;
+        this.isCommitted = isCommitted;
         this.output = output;
+    }
+
+    public static InputProgress ofTopics(
+            InputTable inputs, Function<TopicPartition, Optional<Long>> committedOffsets, OutputRecorder output) {
+        return new InputProgress(inputs, false, index -> inputs.isCommitted(index, committedOffsets), output);
+    }
+
+    public static InputProgress ofRequests(InputTable inputs, IntPredicate isFinished, OutputRecorder output) {
+        return new InputProgress(inputs, true, isFinished, output);
     }
 
     /** @param nowMs the time on the clock that the input's timestamps come from */
@@ -67,11 +81,17 @@ public final class InputProgress {
     }
 
     public boolean isCommitted(int index) {
-        return inputs.offset(index) < committedOffsets.applyAsLong(inputs.partition(index));
+        return isCommitted.test(index);
     }
 
     public boolean isHandled(int index) {
-        return output.isSettled(index) || isCommitted(index);
+        return (!hasRequests && output.isSettled(index)) || isCommitted(index);
+    }
+
+    /** Returns true if the record should reach the output, but hasn't yet. */
+    public boolean awaitsOutput(int index) {
+        boolean isDue = !hasRequests || inputs.isAcknowledged(index) || output.isTouchedBy(index);
+        return isDue && !output.isSettled(index);
     }
 
     /** Returns when the output last changed, or nothing if it is empty. */

@@ -36,6 +36,9 @@ public interface RunningApp {
     /** Returns how long the application may go without progress, including the timeouts that it may be waiting for. */
     Duration patience();
 
+    /** Returns how long the output may follow its commit, for example through an outbox table. */
+    Duration outputDelay();
+
     /** Returns a number that changes whenever the application does useful work that its input doesn't show. */
     long otherActivity();
 

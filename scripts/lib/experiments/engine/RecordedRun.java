@@ -18,8 +18,8 @@ import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.RunLock;
-import scripts.lib.experiments.workload.RunningProgram;
 import scripts.lib.faults.node.Faults;
 
 /**
@@ -84,11 +84,6 @@ public abstract class RecordedRun implements Experiment {
     protected void onEnd() {}
 
     protected void afterCleanup() {}
-
-    /** Kills the user's programs at once, because a second Ctrl-C is ending the JVM. */
-    protected void killPrograms() {
-        RunningProgram.killAll();
-    }
 
     /** Lets other runs use the cluster and the directory. */
     protected void release() throws IOException {
@@ -301,7 +296,7 @@ public abstract class RecordedRun implements Experiment {
 
     /** Says what a second Ctrl-C leaves undone. */
     private void nameUndone() {
-        killPrograms();
+        LivePrograms.killAll();
         if (report != null) {
             report.printDelayedSummary();
         }

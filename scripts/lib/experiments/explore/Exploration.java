@@ -18,6 +18,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.cli.Messages;
+import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.engine.LabFolder;
@@ -201,7 +202,7 @@ public final class Exploration {
 
     /** Runs after a second Ctrl-C, just before the JVM halts. */
     private void abandon() {
-        trials.killPrograms();
+        LivePrograms.killAll();
         say(
                 "explore.abandoned",
                 Invocation.command(

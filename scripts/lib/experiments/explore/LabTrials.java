@@ -13,7 +13,6 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.core.events.Event;
 import scripts.lib.experiments.lab.LabOptions;
 import scripts.lib.experiments.scenario.TypedOptions;
-import scripts.lib.experiments.workload.RunningProgram;
 
 /** The runs of {@code lab --explore}. */
 public final class LabTrials extends Trials {
@@ -84,10 +83,5 @@ public final class LabTrials extends Trials {
     @Override
     protected boolean needsEmptyCluster() {
         return false;
-    }
-
-    @Override
-    protected void killPrograms() {
-        RunningProgram.killAll();
     }
 }

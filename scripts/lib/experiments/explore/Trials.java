@@ -53,9 +53,6 @@ public abstract class Trials {
     /** Returns true if every run uses the same topics and groups, and needs them to be empty. */
     protected abstract boolean needsEmptyCluster();
 
-    /** Kills the user's programs at once, because a second Ctrl-C is ending the JVM. */
-    protected abstract void killPrograms();
-
     /** Returns the "set" lines of every scenario. */
     protected List<String> settings() {
         return List.of("set timeouts " + cluster.timeouts);

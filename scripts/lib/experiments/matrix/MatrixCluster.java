@@ -27,10 +27,10 @@ import scripts.lib.core.cli.Connection;
 import scripts.lib.core.cli.Interrupts;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Standalone;
+import scripts.lib.core.os.LivePrograms;
 import scripts.lib.core.os.Platform;
 import scripts.lib.core.os.RunLock;
 import scripts.lib.experiments.workload.ProgramCommand;
-import scripts.lib.experiments.workload.RunningProgram;
 import scripts.lib.faults.node.Faults;
 import scripts.lib.faults.power.PowerCut;
 
@@ -242,7 +242,7 @@ public final class MatrixCluster {
 
     /** Says what a second Ctrl-C leaves undone. */
     private void nameUndone() {
-        RunningProgram.killAll();
+        LivePrograms.killAll();
         if (cluster != null && cluster.isUp()) {
             if (isOwn()) {
                 cluster.nameEnd();

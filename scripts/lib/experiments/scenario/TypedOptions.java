@@ -1,10 +1,15 @@
 package scripts.lib.experiments.scenario;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 import scripts.lib.core.cli.Cli;
 
 /** Repeats the user's options in a command that runs another scenario. */
@@ -13,15 +18,29 @@ public final class TypedOptions {
 
     /** @param isRepeated receives the longest name of each option that the user typed */
     public static List<String> withScenario(Path file, Cli.Common common, Predicate<String> isRepeated) {
-        Stream<String> repeated = common.spec.commandLine().getParseResult().matchedOptionsSet().stream()
-                .filter(option -> isRepeated.test(option.longestName()))
-                .flatMap(TypedOptions::argumentsOf);
-        return Stream.concat(Stream.of("--scenario", file.toString()), repeated).toList();
+        List<String> arguments = new ArrayList<>(List.of("--scenario", file.toString()));
+        for (Typed typed : inOrder(common.spec.commandLine().getParseResult())) {
+            if (isRepeated.test(typed.name)) {
+                arguments.add(typed.name);
+                typed.value.ifPresent(arguments::add);
+            }
+        }
+        return arguments;
     }
 
-    private static Stream<String> argumentsOf(OptionSpec option) {
-        return option.arity().max() == 0
-                ? Stream.of(option.longestName())
-                : option.originalStringValues().stream().flatMap(value -> Stream.of(option.longestName(), value));
+    /** One occurrence of an option, under its longest name. */
+    public record Typed(String name, Optional<String> value) {}
+
+    /** The order matters if an option applies to the one before it. */
+    public static List<Typed> inOrder(ParseResult result) {
+        Map<String, Iterator<String>> values = new HashMap<>();
+        List<Typed> typed = new ArrayList<>();
+        for (OptionSpec option : result.matchedOptions()) {
+            Iterator<String> own = values.computeIfAbsent(
+                    option.longestName(), name -> option.originalStringValues().iterator());
+            boolean hasValue = option.arity().max() > 0 && own.hasNext();
+            typed.add(new Typed(option.longestName(), hasValue ? Optional.of(own.next()) : Optional.empty()));
+        }
+        return typed;
     }
 }

@@ -2,28 +2,23 @@ package scripts.lib.experiments.workload;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import scripts.lib.checks.reported.OutputFollower;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.core.os.ProcessTree;
+import scripts.lib.core.os.Program;
 
-/** Starts and stops the user's program, including its child processes. */
+/** The user's program in a lab or a matrix, with its output in a file. */
 public final class RunningProgram {
-    private static final Set<RunningProgram> RUNNING = ConcurrentHashMap.newKeySet();
-
     /** A program has this long to exit after SIGTERM before it is killed. */
-    private static final long STOP_TIMEOUT_NANOS = 10_000_000_000L;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    private static final long POLL_INTERVAL_MS = 20;
-
-    private final Process process;
+    private final ProcessTree processes;
     private final Path output;
     private volatile ProgramExit exit;
     private volatile boolean isStopRequested;
@@ -46,14 +41,13 @@ public final class RunningProgram {
         builder.redirectInput(OperatingSystem.NULL_DEVICE);
 
         try {
-            process = builder.start();
+            processes = new ProcessTree(builder);
         } catch (IOException e) {
             throw new Cli.Exit(
                     Cli.FAILED, "Cannot run the command from " + command.option() + ": " + Cli.reason(e) + ".");
         }
 
-        RUNNING.add(this);
-        process.onExit().thenAccept(this::recordExit);
+        processes.root().onExit().thenAccept(this::recordExit);
     }
 
     private void recordExit(Process exited) {
@@ -68,41 +62,17 @@ public final class RunningProgram {
         return Optional.ofNullable(exit);
     }
 
-    /** Kills all running programs immediately. Use this if the script must exit without its normal cleanup. */
-    public static void killAll() {
-        RUNNING.forEach(program -> program.processTree().forEach(ProcessHandle::destroyForcibly));
-    }
-
-    private List<ProcessHandle> processTree() {
-        return Stream.concat(OperatingSystem.descendants(process.toHandle()).stream(), Stream.of(process.toHandle()))
-                .toList();
-    }
-
     /** Returns true if several processes could write to the output file when the program was stopped. */
     boolean hadSeveralProcesses() {
         return hadSeveralProcesses;
     }
 
-    /**
-     * Sends SIGTERM to all of the program's processes, and kills any that don't exit in time. On Windows, they are
-     * killed at once.
-     */
+    /** Sends SIGTERM to all of the program's processes, and kills any that don't exit in time. */
     public void stop() throws InterruptedException {
         isStopRequested = true;
-        List<ProcessHandle> processes = processTree();
 
         // This method may run again after the processes have exited, and that must not reset the flag.
-        hadSeveralProcesses |= OutputFollower.maySeveralPrint(processes.stream());
-
-        try {
-            processes.forEach(ProcessHandle::destroy);
-            long deadlineNanos = System.nanoTime() + STOP_TIMEOUT_NANOS;
-            while (processes.stream().anyMatch(ProcessHandle::isAlive) && System.nanoTime() - deadlineNanos < 0) {
-                Thread.sleep(POLL_INTERVAL_MS);
-            }
-        } finally {
-            processes.forEach(ProcessHandle::destroyForcibly);
-            RUNNING.remove(this);
-        }
+        hadSeveralProcesses |= OutputFollower.maySeveralPrint(processes.processes(Program.Search.ORPHANS).stream());
+        processes.stop(STOP_TIMEOUT);
     }
 }

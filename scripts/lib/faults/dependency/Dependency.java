@@ -12,11 +12,13 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.cluster.network.TcpProxy;
 
 /** A server that the application uses, behind a proxy that applies the active faults. This class is thread-safe. */
 public final class Dependency implements Closeable {
     public final String name;
+    public final InetSocketAddress server;
 
     final TcpProxy proxy;
 
@@ -25,10 +27,12 @@ public final class Dependency implements Closeable {
     private volatile boolean isUsed;
 
     /** @param mayProceed sees each call before the server does, and returns false to discard it */
-    public Dependency(String name, InetSocketAddress server, Predicate<Call> mayProceed) throws IOException {
+    public Dependency(String name, ProxyAccess access, InetSocketAddress server, Predicate<Call> mayProceed)
+            throws IOException {
         this.name = name;
+        this.server = server;
         this.mayProceed = mayProceed;
-        proxy = new TcpProxy(server, this::onConnect);
+        proxy = new TcpProxy(access, server, this::onConnect);
     }
 
     public int proxyPort() {

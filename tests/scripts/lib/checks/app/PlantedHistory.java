@@ -14,10 +14,12 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.IdFinder;
 import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.checks.reported.RecordId;
+import scripts.lib.clients.schema.RecordCodec;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.core.util.Secrets;
@@ -74,9 +76,9 @@ final class PlantedHistory {
             }
         };
         output = new OutputRecorder(
-                records,
+                new IdFinder(records, RecordId.KEY),
                 new OutputRecorder.Rules(
-                        RecordId.KEY, compare, new IgnoredFields(List.of()), Secrets.in(List.of(), Map.of())),
+                        RecordCodec.NONE, compare, new IgnoredFields(List.of()), Secrets.in(List.of(), Map.of())),
                 entries::add);
     }
 

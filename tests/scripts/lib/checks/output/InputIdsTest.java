@@ -6,23 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.checks.input.InputFile;
 import scripts.lib.checks.reported.RecordId;
+import support.Inputs;
 
 class InputIdsTest {
     private static AppRecord record(String key, String value) {
-        return new AppRecord(key.getBytes(ISO_8859_1), value.getBytes(ISO_8859_1), new RecordHeaders());
+        return Inputs.record(key, value);
     }
 
     private static InputRecords listed(String... keys) {
-        return new ListedInput(Stream.of(keys).map(key -> record(key, "v")).toList(), RecordId.KEY);
+        return Inputs.listed(Stream.of(keys).map(key -> record(key, "v")).toList(), RecordId.KEY);
     }
 
     @Test
@@ -53,7 +57,7 @@ class InputIdsTest {
 
     @Test
     void generatedIdsAvoidTheRowsOfEarlierRuns() {
-        InputRecords input = TemplateInput.withValue("{id}");
+        InputRecords input = Inputs.generated("{id}");
         Stream<String> rows = LongStream.range(0, 10_000)
                 .map(step -> 1_000_000_000 + 100_000 * step)
                 .filter(id -> id < 1_500_000_000 || id > 1_510_000_000)
@@ -69,12 +73,12 @@ class InputIdsTest {
     void anEmptyValueInAFileIsATombstone(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("dump.txt"), "a:\n");
 
-        assertNull(InputFile.read(file, RecordId.KEY).get(0).value());
+        assertNull(InputFile.read(file).records().get(0).value());
     }
 
     @Test
     void withKeysTheIdIsFoundAmongOtherNumbersInTheValue() {
-        TemplateInput input = (TemplateInput) TemplateInput.withValue("{id}");
+        TemplateInput input = Inputs.generated("{id}");
         input.spreadOver(3);
 
         assertEquals("key-1", new String(input.get(4).key(), UTF_8));
@@ -90,5 +94,50 @@ class InputIdsTest {
                 "{\"id\":1.50,\"meta\":{},\"items\":[{\"n\":null}]}",
                 new String(fields.removeFrom(value.getBytes(UTF_8)), UTF_8));
         assertEquals("{time", new String(fields.removeFrom("{time".getBytes(UTF_8)), UTF_8));
+    }
+
+    private static int find(IdFinder finder, String topic, String key, String value) {
+        return finder.sourceOf(topic, record(key, value), record(key, value));
+    }
+
+    @Test
+    void theIdsInATopicsValuesAreUsedIfItsKeysHaveNone() {
+        InputRecords input = Inputs.generated("{id}");
+        input.get(5);
+        IdFinder finder = new IdFinder(input, RecordId.KEY);
+
+        assertEquals(3, find(finder, "out", "customer", "{\"order\":" + input.id(3) + "}"));
+        assertTrue(finder.describePlace("out").orElseThrow().contains("IDs in their values"));
+
+        // A value that names two records would let one of them stand in for the other.
+        assertEquals(InputRecords.NOT_FOUND, find(finder, "out", "customer", input.id(3) + " before " + input.id(4)));
+
+        assertEquals(1, find(finder, "keyed", input.id(1), "v"));
+        assertEquals(InputRecords.NOT_FOUND, find(finder, "keyed", "error", input.id(2)));
+    }
+
+    @Test
+    void aShortIdCountsOnlyUnderTheNameThatItHasInTheInput() {
+        InputRecords input = Inputs.listed(
+                List.of(record(null, "{\"orderId\":1,\"amount\":2}"), record(null, "{\"orderId\":2,\"amount\":1}")),
+                InputFile.locationOf("orderId"));
+        IdFinder finder = new IdFinder(input, RecordId.KEY);
+
+        assertEquals(InputRecords.NOT_FOUND, find(finder, "numbered", null, "{\"invoice\": 1}"));
+        assertEquals(1, find(finder, "out", null, "{\"amount\": 1, \"orderId\": 2}"));
+        assertEquals(0, find(finder, "out", null, "{\"amount\": 2, \"orderId\": 1}"));
+    }
+
+    @Test
+    void aTemplateDerivesAUuidAndABinaryKeyFromTheId() {
+        InputRecords input = new TemplateInput(List.of(record("{id.long}", "{uuid} {now} {now.ms}")));
+        AppRecord record = Template.withTime(input.get(7), 1_000);
+        String[] words = new String(record.value(), UTF_8).split(" ");
+
+        assertEquals(Long.parseLong(input.id(7)), ByteBuffer.wrap(record.key()).getLong());
+        assertEquals(7, input.sourceOf(record, RecordId.KEY));
+        assertEquals(4, UUID.fromString(words[0]).version());
+        assertEquals(7, input.sourceOfLine(words[0].toUpperCase(Locale.ROOT), RecordId.KEY));
+        assertEquals(List.of("1970-01-01T00:00:01.000Z", "1000"), List.of(words[1], words[2]));
     }
 }

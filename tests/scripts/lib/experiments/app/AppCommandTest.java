@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.lib.core.os.ProcessTree;
 import support.TestCluster;
 
 class AppCommandTest {
@@ -23,7 +25,8 @@ class AppCommandTest {
 
     private static String outputOf(String... words) throws Exception {
         AppCommand command = new AppCommand(List.of(words));
-        Map<String, String> variables = new AppEnvironment(command).variables("127.0.0.1:1", Path.of(STATE), false);
+        Map<String, String> variables =
+                new AppEnvironment(command).variables("127.0.0.1:1", Optional.empty(), Path.of(STATE), false);
         Process process = command.toProcess(VALUES, variables).start();
         return new String(process.getInputStream().readAllBytes(), UTF_8);
     }
@@ -55,10 +58,8 @@ class AppCommandTest {
     void aKillReachesAnOrphanThatIgnoresSigterm(@TempDir Path directory) throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/environ")), "there is no /proc");
         Path ready = directory.resolve("ready");
-        ProcessTree tree = new ProcessTree(
-                new ProcessBuilder(
-                        "sh", "-c", "(trap '' TERM; touch \"$0\"; exec sleep 999999971) &", ready.toString()),
-                directory);
+        ProcessTree tree = new ProcessTree(new ProcessBuilder(
+                "sh", "-c", "(trap '' TERM; touch \"$0\"; exec sleep 999999971) &", ready.toString()));
         TestCluster.await("the orphan", () -> Files.exists(ready) && TestCluster.isRunning("999999971"));
 
         assertTrue(tree.exitCode().isEmpty());
@@ -69,8 +70,10 @@ class AppCommandTest {
     @Test
     void theNextRunKillsOnlyWhatItsOwnClusterLeftBehind(@TempDir Path directory) throws Exception {
         assumeTrue(Files.exists(Path.of("/proc/self/environ")), "there is no /proc");
-        ProcessTree left = new ProcessTree(new ProcessBuilder("sleep", "999999972"), directory.resolve("cluster-1"));
-        ProcessTree other = new ProcessTree(new ProcessBuilder("sleep", "999999973"), directory.resolve("cluster-10"));
+        ProcessTree left =
+                ProcessTree.ownedBy(directory.resolve("cluster-1"), new ProcessBuilder("sleep", "999999972"));
+        ProcessTree other =
+                ProcessTree.ownedBy(directory.resolve("cluster-10"), new ProcessBuilder("sleep", "999999973"));
         try {
             ProcessTree.killLeftOver(directory.resolve("cluster-1"));
 

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -22,11 +23,11 @@ class AppEnvironmentTest {
     void aSecondClusterKeepsOnlyTheProducers() {
         AppEnvironment environment = new AppEnvironment(new AppCommand(List.of("app")));
 
-        Map<String, String> usual = environment.variables("proxy:1", directory, false);
+        Map<String, String> usual = environment.variables("proxy:1", Optional.empty(), directory, false);
         assertEquals("proxy:1", usual.get("SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS"));
         assertEquals("proxy:1", usual.get("SPRING_KAFKA_PRODUCER_BOOTSTRAP_SERVERS"));
 
-        Map<String, String> withSink = environment.variables("proxy:1", directory, true);
+        Map<String, String> withSink = environment.variables("proxy:1", Optional.empty(), directory, true);
         assertEquals("proxy:1", withSink.get("SPRING_KAFKA_CONSUMER_BOOTSTRAP_SERVERS"));
         assertFalse(withSink.containsKey("SPRING_KAFKA_PRODUCER_BOOTSTRAP_SERVERS"));
     }

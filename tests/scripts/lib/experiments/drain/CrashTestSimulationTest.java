@@ -24,11 +24,11 @@ import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.History;
 import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.checks.output.InputRecords;
-import scripts.lib.checks.output.TemplateInput;
 import scripts.lib.core.events.Event;
 import scripts.lib.core.util.Guarantee;
 import scripts.lib.experiments.drain.SimulatedApp.Defect;
 import scripts.lib.experiments.drain.SimulatedApp.Traits;
+import support.Inputs;
 
 /**
  * Takes simulated applications through the real draining logic and the real checks, and compares each verdict with what
@@ -81,7 +81,7 @@ class CrashTestSimulationTest {
 
         private final SplittableRandom random;
         private final Entry.Header header;
-        private final InputRecords records = TemplateInput.withValue("{id}");
+        private final InputRecords records = Inputs.generated("{id}");
         private final AppDrain drain;
         private boolean hasStalled;
         private int lostByKafka;

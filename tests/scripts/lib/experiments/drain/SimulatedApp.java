@@ -22,10 +22,12 @@ import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.InputTable;
 import scripts.lib.checks.output.AppRecord;
+import scripts.lib.checks.output.IdFinder;
 import scripts.lib.checks.output.IgnoredFields;
 import scripts.lib.checks.output.InputRecords;
 import scripts.lib.checks.output.OutputRecorder;
 import scripts.lib.checks.reported.RecordId;
+import scripts.lib.clients.schema.RecordCodec;
 import scripts.lib.core.util.Secrets;
 
 /** An application, its input and its output in virtual time. It counts what it really loses and repeats. */
@@ -87,11 +89,14 @@ final class SimulatedApp implements RunningApp {
         this.records = records;
         entries.add(header);
         output = new OutputRecorder(
-                records,
+                new IdFinder(records, RecordId.KEY),
                 new OutputRecorder.Rules(
-                        RecordId.KEY, traits.compare, new IgnoredFields(List.of()), Secrets.in(List.of(), Map.of())),
+                        RecordCodec.NONE,
+                        traits.compare,
+                        new IgnoredFields(List.of()),
+                        Secrets.in(List.of(), Map.of())),
                 entries::add);
-        progress = new InputProgress(inputs, this::committedOffset, output);
+        progress = InputProgress.ofTopics(inputs, partition -> Optional.of(committedOffset(partition)), output);
     }
 
     private long committedOffset(TopicPartition partition) {
@@ -261,6 +266,11 @@ final class SimulatedApp implements RunningApp {
     @Override
     public Duration patience() {
         return Duration.ofSeconds(30);
+    }
+
+    @Override
+    public Duration outputDelay() {
+        return Duration.ofSeconds(6);
     }
 
     @Override

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import scripts.lib.cluster.network.ProxyAccess;
 import support.TestCluster;
 
 /** Sends lines through the proxy to a server that echoes them. */
@@ -37,7 +38,7 @@ class DependencyTest {
     void start() throws IOException {
         server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         var address = (InetSocketAddress) server.getLocalSocketAddress();
-        dependency = new Dependency("db", address, call -> !call.content().startsWith("blocked"));
+        dependency = new Dependency("db", ProxyAccess.LOOPBACK, address, call -> !call.content().startsWith("blocked"));
         inBackground(() -> {
             while (true) {
                 Socket client = server.accept();

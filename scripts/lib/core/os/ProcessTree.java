@@ -1,7 +1,6 @@
-package scripts.lib.experiments.app;
+package scripts.lib.core.os;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,16 +11,13 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.OperatingSystem;
 
 /** A process and all processes that it starts, including those whose parents have exited. This class is thread-safe. */
-public final class ProcessTree {
-    private static final Set<ProcessTree> RUNNING = ConcurrentHashMap.newKeySet();
-
+public final class ProcessTree implements Program {
     /** Every process in the tree inherits this variable, which identifies an orphan on Linux. */
     private static final String MARK_VARIABLE = "KRAFT_LAB_PROCESS_TREE";
 
@@ -35,39 +31,47 @@ public final class ProcessTree {
     private final Process root;
     private final Set<ProcessHandle> members = new CopyOnWriteArraySet<>();
 
-    /** @param owner a directory that only one run at a time can have */
-    ProcessTree(ProcessBuilder builder, Path owner) throws IOException {
-        builder.environment().put(OWNER_VARIABLE, fingerprint(owner));
+    public ProcessTree(ProcessBuilder builder) throws IOException {
         builder.environment().put(MARK_VARIABLE, mark);
-        root = builder.redirectInput(OperatingSystem.NULL_DEVICE).start();
+        root = builder.start();
         members.add(root.toHandle());
-        RUNNING.add(this);
+        LivePrograms.add(this);
     }
 
-    /** Kills every tree. Use this if the command must exit without its normal cleanup. */
-    public static void killAll() {
-        RUNNING.forEach(ProcessTree::kill);
+    /**
+     * Starts a tree without any input, which {@link #killLeftOver} can find.
+     *
+     * @param owner a directory that only one run at a time can have
+     */
+    public static ProcessTree ownedBy(Path owner, ProcessBuilder builder) throws IOException {
+        builder.environment().put(OWNER_VARIABLE, LivePrograms.markOf(owner));
+        return new ProcessTree(builder.redirectInput(OperatingSystem.NULL_DEVICE));
     }
 
     /** Kills the processes of an earlier run that got SIGKILL. The caller must have reserved the directory. */
     public static void killLeftOver(Path owner) {
         ProcessHandle.allProcesses()
-                .filter(process -> hasVariable(process, OWNER_VARIABLE, fingerprint(owner)))
+                .filter(process -> hasVariable(process, OWNER_VARIABLE, LivePrograms.markOf(owner)))
                 .forEach(ProcessHandle::destroyForcibly);
     }
 
-    private static String fingerprint(Path directory) {
-        String name = directory.toAbsolutePath().normalize().toString();
-        return UUID.nameUUIDFromBytes(name.getBytes(UTF_8)).toString();
+    /** Returns the first process. */
+    public Process root() {
+        return root;
     }
 
-    /** Returns the processes that the latest refresh found. */
-    List<ProcessHandle> members() {
+    @Override
+    public List<ProcessHandle> processes(Search search) {
+        if (search == Search.ORPHANS) {
+            refreshFully();
+        } else if (search == Search.DESCENDANTS) {
+            refresh();
+        }
         return List.copyOf(members);
     }
 
     /** Remembers the current descendants. Without /proc, that is the only way to find them once they are orphans. */
-    void refresh() {
+    private void refresh() {
         members.removeIf(member -> !member.isAlive());
         for (ProcessHandle member : List.copyOf(members)) {
             if (member.parent().filter(members::contains).isEmpty()) {
@@ -76,8 +80,7 @@ public final class ProcessTree {
         }
     }
 
-    /** Also finds the processes that were orphaned before a refresh saw them. This takes several milliseconds. */
-    void refreshFully() {
+    private void refreshFully() {
         refresh();
         ProcessHandle.allProcesses()
                 .filter(process -> hasVariable(process, MARK_VARIABLE, mark))
@@ -102,8 +105,9 @@ public final class ProcessTree {
                                 member.isAlive() && member.info().command().isPresent());
     }
 
-    /** Returns the exit code once the program has ended. A launcher that exits with 0 may leave the program running. */
-    OptionalInt exitCode() {
+    /** A launcher that exits with 0 may leave the program running. */
+    @Override
+    public OptionalInt exitCode() {
         if (root.isAlive()) {
             return OptionalInt.empty();
         }
@@ -114,33 +118,35 @@ public final class ProcessTree {
     }
 
     /** Waits for the first process alone. Returns its exit code, or nothing after the timeout. */
-    OptionalInt awaitRoot(Duration timeout) throws InterruptedException {
+    public OptionalInt awaitRoot(Duration timeout) throws InterruptedException {
         return root.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)
                 ? OptionalInt.of(root.exitValue())
                 : OptionalInt.empty();
     }
 
-    /** Sends SIGKILL to the known processes without any delay, for a crash that must hit a precise moment. */
-    void killKnown() {
+    /** A search for further processes would take time, so this kills only the known ones. */
+    @Override
+    public void killAtOnce() {
         members.forEach(ProcessHandle::destroyForcibly);
     }
 
-    /** Kills all processes and waits for them, even if this thread has been interrupted. */
-    void kill() {
+    @Override
+    public void kill() {
         long deadlineNanos = System.nanoTime() + KILL_TIMEOUT.toNanos();
         refreshFully();
         while (isAnyRunning() && System.nanoTime() - deadlineNanos < 0) {
-            killKnown();
+            killAtOnce();
             new CompletableFuture<Boolean>()
                     .completeOnTimeout(true, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
             refreshFully();
         }
-        RUNNING.remove(this);
+        LivePrograms.remove(this);
     }
 
-    /** Sends SIGTERM to all processes, because wrappers rarely forward it. Returns false if they had to be killed. */
-    boolean stop(Duration timeout) throws InterruptedException {
+    /** Sends SIGTERM to all processes, because wrappers rarely forward it. On Windows, that kills them at once. */
+    @Override
+    public boolean stop(Duration timeout) throws InterruptedException {
         try {
             refreshFully();
             members.forEach(ProcessHandle::destroy);
@@ -150,8 +156,17 @@ public final class ProcessTree {
         }
     }
 
-    /** @param signal STOP or CONT */
-    void signal(String signal) throws IOException {
+    @Override
+    public void pause() throws IOException {
+        signal("STOP");
+    }
+
+    @Override
+    public void resume() throws IOException {
+        signal("CONT");
+    }
+
+    private void signal(String signal) throws IOException {
         refreshFully();
         for (ProcessHandle member : members) {
             OperatingSystem.signal(member, signal);

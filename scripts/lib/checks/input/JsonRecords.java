@@ -1,0 +1,221 @@
+package scripts.lib.checks.input;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.jr.ob.JSON;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.core.cli.Cli;
+
+/**
+ * Reads a file of JSON values, or one array of them. Each value describes a record with its key, comes from kcat -J, or
+ * is a plain event.
+ */
+final class JsonRecords {
+    private enum Kind {
+        RECORD,
+        DUMPED_RECORD,
+        EVENT
+    }
+
+    private static final List<String> FIELDS =
+            List.of("key", "keyBase64", "value", "valueBase64", "headers", "headersBase64");
+    private static final List<String> POSITION_FIELDS = List.of("topic", "partition", "offset");
+    private static final JSON LOSSLESS_JSON =
+            JSON.std.with(JSON.Feature.USE_BIG_DECIMAL_FOR_FLOATS, JSON.Feature.WRITE_NULL_PROPERTIES);
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{(?:id|now\\.ms)}");
+
+    /** Matches a string, which must stay as it is, or the space between two tokens. */
+    private static final Pattern STRING_OR_SPACE = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")|\\s+");
+
+    private final String text;
+    private final RecordList records;
+    private Optional<Kind> kind = Optional.empty();
+    private int lineNumber;
+
+    private record Item(int lineNumber, String json) {}
+
+    JsonRecords(String text, RecordList records) {
+        this.text = text;
+        this.records = records;
+    }
+
+    /** A placeholder may stand for a number. Its replacement has the same length, so that all positions stay valid. */
+    private static String withNumbers(String template) {
+        return PLACEHOLDER
+                .matcher(template)
+                .replaceAll(match -> "1".repeat(match.group().length()));
+    }
+
+    static boolean isJson(String template) {
+        try {
+            return LOSSLESS_JSON.listFrom("[" + withNumbers(template) + "]").size() == 1;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    boolean isDump() {
+        return !kind.equals(Optional.of(Kind.RECORD));
+    }
+
+    List<AppRecord> read() {
+        List<Item> items = split(false);
+        if (items.size() == 1 && items.get(0).json.startsWith("[")) {
+            items = split(true);
+        }
+
+        for (Item item : items) {
+            lineNumber = item.lineNumber;
+            try {
+                records.add(lineNumber, toRecord(item.json));
+            } catch (IOException e) {
+                throw error("In a record with \"key\" and \"value\", {id} must be inside a string. For a numeric ID,"
+                        + " write the event alone, as in {\"orderId\":{id}}.");
+            }
+        }
+        return records.all;
+    }
+
+    /** Returns the text of each value, because an event must reach the application as it was written. */
+    private List<Item> split(boolean isArray) {
+        List<Item> items = new ArrayList<>();
+        int startLine = 1;
+        try (JsonParser parser = LOSSLESS_JSON.getStreamingFactory().createParser(withNumbers(text))) {
+            if (isArray) {
+                parser.nextToken();
+            }
+            for (JsonToken token = parser.nextToken();
+                    token != null && !token.isStructEnd();
+                    token = parser.nextToken()) {
+                startLine = parser.currentTokenLocation().getLineNr();
+                int start = (int) parser.currentTokenLocation().getCharOffset();
+                parser.skipChildren().finishToken();
+                items.add(new Item(
+                        startLine,
+                        text.substring(start, (int) parser.currentLocation().getCharOffset())
+                                .strip()));
+            }
+            return items;
+        } catch (IOException e) {
+            boolean hasPlace = e instanceof JsonProcessingException syntax && syntax.getLocation() != null;
+            lineNumber = hasPlace ? ((JsonProcessingException) e).getLocation().getLineNr() : startLine;
+            throw error("The file is read as JSON, but it isn't valid here."
+                    + (startLine < lineNumber ? " The last value started in line " + startLine + "." : ""));
+        }
+    }
+
+    private AppRecord toRecord(String json) throws IOException {
+        Map<String, Object> fields = json.startsWith("{") ? LOSSLESS_JSON.mapFrom(withNumbers(json)) : Map.of();
+        Kind found = classify(fields);
+        if (kind.isPresent() && kind.get() != found) {
+            throw error("Some values in the file describe a record with \"key\" and \"value\", and others don't. Use"
+                    + " one form for all of them. The fields of a record are " + String.join(", ", FIELDS) + ".");
+        }
+
+        kind = Optional.of(found);
+        if (found == Kind.EVENT) {
+            String line = json.contains("\n") ? STRING_OR_SPACE.matcher(json).replaceAll("$1") : json;
+            return new AppRecord(null, line.getBytes(UTF_8), new RecordHeaders());
+        }
+
+        Map<String, Object> exact = LOSSLESS_JSON.mapFrom(json);
+        String valueField = exact.containsKey("payload") ? "payload" : "value";
+        return new AppRecord(readPart(exact, "key"), readPart(exact, valueField), readHeaders(exact));
+    }
+
+    private Kind classify(Map<String, Object> fields) {
+        Set<String> names = fields.keySet();
+        if (names.containsAll(POSITION_FIELDS) && (names.contains("payload") || names.contains("value"))) {
+            return Kind.DUMPED_RECORD;
+        }
+
+        Optional<String> unknown =
+                names.stream().filter(name -> !FIELDS.contains(name)).findFirst();
+        if (unknown.isEmpty()) {
+            return names.isEmpty() ? kind.orElse(Kind.EVENT) : Kind.RECORD;
+        }
+        if (names.stream().anyMatch(name -> name.equals("key") || (FIELDS.contains(name) && name.endsWith("Base64")))) {
+            throw error("This looks like a record with a key, but '" + unknown.get() + "' isn't one of the fields "
+                    + String.join(", ", FIELDS) + ". If each object is a whole event, wrap it as {\"value\": ...}.");
+        }
+        return Kind.EVENT;
+    }
+
+    private byte[] readPart(Map<String, Object> fields, String name) throws IOException {
+        Object encoded = fields.get(name + "Base64");
+        if (encoded != null && fields.get(name) != null) {
+            throw error("Use either '" + name + "' or '" + name + "Base64', not both.");
+        }
+        return encoded == null ? toBytes(fields.get(name)) : decode(encoded);
+    }
+
+    private Headers readHeaders(Map<String, Object> fields) throws IOException {
+        Headers headers = new RecordHeaders();
+        if (isDump() && fields.get("headers") instanceof List<?> list) {
+            addDumpedHeaders(list.iterator(), headers);
+            return headers;
+        }
+
+        for (var header : headersIn(fields, "headers").entrySet()) {
+            headers.add(header.getKey().toString(), toBytes(header.getValue()));
+        }
+        for (var header : headersIn(fields, "headersBase64").entrySet()) {
+            headers.add(header.getKey().toString(), decode(header.getValue()));
+        }
+        return headers;
+    }
+
+    /** kcat lists the names and the values in turn. Other tools write an object for each header. */
+    private static void addDumpedHeaders(Iterator<?> items, Headers headers) throws IOException {
+        while (items.hasNext()) {
+            Object item = items.next();
+            if (item instanceof Map<?, ?> header) {
+                headers.add(String.valueOf(header.get("key")), toBytes(header.get("value")));
+            } else {
+                headers.add(String.valueOf(item), items.hasNext() ? toBytes(items.next()) : null);
+            }
+        }
+    }
+
+    private Map<?, ?> headersIn(Map<String, Object> fields, String name) {
+        if (Objects.requireNonNullElse(fields.get(name), Map.of()) instanceof Map<?, ?> headers) {
+            return headers;
+        }
+        throw error("'" + name + "' must be an object that maps each header's name to its value.");
+    }
+
+    /** A string stands for its text, and any other value for its JSON. */
+    private static byte[] toBytes(Object value) throws IOException {
+        if (value == null) {
+            return null;
+        }
+        return value instanceof String string ? string.getBytes(UTF_8) : LOSSLESS_JSON.asBytes(value);
+    }
+
+    private byte[] decode(Object base64) {
+        try {
+            return base64 == null ? null : Base64.getDecoder().decode(base64.toString());
+        } catch (IllegalArgumentException e) {
+            throw error("A field whose name ends with Base64 doesn't contain valid Base64.");
+        }
+    }
+
+    private Cli.Exit error(String problem) {
+        return records.error(lineNumber, problem);
+    }
+}

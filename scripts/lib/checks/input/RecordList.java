@@ -1,0 +1,57 @@
+package scripts.lib.checks.input;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.core.cli.Cli;
+
+/** Collects the records of a file, within the limits. */
+final class RecordList {
+    /** With its batch header, a record of this size stays below Kafka's default limit of 1 MiB. */
+    static final int MAX_RECORD_BYTES = 1_000_000;
+
+    static final int MAX_RECORDS = 200_000;
+    static final int MAX_TOTAL_BYTES = 64_000_000;
+
+    final List<AppRecord> all = new ArrayList<>();
+
+    private final Path file;
+    private long totalBytes;
+
+    RecordList(Path file) {
+        this.file = file;
+    }
+
+    void add(int lineNumber, AppRecord record) {
+        totalBytes += record.sizeBytes();
+        if (record.sizeBytes() > MAX_RECORD_BYTES) {
+            throw error(
+                    lineNumber,
+                    String.format(
+                            Locale.ROOT,
+                            "The record has %,d bytes, but the limit is %,d.",
+                            record.sizeBytes(),
+                            MAX_RECORD_BYTES));
+        }
+        if (all.size() == MAX_RECORDS || totalBytes > MAX_TOTAL_BYTES) {
+            throw tooLarge(lineNumber);
+        }
+        all.add(record);
+    }
+
+    Cli.Exit tooLarge(int lineNumber) {
+        return error(
+                lineNumber,
+                String.format(
+                        Locale.ROOT,
+                        "The file is too large. The limits are %,d records and %,d bytes, so use a sample.",
+                        MAX_RECORDS,
+                        MAX_TOTAL_BYTES));
+    }
+
+    Cli.Exit error(int lineNumber, String problem) {
+        return new Cli.Exit(Cli.USAGE, file + ", line " + lineNumber + ": " + problem);
+    }
+}

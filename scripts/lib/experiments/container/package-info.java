@@ -1,0 +1,2 @@
+/** Runs an application under test in a Docker container. */
+package scripts.lib.experiments.container;

@@ -1,0 +1,170 @@
+package scripts.lib.checks.input;
+
+import static java.nio.charset.StandardCharsets.UTF_16;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import scripts.lib.checks.input.InputFile;
+import scripts.lib.checks.output.AppRecord;
+import scripts.lib.core.cli.Cli;
+
+class InputFileTest {
+    @TempDir
+    Path directory;
+
+    private InputFile read(byte[] bytes) throws IOException {
+        return InputFile.read(Files.write(directory.resolve("input"), bytes));
+    }
+
+    private InputFile read(String text) throws IOException {
+        return read(text.getBytes(UTF_8));
+    }
+
+    private static List<String> describe(InputFile file) {
+        return file.records().stream()
+                .map(record -> AppRecord.summarize(record.key()) + "=" + AppRecord.summarize(record.value()))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a:x:1\nb:\u00e9\n",
+                "a\tx:1\nb\t\u00e9\nProcessed a total of 2 messages\n",
+                "CreateTime:1\tPartition:0\tNO_HEADERS\ta\tx:1\nCreateTime:2\tPartition:1\th:1\tb\t\u00e9\n",
+                "{\"key\":\"a\",\"value\":\"x:1\"}\n{\"key\":\"b\",\"value\":\"\u00e9\"}\n",
+                "[\n\t{\"key\": \"a\",\n\t\"value\": \"x:1\"},\n\t{\"key\": \"b\", \"value\": \"\u00e9\"}\n]\n",
+                """
+                {"topic":"t","partition":0,"offset":0,"ts":1,"headers":["h","1"],"key":"a","payload":"x:1"}
+                {"topic":"t","partition":0,"offset":1,"ts":2,"key":"b","payload":"\u00e9"}
+                % Reached end of topic t [0] at offset 2: exiting
+                """
+            })
+    void readsTheSameRecordsHoweverTheFileWasSaved(String text) throws IOException {
+        List<String> expected = List.of("a=x:1", "b=\u00e9");
+
+        for (String saved : List.of(
+                text,
+                text.strip(),
+                "\ufeff" + text,
+                text.replace("\n", "\r\n"),
+                text.replace("\n", "\r"),
+                "\n \n" + text.replace("\n", "\n\t\n"),
+                text.replace("\n", "\n\ufeff"))) {
+            assertEquals(expected, describe(read(saved)), saved);
+        }
+        assertEquals(expected, describe(read(text.getBytes(UTF_16))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[", "// exported", "```jsonl"})
+    void aJsonFileIsNeverReadAsKeysAndValues(String firstLine) throws IOException {
+        Path file = Files.writeString(directory.resolve("input.jsonl"), firstLine + "\n{\"key\":\"a\"}\n");
+
+        Cli.Exit refusal = assertThrows(Cli.Exit.class, () -> InputFile.read(file));
+
+        assertTrue(refusal.getMessage().contains(": The file is read as JSON"), refusal.getMessage());
+    }
+
+    @Test
+    void jsonLinesCarryBinaryDataHeadersAndNulls() throws IOException {
+        List<AppRecord> records = read("""
+            {"keyBase64":"AP8=","value":{"price":1.10,"note":null},"headers":{"h":"1"},"headersBase64":{"b":"/w=="}}
+            {"key":"gone","value":null}
+            """).records();
+
+        AppRecord first = records.get(0);
+        assertArrayEquals(new byte[] {0, -1}, first.key());
+        assertEquals("{\"price\":1.10,\"note\":null}", new String(first.value(), UTF_8));
+        assertArrayEquals("1".getBytes(UTF_8), first.headers().lastHeader("h").value());
+        assertArrayEquals(new byte[] {-1}, first.headers().lastHeader("b").value());
+        assertNull(records.get(1).value());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"n\":1.10,\"orderId\":\"a b\"}\n{\"n\":1.10,\"orderId\":\"c\"}",
+                "[{\"n\":1.10,\"orderId\":\"a b\"},{\"n\":1.10,\"orderId\":\"c\"}]",
+                "[\n {\n  \"n\": 1.10,\n  \"orderId\": \"a b\"\n },\n {\n  \"n\": 1.10,\n  \"orderId\": \"c\"\n }\n]",
+                "null\t{\"n\":1.10,\"orderId\":\"a b\"}\nnull\t{\"n\":1.10,\"orderId\":\"c\"}"
+            })
+    void plainEventsStayAsTheyAreAndHaveAnIdField(String text) throws IOException {
+        InputFile file = read(text);
+
+        assertEquals(
+                List.of("(null)={\"n\":1.10,\"orderId\":\"a b\"}", "(null)={\"n\":1.10,\"orderId\":\"c\"}"),
+                describe(file));
+        assertEquals(Optional.of("orderId"), file.findIdField());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        user:1~{"a":1} | user:1={"a":1}
+        {"k":1}~{"a":1} | {"k":1}={"a":1}
+        {id}~{"a":{id}} | {id}={"a":{id}}
+        gone~null | gone=(null)
+        {"k":1}:v | {"k":1}=v
+        k:{"a":~1} | k={"a":~1}
+        {"a":~{id}} | (null)={"a":~{id}}
+        {id}:{"a":{id}} | {id}={"a":{id}}
+        """)
+    void findsTheEndOfTheKey(String line, String record) throws IOException {
+        assertEquals(List.of(record.replace('~', '\t')), describe(read(line.replace('~', '\t'))));
+    }
+
+    @Test
+    void warnsIfAColonOrATabCouldEndTheKey() throws IOException {
+        InputFile file = read("user:1\tgold\n");
+
+        assertEquals(List.of("user=1\tgold"), describe(file));
+        assertTrue(file.warning().orElseThrow().contains("kcat -J"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        ;; | contains no records
+        {"key":"a","vaule":1} | line 1: This looks like a record with a key, but 'vaule' isn't one of the fields
+        {"value":1};a:b | line 2: The file is read as JSON
+        {"value":1};{"vaule":2} | line 2: Some values in the file describe a record
+        {"value":{id}} | {id} must be inside a string
+        a~1;rest of the value | line 2: Other lines have a key, a tab and a value, but this line has no tab
+        a~1;b~2~3 | line 2: Other lines have a key, a tab and a value, but this line has several tabs
+        {"valueBase64":"?"} | valid Base64
+        {"value":"a","valueBase64":"YQ=="} | not both
+        {"headers":[]} | must be an object
+        """)
+    void namesTheProblem(String lines, String message) {
+        assertRefused(lines.replace(';', '\n').replace('~', '\t'), message);
+    }
+
+    @Test
+    void refusesWhatExceedsTheLimits() throws IOException {
+        String largest = "k:" + "x".repeat(RecordList.MAX_RECORD_BYTES - 1) + "\n";
+
+        assertEquals(1, read(largest).records().size());
+        assertRefused("k" + largest, "line 1: The record has 1,000,001 bytes");
+        assertRefused(largest.repeat(RecordList.MAX_TOTAL_BYTES / RecordList.MAX_RECORD_BYTES + 1), "too large");
+        assertRefused("k:v\n".repeat(RecordList.MAX_RECORDS + 1), "too large");
+    }
+
+    private void assertRefused(String text, String message) {
+        Cli.Exit exit = assertThrows(Cli.Exit.class, () -> read(text));
+        assertEquals(Cli.USAGE, exit.code);
+        assertTrue(exit.getMessage().contains(message), exit.getMessage());
+    }
+}

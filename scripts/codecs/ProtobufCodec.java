@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import scripts.lib.clients.schema.CodecLibraries;
 import scripts.lib.clients.schema.SchemaCodec;
 
@@ -228,7 +229,7 @@ public final class ProtobufCodec implements SchemaCodec {
     /** Most of the library's errors don't name the field, so this tries each one alone. The path starts with a dot. */
     private String findMisfit(Descriptor type, JsonElement json) {
         if (json.isJsonArray()) {
-            return json.getAsJsonArray().asList().stream()
+            return StreamSupport.stream(json.getAsJsonArray().spliterator(), false)
                     .map(item -> findMisfit(type, item))
                     .filter(path -> !path.isEmpty())
                     .findFirst()

@@ -26,7 +26,10 @@ class CrashTestUsageTest {
 
     private void assertRefused(String options, String message) {
         Path out = directory.resolve("run");
-        List<String> arguments = new ArrayList<>(List.of("--out", out.toString(), "--input", "in"));
+        List<String> arguments = new ArrayList<>(List.of("--out", out.toString()));
+        if (!options.startsWith("--input-url")) {
+            arguments.addAll(List.of("--input", "in"));
+        }
         arguments.addAll(List.of(options.split(" +")));
 
         TestCluster.Run run = TestCluster.run(CrashTest::run, arguments.toArray(String[]::new))
@@ -68,6 +71,23 @@ class CrashTestUsageTest {
         --output out --id-in-value id -- sh | needs a capturing group
         --output out --broker-property log.dirs=/ -- sh | sets log.dirs itself
         --output out -b localhost:1 -- sh | always starts its own cluster
+        --output out --input in -- sh | appears twice
+        --output out --input-value a{id} --input-value b{id} -- sh | Put each one after its own --input
+        --output out --input-url http://localhost:1/ -- sh | Use either --input or --input-url
+        --input-url localhost:1 --output out -- sh | needs a URL without TLS
+        --input-url http://192.0.2.1/ --output out -- sh | isn't this machine
+        --input-url http://localhost:1/ --output out --instances 2 -- sh | Put {instance} into --input-url
+        --input-url http://localhost:1/ --output out --compare final-values -- sh | doesn't work with --input-url
+        --input-url http://localhost:1/ --input-header Host:a --output out -- sh | Cannot send such a request
+        --output out --input-header id -- sh | needs NAME:VALUE
+        --output out --preload customers -- sh | needs TOPIC=FILE
+        --output out --preload customers=absent.txt -- sh | Cannot read absent.txt
+        --output out --input-schema absent.avsc -- sh | Cannot read absent.avsc
+        --output out --registry localhost:8081 -- sh | needs built-in, none, or a URL
+        --output out --registry none -- sh {registry} | has no value
+        --output out --companion no-such-program -- sh | 'no-such-program' wasn't found
+        --output out --output-delay 0s -- sh | must be greater than 0
+        --output out @absent.args -- sh | Cannot read absent.args
         --output-command ls --compare records -- sh | needs an empty sink
         """)
     void refusesBadOptions(String options, String message) {
@@ -103,6 +123,14 @@ class CrashTestUsageTest {
 
         assertRefused("--output out --compare ids --input-file " + file + " -- sh", "have the ID 'a'");
         assertRefused("--output out --input-file " + file + " -- sh", "needs at least 22 input records");
+    }
+
+    @Test
+    void sendsNoRequestToAServerThatIsAlreadyRunning() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertRefused(
+                    "--input-url http://127.0.0.1:" + server.getLocalPort() + "/ --output out -- sh", "already running");
+        }
     }
 
     @Test

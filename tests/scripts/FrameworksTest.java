@@ -66,6 +66,28 @@ class FrameworksTest {
         assertPasses(documented("kafkajs-invoicer.js"), Map.of());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void protobufWithConfluentsSerializers(boolean hasBug) throws Exception {
+        assumeTrue(
+                Files.exists(Repository.ROOT.resolve("examples/frameworks/schemas/node_modules")),
+                "npm couldn't install Confluent's serializers");
+        Path steps = Files.writeString(
+                directory.resolve("steps.txt"), "set nodes 1\nrefuse produce with INVALID_RECORD once\ncrash app\n");
+        List<String> arguments =
+                new ArrayList<>(List.of("--scenario", steps.toString(), "@examples/frameworks/schemas/protobuf.args"));
+        arguments.addAll(List.of("--", "node", "examples/frameworks/schemas/protobuf-invoicer.js", hasBug ? "--bug" : ""));
+
+        CrashTestOutcome run =
+                CrashTestOutcome.run(directory.resolve("run"), arguments).exits(hasBug ? Cli.ANOMALY : Cli.OK);
+
+        List<String> dropped = Files.readAllLines(run.out().resolve("app-1.log")).stream()
+                .filter(line -> line.startsWith("Dropped "))
+                .map(line -> line.substring("Dropped ".length()))
+                .toList();
+        assertEquals(dropped, run.verdict().list("firstLost"));
+    }
+
     @Test
     void sarama() throws Exception {
         assumeTrue(

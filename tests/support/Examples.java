@@ -61,6 +61,7 @@ public final class Examples {
         download("frameworks");
         run("./jbang", "build", "-Dversion=5.0.0-2.2", "-Dflink=2.2.1", "examples/published-bugs/FlinkSink.java");
         run("npm", "install", "--prefix", "examples/frameworks", "--no-package-lock", "--no-audit");
+        run("npm", "install", "--prefix", "examples/frameworks/schemas", "--no-package-lock", "--no-audit");
     }
 
     static void download(String directory) throws IOException, InterruptedException {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -40,6 +41,7 @@ public final class SampleApp {
     private final List<Socket> otherServers = new ArrayList<>();
     private final KafkaConsumer<String, String> consumer;
     private final KafkaProducer<String, String> producer;
+    private final Optional<SamplePrices> prices;
 
     private SampleApp(Path state, Set<String> traits) {
         this.state = state;
@@ -62,6 +64,7 @@ public final class SampleApp {
             writing.putAll(Map.of("acks", "1", "linger.ms", 0));
         }
         producer = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
+        prices = traits.contains("joins") ? Optional.of(new SamplePrices(shared)) : Optional.empty();
     }
 
     public static void main(String... args) throws Exception {
@@ -119,6 +122,7 @@ public final class SampleApp {
         consumer.subscribe(List.of("in"));
         while (true) {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
+            prices.ifPresent(SamplePrices::poll);
             if (isRestart && traits.contains("dies-after-restart") && !records.isEmpty()) {
                 System.out.println("poisoned \u001b[31m<b>");
                 return;
@@ -164,7 +168,9 @@ public final class SampleApp {
                 return;
             }
 
-            if (traits.contains("calls-server")) {
+            if (prices.isPresent() && !prices.get().awaitPrice(record.key())) {
+                System.out.println("Dropped " + record.key());
+            } else if (traits.contains("calls-server")) {
                 callServer(record.key());
             } else if (traits.contains("marks-first")) {
                 storeUnlessMarked(record.key());

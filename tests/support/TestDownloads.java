@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import scripts.lib.clients.schema.CodecLibraries;
+import scripts.lib.clients.schema.SchemaFormat;
 import scripts.lib.cluster.embedded.BrokerJars;
 import scripts.lib.core.cli.Cli;
 
@@ -16,6 +19,8 @@ import scripts.lib.core.cli.Cli;
  */
 public final class TestDownloads {
     public static final String KAFKAJS = "kafkajs@2.2.4";
+
+    public static final String WIREMOCK = "org.wiremock:wiremock-standalone:3.13.2";
 
     private static final List<String> OLDER_KAFKA_VERSIONS = List.of("3.7.2", "3.9.1", "4.0.1");
     private static final int NPM_TIMEOUT_SECONDS = 120;
@@ -30,6 +35,9 @@ public final class TestDownloads {
         }
         if (includesClass(testIds, "MavenTest") && Terminal.has("mvn")) {
             fetchMavenPlugins(problems);
+        }
+        if (Stream.of("SchemaTest", "LintTest", "FrameworksTest", "CrashTestContainerTest").anyMatch(name -> includesClass(testIds, name))) {
+            fetchCodecLibraries(problems);
         }
         fetchExamples(testIds, problems);
         if (!isSoak) {
@@ -57,10 +65,23 @@ public final class TestDownloads {
             if (includesClass(testIds, "FrameworksTest")) {
                 Examples.downloadFrameworks();
             }
+            if (testIds.stream().anyMatch(id -> id.contains("wireMock"))) {
+                Examples.run("./jbang", WIREMOCK, "--version");
+            }
             if (includesClass(testIds, "TestSuiteExamplesTest")) {
                 Examples.download("test-suites");
             }
         } catch (IOException e) {
+            problems.accept(e.getMessage());
+        }
+    }
+
+    private static void fetchCodecLibraries(Consumer<String> problems) {
+        try {
+            CodecLibraries.jars(SchemaFormat.AVRO);
+            CodecLibraries.jars(SchemaFormat.PROTOBUF);
+            CodecLibraries.protoc();
+        } catch (Cli.Exit e) {
             problems.accept(e.getMessage());
         }
     }

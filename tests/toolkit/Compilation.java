@@ -12,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import scripts.lib.clients.schema.CodecLibraries;
+import scripts.lib.clients.schema.SchemaFormat;
 import support.Repository;
 import support.TestCluster;
 
@@ -51,14 +53,17 @@ final class Compilation {
         }
     }
 
-    /** Returns the jars on the tests' class path, without the jar of the scripts and tests. */
+    /** Returns the jars on the tests' class path and those for scripts/codecs, without the jar of the scripts and tests. */
     private static String libraries() throws Exception {
         Path testJar = Path.of(Compilation.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI());
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+        Stream<String> ofCodecs = Stream.of(SchemaFormat.AVRO, SchemaFormat.PROTOBUF)
+                .flatMap(format -> CodecLibraries.jars(format).stream())
+                .map(File::toString);
+        return Stream.concat(Stream.of(System.getProperty("java.class.path").split(File.pathSeparator)), ofCodecs)
                 .filter(jar -> !Path.of(jar).toAbsolutePath().equals(testJar))
                 .collect(Collectors.joining(File.pathSeparator));
     }

@@ -215,13 +215,15 @@ final class Causes {
 
     /** This needs a record that was pending at the latest crash, because any later crash could explain it too. */
     private Optional<String> explainSkipAfterRestart(Period period, int[] lost) {
+        String advice = period.faults().stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY)
+                ? "Check whether it skips a record if a call to a dependency fails, or marks one as done too early."
+                : "Check whether it marks a record as done before the work is stored.";
         return period.all(Entry.Crash.class).stream()
                 .reduce((first, second) -> second)
                 .flatMap(crash ->
                         firstRange(lost, index -> isPending(index, crash) && state(index) == WriteState.NOT_SENT))
                 .map(range -> "The application hadn't committed " + range + " when it crashed. After the restart, it"
-                        + " committed past " + range.pronoun() + " without producing any output. Check whether it"
-                        + " marks a record as done before the work is stored.");
+                        + " committed past " + range.pronoun() + " without producing any output. " + advice);
     }
 
     private boolean isPending(int index, Entry.Crash crash) {

@@ -4,12 +4,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.experiments.drain.AppDrain;
 import scripts.lib.experiments.drain.AppWaits;
 
 /** Derives from the application's traffic how long it may take to do things. This class is thread-safe. */
 public final class AppTimeouts {
-    /** Kafka Connect commits every 60 seconds by default, and Kafka Streams every 30. */
-    static final Duration FIRST_COMMIT_TIMEOUT = Duration.ofSeconds(75);
+    static final Duration FIRST_COMMIT_TIMEOUT = AppDrain.LONGEST_COMMIT_INTERVAL;
 
     /** A working consumer fetches or sends a heartbeat every few seconds. */
     static final Duration MAX_SILENCE = Duration.ofSeconds(12);

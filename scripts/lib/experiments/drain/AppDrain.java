@@ -2,6 +2,7 @@ package scripts.lib.experiments.drain;
 
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.history.Entry.StallKind;
@@ -9,6 +10,9 @@ import scripts.lib.checks.output.OutputRecorder;
 
 /** Decides when the application has caught up with its input, and when its output is complete. */
 public final class AppDrain {
+    /** Kafka Connect commits every 60 seconds by default, and Kafka Streams every 30. */
+    public static final Duration LONGEST_COMMIT_INTERVAL = Duration.ofSeconds(75);
+
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
 
     private static final int NUDGE_RECORDS = 24;
@@ -116,9 +120,12 @@ public final class AppDrain {
 
     /** One pass isn't enough, because a record may move to a topic that the pass has already checked. */
     private void awaitIntermediateTopics() throws Exception {
+        // With HTTP input, the application's commit interval hasn't been measured.
+        Supplier<Duration> patience =
+                () -> progress.hasRequests ? AppWaits.max(app.patience(), LONGEST_COMMIT_INTERVAL) : app.patience();
         for (int pass = 0; pass < 2; pass++) {
-            if (!waits.whileProgressing(app::patience, app::areIntermediateTopicsDrained)) {
-                throw Stalled.record(app, StallKind.INTERMEDIATE_TOPIC, app.patience());
+            if (!waits.whileProgressing(patience, app::areIntermediateTopicsDrained)) {
+                throw Stalled.record(app, StallKind.INTERMEDIATE_TOPIC, patience.get());
             }
         }
     }

@@ -103,6 +103,16 @@ final class PlantedHistory {
         return this;
     }
 
+    /** Turns the input into HTTP requests. */
+    PlantedHistory overHttp() {
+        return add(new Entry.Feed(List.of(), 6_000));
+    }
+
+    /** Changes the outcome of a record that has been fed. */
+    PlantedHistory outcome(char id, Entry.Outcome outcome) {
+        return add(new Entry.Input(id - 'a', String.valueOf(id), "", 0, -1, 0, outcome));
+    }
+
     /** Checks the order of the input, whose records get this many keys in turn. */
     PlantedHistory withKeys(int keys) {
         Entry.Header old = (Entry.Header) entries.get(0);

@@ -22,18 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
-import support.Terminal;
 import support.CrashTestOutcome;
 import support.Examples;
 import support.Repository;
 import support.SampleApp;
+import support.Terminal;
 import support.TestCluster;
 import support.TestEngine;
 
 /** Runs crash-test on containers, in a bridge network and with images that this class creates. */
 @Tag("docker")
 class CrashTestContainerTest {
-    private static final String NAME = "kraft-lab-test-" + ProcessHandle.current().pid();
+    private static final String NAME =
+            "kraft-lab-test-" + ProcessHandle.current().pid();
 
     @TempDir
     Path directory;
@@ -42,7 +43,11 @@ class CrashTestContainerTest {
     static void createImageAndNetwork(@TempDir Path context) throws Exception {
         TestEngine.requireEngine();
         TestEngine.down();
-        Path tests = Path.of(SampleApp.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+        Path tests = Path.of(SampleApp.class
+                .getProtectionDomain()
+                .getCodeSource()
+                .getLocation()
+                .toURI());
         buildImage(NAME, context, List.of(tests), "/app/*:/opt/kafka/libs/*");
         TestEngine.docker("network", "create", NAME).exits(0);
     }
@@ -56,8 +61,16 @@ class CrashTestContainerTest {
             FROM %s
             COPY app /app/
             ENTRYPOINT ["java", "-XX:TieredStopAtLevel=1", "-cp", "%s"]
-            """.replaceFirst("%s", TestEngine.IMAGE).replace("%s", classPath));
-        TestEngine.run(Map.of("DOCKER_BUILDKIT", "0"), "docker", "build", "--network=none", "-t", name, context.toString())
+            """.replaceFirst("%s", TestEngine.IMAGE)
+                .replace("%s", classPath));
+        TestEngine.run(
+                        Map.of("DOCKER_BUILDKIT", "0"),
+                        "docker",
+                        "build",
+                        "--network=none",
+                        "-t",
+                        name,
+                        context.toString())
                 .exits(0);
     }
 
@@ -71,14 +84,19 @@ class CrashTestContainerTest {
 
     @AfterEach
     void leavesNoContainer() {
-        assertEquals("", TestEngine.docker("ps", "-aq", "--filter", "label=kraft-lab.crash-test").out());
+        assertEquals(
+                "",
+                TestEngine.docker("ps", "-aq", "--filter", "label=kraft-lab.crash-test")
+                        .out());
     }
 
     /** @param line the options and the command, in which RUN stands for "docker run" in the test's network */
     private List<String> arguments(String steps, String line) throws IOException {
         Path file = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
         List<String> all = new ArrayList<>(List.of("--scenario", file.toString(), "--rate", "50"));
-        for (String word : line.replace("RUN", "docker run --rm --network " + NAME).replace("IMAGE", NAME).split(" ")) {
+        for (String word : line.replace("RUN", "docker run --rm --network " + NAME)
+                .replace("IMAGE", NAME)
+                .split(" ")) {
             all.add(word.replace('~', ' '));
         }
         return all;
@@ -116,7 +134,8 @@ class CrashTestContainerTest {
     void theStateSurvivesEachKindOfRestartWithTwoInstances() throws Exception {
         CrashTestOutcome run = run(
                         "crash app before commit;stop app;pause app;remove app",
-                        "--input in --instances 2 --output-command cat~{state}/rows -- RUN IMAGE support.SampleApp {state} sink")
+                        "--input in --instances 2 --output-command cat~{state}/rows -- RUN IMAGE support.SampleApp"
+                                + " {state} sink")
                 .exits(Cli.OK);
 
         Set<String> rows = new HashSet<>(Files.readAllLines(run.out().resolve("state-1/rows")));
@@ -154,7 +173,9 @@ class CrashTestContainerTest {
         TestCluster.await(
                 "the pause",
                 () -> !child.process().isAlive()
-                        || !TestEngine.docker("ps", "-q", "--filter", "status=paused").out().isEmpty());
+                        || !TestEngine.docker("ps", "-q", "--filter", "status=paused")
+                                .out()
+                                .isEmpty());
 
         assertEquals(Cli.INTERRUPTED, child.interrupt(), child.text());
     }
@@ -166,7 +187,11 @@ class CrashTestContainerTest {
         String directoryOfExample = Repository.ROOT.resolve("examples/frameworks/schemas") + "/";
         Examples.run("./jbang", "build", directoryOfExample + "AvroInvoicer.java");
         String classPath = Examples.run("./jbang", "info", "classpath", directoryOfExample + "AvroInvoicer.java");
-        buildImage(NAME + "-avro", context, Stream.of(classPath.strip().split(":")).map(Path::of).toList(), "/app/*");
+        buildImage(
+                NAME + "-avro",
+                context,
+                Stream.of(classPath.strip().split(":")).map(Path::of).toList(),
+                "/app/*");
 
         CrashTestOutcome run = run(
                         "down registry for 3s;crash app",

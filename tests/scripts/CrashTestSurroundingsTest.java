@@ -22,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.core.cli.Cli;
-import support.Terminal;
 import support.ChildArchive;
 import support.CrashTestOutcome;
 import support.Repository;
 import support.SampleApp;
 import support.SampleService;
+import support.Terminal;
 import support.TestCluster;
 import support.TestDownloads;
 
@@ -65,14 +65,16 @@ class CrashTestSurroundingsTest {
 
     private CrashTestOutcome request(String steps, List<String> options, String trait) throws Exception {
         String port = freePort();
-        List<String> all = new ArrayList<>(List.of("--input-url", "http://127.0.0.1:" + port + "/{id}", "--output", "out"));
+        List<String> all =
+                new ArrayList<>(List.of("--input-url", "http://127.0.0.1:" + port + "/{id}", "--output", "out"));
         all.addAll(options);
         return run(steps, all, java(SampleService.class, "{state}", port, trait));
     }
 
     @Test
     void aCrashPointFindsADualWriteBehindAnHttpRequest() throws Exception {
-        CrashTestOutcome run = request("crash app at each call", List.of("--output-command", "cat {state}/rows"), "plain")
+        CrashTestOutcome run = request(
+                        "crash app at each call", List.of("--output-command", "cat {state}/rows"), "plain")
                 .exits(Cli.ANOMALY);
 
         long rows = Files.readAllLines(run.out().resolve("state-1/rows")).size();
@@ -85,7 +87,8 @@ class CrashTestSurroundingsTest {
     @Test
     @Tag("nightly")
     void aResponseBeforeTheWriteLosesTheRequestAtItsCrashPoint() throws Exception {
-        CrashTestOutcome run = request("crash app at each call", List.of(), "responds-first").exits(Cli.ANOMALY);
+        CrashTestOutcome run =
+                request("crash app at each call", List.of(), "responds-first").exits(Cli.ANOMALY);
 
         assertEquals(1, run.verdict().whole("lost"));
     }
@@ -106,7 +109,8 @@ class CrashTestSurroundingsTest {
         List<String> options =
                 List.of("--input-url", "http://127.0.0.1:1/{id}", "--output", "out", "--startup-timeout", "15s");
 
-        CrashTestOutcome run = run("crash app", options, java(SampleService.class, "{state}", actual, "marked-999999961"))
+        CrashTestOutcome run = run(
+                        "crash app", options, java(SampleService.class, "{state}", actual, "marked-999999961"))
                 .exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("It listens on 127.0.0.1:" + actual), run.text());
@@ -118,10 +122,13 @@ class CrashTestSurroundingsTest {
     void aJoinThatCommitsOneTopicEarlyLosesRecords() throws Exception {
         List<String> options = List.of("--input", "in", "--input", "prices", "--output", "out", "--max-stall", "3m");
 
-        CrashTestOutcome run = run("crash app with writes held for 1s", options, java(SampleApp.class, "{state}", "joins"))
+        CrashTestOutcome run = run(
+                        "crash app with writes held for 1s", options, java(SampleApp.class, "{state}", "joins"))
                 .exits(Cli.ANOMALY);
 
-        long dropped = Files.readAllLines(run.out().resolve("app-1.log")).stream().distinct().count();
+        long dropped = Files.readAllLines(run.out().resolve("app-1.log")).stream()
+                .distinct()
+                .count();
         assertEquals(0, run.fault("No fault").whole("lost"));
         assertTrue(run.verdict().whole("lost") <= dropped, run.text());
         assertTrue(Files.readString(run.out().resolve("history.jsonl")).contains("\"group\":\"prices\""));
@@ -134,24 +141,36 @@ class CrashTestSurroundingsTest {
         Path table = Files.writeString(directory.resolve("customers.txt"), "c1\tNO\nc2\tPL\n");
         List<String> options = List.of("--input", "in", "--output", "out", "--preload", "customers=" + table);
 
-        CrashTestOutcome run = run("crash app", options, List.of("kcat", "-Ceq", "-b", "{bootstrap}", "-t", "customers", "-K="))
+        CrashTestOutcome run = run(
+                        "crash app", options, List.of("kcat", "-Ceq", "-b", "{bootstrap}", "-t", "customers", "-K="))
                 .exits(Cli.INCOMPLETE);
 
-        assertEquals(Set.of("c1=NO", "c2=PL"), Set.copyOf(Files.readAllLines(run.out().resolve("app-1.log"))));
+        assertEquals(
+                Set.of("c1=NO", "c2=PL"),
+                Set.copyOf(Files.readAllLines(run.out().resolve("app-1.log"))));
     }
 
     /** The application keeps its rows in the test's directory, which stands for a database. */
     private CrashTestOutcome compareWithSetup(String setup) throws Exception {
         List<String> options = List.of(
-                "--input", "in", "--compare", "records", "--output-delay", "1s", "--setup", setup,
-                "--output-command", "sort -u " + directory.resolve("rows"));
+                "--input",
+                "in",
+                "--compare",
+                "records",
+                "--output-delay",
+                "1s",
+                "--setup",
+                setup,
+                "--output-command",
+                "sort -u " + directory.resolve("rows"));
         return run("crash app", options, java(SampleApp.class, directory.toString(), "sink"));
     }
 
     @Test
     @Tag("nightly")
     void theSetupCommandEmptiesTheSinkForAReferenceRun() throws Exception {
-        CrashTestOutcome run = compareWithSetup(": > " + directory.resolve("rows")).exits(Cli.OK);
+        CrashTestOutcome run =
+                compareWithSetup(": > " + directory.resolve("rows")).exits(Cli.OK);
 
         assertTrue(Files.exists(run.out().resolve("reference-1/setup.log")));
     }
@@ -159,7 +178,8 @@ class CrashTestSurroundingsTest {
     @Test
     @Tag("nightly")
     void aSetupCommandThatKeepsTheRowsCannotMakeARunPass() throws Exception {
-        CrashTestOutcome run = compareWithSetup("touch " + directory.resolve("rows")).exits(Cli.INCOMPLETE);
+        CrashTestOutcome run =
+                compareWithSetup("touch " + directory.resolve("rows")).exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains("still contains the output of the previous run"), run.text());
     }
@@ -171,7 +191,8 @@ class CrashTestSurroundingsTest {
         List<String> options =
                 List.of("--input", "in", "--output", "out", option, "sleep 999999962 & echo no such table; exit 3");
 
-        CrashTestOutcome run = run("crash app", options, java(SampleApp.class, "{state}")).exits(Cli.INCOMPLETE);
+        CrashTestOutcome run =
+                run("crash app", options, java(SampleApp.class, "{state}")).exits(Cli.INCOMPLETE);
 
         assertTrue(run.lastLine().contains(message) && run.lastLine().endsWith("no such table"), run.text());
         assertFalse(TestCluster.isRunning("999999962"));
@@ -198,10 +219,13 @@ class CrashTestSurroundingsTest {
                 directory.resolve("stubs/mappings/orders.json"),
                 "{\"request\": {\"urlPattern\": \"/orders/.*\"}, \"response\": {\"status\": 200}}");
         List<String> options = List.of(
-                "--input", "in", "--dependency", "api=127.0.0.1:" + port,
+                "--input",
+                "in",
+                "--dependency",
+                "api=127.0.0.1:" + port,
                 "--companion",
-                Repository.ROOT.resolve("jbang") + " " + TestDownloads.WIREMOCK + " --bind-address 127.0.0.1 --port " + port
-                        + " --root-dir " + directory.resolve("stubs"),
+                Repository.ROOT.resolve("jbang") + " " + TestDownloads.WIREMOCK + " --bind-address 127.0.0.1 --port "
+                        + port + " --root-dir " + directory.resolve("stubs"),
                 "--output-command",
                 "curl -s {api}/__admin/requests | jq -r '.requests[].request.url | split(\"/\")[-1]'");
         List<String> command = new ArrayList<>(List.of("SERVER={api}"));
@@ -209,7 +233,9 @@ class CrashTestSurroundingsTest {
 
         CrashTestOutcome run = run("down api for 1s", options, command).exits(Cli.ANOMALY);
 
-        assertEquals(Files.readAllLines(run.out().resolve("app-1.log")).size(), run.verdict().whole("lost"));
+        assertEquals(
+                Files.readAllLines(run.out().resolve("app-1.log")).size(),
+                run.verdict().whole("lost"));
         assertFalse(TestCluster.isRunning(directory.resolve("stubs").toString()));
     }
 }

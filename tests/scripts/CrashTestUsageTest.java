@@ -129,7 +129,8 @@ class CrashTestUsageTest {
     void sendsNoRequestToAServerThatIsAlreadyRunning() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             assertRefused(
-                    "--input-url http://127.0.0.1:" + server.getLocalPort() + "/ --output out -- sh", "already running");
+                    "--input-url http://127.0.0.1:" + server.getLocalPort() + "/ --output out -- sh",
+                    "already running");
         }
     }
 

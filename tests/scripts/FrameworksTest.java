@@ -76,7 +76,8 @@ class FrameworksTest {
                 directory.resolve("steps.txt"), "set nodes 1\nrefuse produce with INVALID_RECORD once\ncrash app\n");
         List<String> arguments =
                 new ArrayList<>(List.of("--scenario", steps.toString(), "@examples/frameworks/schemas/protobuf.args"));
-        arguments.addAll(List.of("--", "node", "examples/frameworks/schemas/protobuf-invoicer.js", hasBug ? "--bug" : ""));
+        arguments.addAll(
+                List.of("--", "node", "examples/frameworks/schemas/protobuf-invoicer.js", hasBug ? "--bug" : ""));
 
         CrashTestOutcome run =
                 CrashTestOutcome.run(directory.resolve("run"), arguments).exits(hasBug ? Cli.ANOMALY : Cli.OK);

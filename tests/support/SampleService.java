@@ -51,8 +51,8 @@ public final class SampleService {
         try (request) {
             String id = request.getRequestURI().getPath().substring(1);
             Files.writeString(rows, id + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-            Future<RecordMetadata> write =
-                    producer.send(new ProducerRecord<>("out", id, request.getRequestBody().readAllBytes()));
+            Future<RecordMetadata> write = producer.send(
+                    new ProducerRecord<>("out", id, request.getRequestBody().readAllBytes()));
             if (!traits.contains("responds-first")) {
                 write.get();
             }

@@ -36,7 +36,8 @@ public final class TestDownloads {
         if (includesClass(testIds, "MavenTest") && Terminal.has("mvn")) {
             fetchMavenPlugins(problems);
         }
-        if (Stream.of("SchemaTest", "LintTest", "FrameworksTest", "CrashTestContainerTest").anyMatch(name -> includesClass(testIds, name))) {
+        if (Stream.of("SchemaTest", "LintTest", "FrameworksTest", "CrashTestContainerTest")
+                .anyMatch(name -> includesClass(testIds, name))) {
             fetchCodecLibraries(problems);
         }
         fetchExamples(testIds, problems);

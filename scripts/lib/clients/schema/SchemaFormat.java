@@ -1,7 +1,5 @@
 package scripts.lib.clients.schema;
 
-import com.fasterxml.jackson.jr.ob.JSON;
-
 /** The schema types, under the names that a registry uses. */
 public enum SchemaFormat {
     AVRO,

@@ -79,7 +79,11 @@ class ServiceJudgementTest {
     }
 
     private static PlantedHistory mirrored(PlantedHistory history) {
-        return history.feed(1).write("out", "a").sink("a").add(new Entry.Mirrored()).drain();
+        return history.feed(1)
+                .write("out", "a")
+                .sink("a")
+                .add(new Entry.Mirrored())
+                .drain();
     }
 
     @ParameterizedTest
@@ -134,7 +138,8 @@ class ServiceJudgementTest {
                 .add(new Entry.Feed(List.of("in"), 2_500))
                 .periods(2, "a b", "c")
                 .judge();
-        Event withoutFault = new PlantedHistory(Compare.IDS, "out").periods(2, "a").judge();
+        Event withoutFault =
+                new PlantedHistory(Compare.IDS, "out").periods(2, "a").judge();
         Event rejected = new PlantedHistory(Compare.IDS, "out")
                 .periods(2, "a b", "c")
                 .add(new Entry.Write(1, "out", 0, -1, Entry.WriteState.REJECTED, List.of(3)))

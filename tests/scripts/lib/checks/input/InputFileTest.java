@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import scripts.lib.checks.input.InputFile;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.core.cli.Cli;
 

@@ -56,7 +56,8 @@ class SchemaTest {
     }
 
     /** A second client has to fetch the schema, as a reader of the output does. */
-    private static void assertRoundTrip(SchemaFile schema, String json, String bytes, String decoded) throws IOException {
+    private static void assertRoundTrip(SchemaFile schema, String json, String bytes, String decoded)
+            throws IOException {
         try (RegistryServer server = new RegistryServer()) {
             var writer = new RecordCodec(Optional.of(new RegistryClient(server.url(), true)), Optional.empty());
             var reader = new RecordCodec(Optional.of(new RegistryClient(server.url(), false)), Optional.empty());
@@ -116,7 +117,8 @@ class SchemaTest {
             assertEquals(Optional.empty(), own.find("ids/1"));
 
             Schema respelled = new Schema(SchemaFormat.AVRO, ORDER.replace(": ", ":"), Map.of());
-            assertEquals(new RegistryClient(server.url(), true).idOf("in-value", respelled), own.idOf("in-value", schema));
+            assertEquals(
+                    new RegistryClient(server.url(), true).idOf("in-value", respelled), own.idOf("in-value", schema));
         }
     }
 

@@ -40,8 +40,16 @@ class ArgumentFilesTest {
             -- java @%s
             """.replace("%s", directory.resolve("shop.args").toString());
         List<String> expected = List.of(
-                "--input", "orders", "--input-value", "{\"a\":\"#+%\u00e9 {id}\"}", "--id-in-value", "(\\d+)", "--keep",
-                "--", "java", "@" + directory.resolve("shop.args"));
+                "--input",
+                "orders",
+                "--input-value",
+                "{\"a\":\"#+%\u00e9 {id}\"}",
+                "--id-in-value",
+                "(\\d+)",
+                "--keep",
+                "--",
+                "java",
+                "@" + directory.resolve("shop.args"));
 
         for (byte[] saved : List.of(
                 text.getBytes(UTF_8),

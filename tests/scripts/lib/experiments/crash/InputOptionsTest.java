@@ -25,7 +25,8 @@ class InputOptionsTest {
 
     private InputPlan plan(String line) {
         InputOptions options = new InputOptions();
-        ParseResult result = new CommandLine(options).parseArgs(line.replace("DIR", directory.toString()).split(" "));
+        ParseResult result = new CommandLine(options)
+                .parseArgs(line.replace("DIR", directory.toString()).split(" "));
         return options.toPlan(result, RecordId.KEY);
     }
 

@@ -38,7 +38,8 @@ class DependencyTest {
     void start() throws IOException {
         server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         var address = (InetSocketAddress) server.getLocalSocketAddress();
-        dependency = new Dependency("db", ProxyAccess.LOOPBACK, address, call -> !call.content().startsWith("blocked"));
+        dependency = new Dependency(
+                "db", ProxyAccess.LOOPBACK, address, call -> !call.content().startsWith("blocked"));
         inBackground(() -> {
             while (true) {
                 Socket client = server.accept();

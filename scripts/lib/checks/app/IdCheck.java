@@ -65,7 +65,10 @@ final class IdCheck implements HistoryCheck {
                     .forEach(this::addDuplicates);
 
             Optional<String> misfit = explainMisfit();
-            if (mayBeLate) {
+            boolean mayBeMirroredLate = history.header.sink()
+                    && !history.isMirrored()
+                    && !history.header.outputs().stream().allMatch(Entry.Header::isForDeadLetters);
+            if (mayBeLate || mayBeMirroredLate) {
                 findings.add(LateOutput.hint(history));
             }
             if (misfit.isPresent()) {

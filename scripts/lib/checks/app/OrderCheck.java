@@ -62,7 +62,9 @@ final class OrderCheck implements HistoryCheck {
         }
 
         private void add(String name, int index, int period) {
-            if (!history.inputs.has(index) || badRecords.isBad(index)) {
+            // A request that wasn't accepted may take effect at any later time.
+            boolean isUnordered = history.hasHttpInput() && !history.inputs.isAcknowledged(index);
+            if (!history.inputs.has(index) || badRecords.isBad(index) || isUnordered) {
                 return;
             }
 

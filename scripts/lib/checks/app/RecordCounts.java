@@ -18,15 +18,22 @@ final class RecordCounts {
     RecordCounts(History history) {
         periods = history.periods().size();
         isSettled = history.all(Entry.PeriodEnd.class).stream().allMatch(Entry.PeriodEnd::settled);
-        TopicOutput.forEach(
-                history,
-                (record, period) -> add(
+
+        // A rejected request may leave any output behind, and a reference run doesn't get it.
+        TopicOutput.forEach(history, (record, period) -> {
+            if (!history.inputs.isRejected(record.input())) {
+                add(
                         record.topic() + ": " + record.key() + " = "
                                 + record.value().orElse("(null)"),
                         period,
-                        1));
-        SinkOutput.forEach(
-                history, (line, period) -> add(Entry.Header.SINK + ": " + line.text(), period, line.change()));
+                        1);
+            }
+        });
+        SinkOutput.forEach(history, (line, period) -> {
+            if (!history.inputs.isRejected(line.input())) {
+                add(Entry.Header.SINK + ": " + line.text(), period, line.change());
+            }
+        });
     }
 
     private void add(String record, int period, int copies) {

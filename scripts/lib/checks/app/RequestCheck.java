@@ -14,11 +14,12 @@ import scripts.lib.core.events.EventFields;
 
 /** Checks the HTTP requests that the application didn't accept. {@link IdCheck} covers the accepted ones. */
 public final class RequestCheck implements HistoryCheck {
-    /** Returns the requests that weren't accepted, and whose IDs are in no output. */
+    /** Returns the requests that were rejected, and those that have neither a response nor any output. */
     public static IntStream withoutEffect(History history) {
         IdCopies copies = new IdCopies(history);
         return IntStream.range(0, history.drainedInputs())
-                .filter(index -> !history.inputs.isAcknowledged(index) && !copies.isAnywhere(index));
+                .filter(index -> history.inputs.isRejected(index)
+                        || (!history.inputs.isAcknowledged(index) && !copies.isAnywhere(index)));
     }
 
     /** Returns true if a reference run can't know which of the requests to send. */

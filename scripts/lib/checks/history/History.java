@@ -27,6 +27,7 @@ public final class History {
     private final Source source;
     private final List<Entry> entries = new ArrayList<>();
     private final List<Period> periods = new ArrayList<>();
+    private final boolean hasHttpInput;
     private int drainedInputs;
 
     /** Throws IllegalArgumentException unless the entries start with a header of a known format. */
@@ -35,6 +36,8 @@ public final class History {
         this.references = references;
         source.replay(this::keep);
 
+        hasHttpInput =
+                all(Entry.Feed.class).stream().anyMatch(feed -> feed.topics().isEmpty());
         header = all(Entry.Header.class).stream()
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("it has no header"));
@@ -103,7 +106,7 @@ public final class History {
 
     /** Returns true if the input records were sent as HTTP requests. */
     public boolean hasHttpInput() {
-        return last(Entry.Feed.class).filter(feed -> feed.topics().isEmpty()).isPresent();
+        return hasHttpInput;
     }
 
     public boolean isMirrored() {

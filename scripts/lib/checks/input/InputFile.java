@@ -45,7 +45,7 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
         InputFile result;
         if (ConsoleDump.isDump(lines)) {
             result = new InputFile(ConsoleDump.read(lines, records), true, Optional.empty());
-        } else if (hasJsonName || JSON_START.matcher(text.strip()).matches()) {
+        } else if (hasJsonName || startsWithJson(text.strip())) {
             JsonRecords json = new JsonRecords(text, records);
             result = new InputFile(json.read(), json.isDump(), Optional.empty());
         } else {
@@ -56,6 +56,12 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
             throw new Cli.Exit(Cli.USAGE, file + " contains no records. Write one KEY:VALUE on each line.");
         }
         return result;
+    }
+
+    private static boolean startsWithJson(String text) {
+        return JSON_START.matcher(text).matches()
+                || (text.startsWith("{\"")
+                        && JsonRecords.isJson(text.lines().findFirst().orElseThrow()));
     }
 
     /** A line without a record stays in the list as an empty one, so that the others keep their numbers. */

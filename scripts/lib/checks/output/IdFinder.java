@@ -47,19 +47,36 @@ public final class IdFinder {
             return InputRecords.NOT_FOUND;
         }
 
-        // A key that is a short number, such as a customer's, may equal an ID by chance.
         Place place = placesByTopic.get(topic);
-        int index = place == null ? InputRecords.NOT_FOUND : place.source.applyAsInt(decoded);
-        if (index != InputRecords.NOT_FOUND) {
-            return index;
+        int byPlace = place == null ? InputRecords.NOT_FOUND : place.source.applyAsInt(decoded);
+        if (byPlace != InputRecords.NOT_FOUND) {
+            return byPlace;
         }
 
-        index = input.sourceOf(decoded, location);
-        index = index == InputRecords.NOT_FOUND ? input.sourceOf(raw, location) : index;
-        if (index != InputRecords.NOT_FOUND && !input.isAltered(index)) {
-            topicsWithIdsInKeys.add(topic);
+        int byKey = input.sourceOf(decoded, location);
+        byKey = byKey == InputRecords.NOT_FOUND ? input.sourceOf(raw, location) : byKey;
+        if (byKey != InputRecords.NOT_FOUND && !mayMatchByChance(byKey)) {
+            if (!input.isAltered(byKey)) {
+                topicsWithIdsInKeys.add(topic);
+            }
+            return byKey;
         }
-        return index == InputRecords.NOT_FOUND && place == null ? learn(topic, decoded) : index;
+        if (place != null) {
+            return InputRecords.NOT_FOUND;
+        }
+
+        int learned = learn(topic, decoded);
+        return learned == InputRecords.NOT_FOUND ? byKey : learned;
+    }
+
+    /** If a short ID isn't the input's key, an output key such as a customer's number may equal it by chance. */
+    private boolean mayMatchByChance(int index) {
+        if (!location.equals(RecordId.KEY) || input.id(index).length() >= MIN_DISTINCTIVE_LENGTH) {
+            return false;
+        }
+
+        AppRecord source = input.get(index);
+        return input.sourceOf(source, RecordId.KEY) != index;
     }
 
     private int learn(String topic, AppRecord record) {

@@ -20,6 +20,7 @@ import scripts.lib.core.cli.Cli;
 /** Replaces the placeholders in a record's key, value and headers. */
 public final class Template {
     public static final String ID = "{id}";
+    public static final String KEY = "{key}";
 
     /** The ID stays readable at the end of its UUID, so that it can be found in any output. */
     private static final String UUID_PREFIX = "00000000-0000-4000-8000-aa";
@@ -58,6 +59,11 @@ public final class Template {
                             case "id.long" -> binaryLong(id);
                             default -> id;
                         }));
+    }
+
+    /** Gives a record one of the keys of --keys. */
+    public static AppRecord withKey(AppRecord template, String key) {
+        return replace(template, text -> text.replace(KEY, key)).withKey(key.getBytes(UTF_8));
     }
 
     private static String uuidOf(String id) {

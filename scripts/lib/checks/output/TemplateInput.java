@@ -1,7 +1,6 @@
 package scripts.lib.checks.output;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -99,7 +98,7 @@ public final class TemplateInput implements InputRecords {
         issued = Math.max(issued, index + 1);
 
         AppRecord record = Template.withId(templates.get(index % templates.size()), id(index));
-        return keys == 0 ? record : record.withKey(keyName(index, keys).getBytes(UTF_8));
+        return keys == 0 ? record : Template.withKey(record, keyName(index, keys));
     }
 
     @Override

@@ -55,6 +55,7 @@ public final class TcpProxy implements Closeable {
     private final Set<ForwardedConnection> delayedConnections = new HashSet<>();
 
     private volatile boolean isDiscardingTraffic;
+    private volatile boolean hasConnections;
     private volatile boolean isClosed;
 
     /** @param onConnect returns the tap for a new connection, or nothing to reset the connection at once */
@@ -84,6 +85,10 @@ public final class TcpProxy implements Closeable {
         submit(() -> connections.forEach(ForwardedConnection::reset));
     }
 
+    public boolean hasConnections() {
+        return hasConnections;
+    }
+
     /** Returns true once the current cut has discarded something. */
     public boolean isDiscardingTraffic() {
         return isDiscardingTraffic;
@@ -100,6 +105,7 @@ public final class TcpProxy implements Closeable {
             while (!isClosed) {
                 runCommands();
                 connections.removeIf(connection -> !connection.isOpen());
+                hasConnections = !connections.isEmpty();
                 connections.forEach(ForwardedConnection::resetIfHealedAfterLoss);
                 isDiscardingTraffic =
                         state.isCut() && connections.stream().anyMatch(ForwardedConnection::hasLostTraffic);

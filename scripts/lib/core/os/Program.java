@@ -34,6 +34,17 @@ public interface Program {
     /** Returns the processes that use this machine's network. */
     List<ProcessHandle> processes(Search search);
 
+    /** Returns how much processor time the program has used, as far as this machine can see that. */
+    default Duration cpuTime() {
+        return cpuTimeOf(processes(Search.DESCENDANTS));
+    }
+
+    static Duration cpuTimeOf(List<ProcessHandle> processes) {
+        return processes.stream()
+                .flatMap(process -> process.info().totalCpuDuration().stream())
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
     /** Returns the program's sockets if it has a network of its own. */
     default List<TcpSockets.TcpSocket> isolatedSockets() {
         return List.of();

@@ -65,6 +65,8 @@ public final class Secrets {
     private static final Pattern SECRET_VARIABLE = Pattern.compile("(?!PWD$).*" + NAME);
     private static final Pattern SECRET_OPTION = Pattern.compile("(?!--no-)--?[\\w.-]*" + NAME);
     private static final Pattern SECRET_ASSIGNMENT = Pattern.compile("(?s)([\\w.=-]*?" + NAME + "=)(.+)");
+    private static final Pattern SECRET_HEADER =
+            Pattern.compile("((?:[\\w.-]*?" + NAME + "|(?i:[\\w-]*(?:authorization|cookie))) *: *)(.+)");
     private static final Pattern INVALID_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
     private static final Pattern BEFORE_SHELL_LINE = Pattern.compile("-[a-z]*c|--[\\w-]*command|--setup|--companion");
 
@@ -118,11 +120,16 @@ public final class Secrets {
             boolean isShellLine =
                     isWholeCommand || BEFORE_SHELL_LINE.matcher(previous).matches();
             Matcher assignment = SECRET_ASSIGNMENT.matcher(argument);
+            Matcher header = SECRET_HEADER.matcher(argument);
 
             String partlyMasked = maskPlaces(argument, found);
             if (SECRET_OPTION.matcher(previous).matches() && !argument.startsWith("-")) {
                 found.accept(argument);
                 masked.add(MASK);
+            } else if (previous.equals("--input-header") && header.matches()) {
+                Stream.of(header.group(2), header.group(2).replaceFirst("^\\S+?[ =]", ""))
+                        .forEach(found);
+                masked.add(header.group(1) + MASK);
             } else if (!isShellLine && assignment.matches()) {
                 found.accept(assignment.group(2));
                 masked.add(assignment.group(1) + MASK);

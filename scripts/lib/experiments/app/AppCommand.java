@@ -82,9 +82,11 @@ public record AppCommand(List<String> words) {
             throw new Cli.Exit(Cli.USAGE, "'docker run' must be the whole command, without a pipe or a redirection.");
         }
 
-        Process shell = new ProcessBuilder(OperatingSystem.inShell("printf '%s\\0' " + line.strip()))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        ProcessBuilder splitter = new ProcessBuilder(OperatingSystem.inShell("printf '%s\\0' " + line.strip()));
+        splitter.environment().put("KAFKA_BOOTSTRAP", "{bootstrap}");
+        splitter.environment().put("KAFKA_BOOTSTRAP_SERVERS", "{bootstrap}");
+        splitter.environment().put("SCHEMA_REGISTRY_URL", "{registry}");
+        Process shell = splitter.redirectError(ProcessBuilder.Redirect.INHERIT).start();
         String output = new String(shell.getInputStream().readAllBytes(), UTF_8);
         if (shell.waitFor() != 0) {
             throw new Cli.Exit(Cli.USAGE, "The shell can't read the 'docker run' command. Check its quotes.");

@@ -51,19 +51,22 @@ final class AppServices {
      * @param state the state directory of the first instance
      */
     void start(Path state) throws IOException, InterruptedException {
-        setup.launcher().removeLeftOver(directories.cluster());
-        setup.services().companions().forEach(launcher -> launcher.removeLeftOver(directories.cluster()));
+        removeLeftOver();
         if (setup.services().setupCommand().isPresent()) {
             runSetup(setup.services().setupCommand().get(), state);
         }
 
         registry.registerOutputSchema(setup.outputTopics());
         for (Launcher launcher : setup.services().companions()) {
-            Companion companion =
-                    new Companion(companions.size() + 1, launcher, connection, registry.reach(), directories.run());
+            Companion companion = new Companion(companions.size() + 1, launcher, connection, directories.run());
             companions.add(companion);
-            companion.start(setup, directories, registry, realPlaceholders());
+            companion.start(setup, directories, registry);
         }
+    }
+
+    private void removeLeftOver() {
+        setup.launcher().removeLeftOver(directories.cluster());
+        setup.services().companions().forEach(launcher -> launcher.removeLeftOver(directories.cluster()));
     }
 
     private void runSetup(String line, Path state) throws IOException, InterruptedException {
@@ -169,6 +172,9 @@ final class AppServices {
             proxies.values().forEach(Dependency::close);
             registry.close();
             setup.secrets().hideIn(setupLog);
+
+            // Ctrl-C may have ended a "docker create" whose container the engine has created anyway.
+            removeLeftOver();
         }
     }
 }

@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -25,7 +28,7 @@ import scripts.lib.faults.wire.WireFaults;
 
 /**
  * A program that runs beside the application, and that no fault hits. It has proxies of its own, which change nothing,
- * because a container couldn't reach the cluster's and the registry's own addresses.
+ * because a container couldn't reach the own addresses of the cluster and the other servers.
  */
 final class Companion implements TrafficObserver {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -51,32 +54,45 @@ final class Companion implements TrafficObserver {
     private final int number;
     private final Launcher launcher;
     private final WitnessProxy proxy;
-    private final Optional<TcpProxy> registryProxy;
+    private final List<TcpProxy> serverProxies = new CopyOnWriteArrayList<>();
 
     private volatile Optional<Program> program = Optional.empty();
     private volatile boolean hasJoined;
     private volatile boolean hasFetched;
 
-    Companion(int number, Launcher launcher, Cli.Common connection, Optional<InetSocketAddress> registry, Path run)
-            throws IOException {
+    Companion(int number, Launcher launcher, Cli.Common connection, Path run) {
         this.number = number;
         this.launcher = launcher;
         log = run.resolve("companion-" + number + ".log");
 
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());
         proxy = new WitnessProxy(launcher.access(), 0, upstream, this, new WireFaults(connection));
-        registryProxy = registry.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new TcpProxy(launcher.access(), registry.get(), () -> Optional.of(TcpProxy.Tap.NONE)));
     }
 
-    /** @param servers the placeholders for the dependencies' own addresses */
-    void start(AppSetup setup, AppDirectories directories, AppRegistry registry, Map<String, String> servers) {
-        String host = launcher.access().host();
-        String bootstrap = host + ":" + proxy.port();
+    private ServerAddress addProxy(InetSocketAddress server) throws IOException {
+        TcpProxy added = new TcpProxy(launcher.access(), server, () -> Optional.of(TcpProxy.Tap.NONE));
+        serverProxies.add(added);
+        return new ServerAddress(launcher.access().host(), added.port());
+    }
+
+    void start(AppSetup setup, AppDirectories directories, AppRegistry registry) throws IOException {
+        // A process gets the servers' own addresses, because it may have to listen on one of them.
+        Map<String, String> servers = new HashMap<>();
+        for (DeclaredDependency declared : setup.services().dependencies()) {
+            ServerAddress address = declared.address();
+            if (launcher.container
+                    .filter(container -> !container.sharesHostNetwork())
+                    .isPresent()) {
+                address = addProxy(new InetSocketAddress(address.host(), address.port()));
+            }
+            servers.putAll(address.toPlaceholders(declared.name()));
+        }
+
+        Optional<InetSocketAddress> registryServer = registry.reach();
+        Optional<String> registryUrl = registry.urlThrough(
+                registryServer.isEmpty() ? Optional.empty() : Optional.of(addProxy(registryServer.get())));
+        String bootstrap = launcher.access().host() + ":" + proxy.port();
         Path state = directories.run().resolve("companion-" + number).toAbsolutePath();
-        Optional<String> registryUrl =
-                registry.urlThrough(registryProxy.map(own -> new ServerAddress(host, own.port())));
 
         Map<String, String> placeholders = setup.placeholders(bootstrap, number, state, servers);
         registryUrl.ifPresent(url -> placeholders.put(RegistrySetup.NAME, url));
@@ -123,10 +139,7 @@ final class Companion implements TrafficObserver {
     }
 
     private Duration cpuTime() {
-        return program.stream()
-                .flatMap(running -> running.processes(Program.Search.DESCENDANTS).stream())
-                .flatMap(process -> process.info().totalCpuDuration().stream())
-                .reduce(Duration.ZERO, Duration::plus);
+        return program.map(Program::cpuTime).orElse(Duration.ZERO);
     }
 
     boolean isProxy(InetSocketAddress address) {
@@ -167,7 +180,7 @@ final class Companion implements TrafficObserver {
                 program.get().stop(STOP_TIMEOUT);
             }
         } finally {
-            registryProxy.ifPresent(TcpProxy::close);
+            serverProxies.forEach(TcpProxy::close);
             proxy.close();
             secrets.hideIn(log);
         }

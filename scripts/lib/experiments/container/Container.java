@@ -170,11 +170,20 @@ final class Container implements Program {
     @Override
     public List<ProcessHandle> processes(Search search) {
         if (search != Search.KNOWN && isObservable() && network.name().equals(ContainerNetwork.HOST)) {
-            processes = ProcessHandle.of(pid).stream()
-                    .flatMap(first -> Stream.concat(Stream.of(first), first.descendants()))
-                    .toList();
+            processes = findProcesses();
         }
         return processes;
+    }
+
+    private List<ProcessHandle> findProcesses() {
+        return ProcessHandle.of(pid).stream()
+                .flatMap(first -> Stream.concat(Stream.of(first), first.descendants()))
+                .toList();
+    }
+
+    @Override
+    public Duration cpuTime() {
+        return Program.cpuTimeOf(isObservable() ? findProcesses() : List.of());
     }
 
     @Override

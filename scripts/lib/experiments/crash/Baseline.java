@@ -10,6 +10,7 @@ import scripts.lib.checks.history.Entry;
 import scripts.lib.checks.output.AppRecord;
 import scripts.lib.checks.output.OutputAdvice;
 import scripts.lib.checks.output.OutputRecorder;
+import scripts.lib.checks.verdict.Quantity;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.app.AppSession;
@@ -109,6 +110,13 @@ final class Baseline {
         });
         if (isMirrored && stored.length > 0) {
             output.requireMirror();
+        } else if (session.progress.hasRequests && stored.length > 0 && !hasMissingIds()) {
+            long inBoth = IntStream.of(stored).filter(output::isInSinkAndTopic).count();
+            throw new Cli.Exit(
+                    Cli.INCOMPLETE,
+                    "Even without a fault, only " + Quantity.of(inBoth) + " of " + Quantity.of(stored.length)
+                            + " accepted requests reached both the sink and a topic. If one of them gets its records"
+                            + " late, increase --output-delay. If it doesn't get every record, leave it out.");
         }
     }
 

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import scripts.lib.checks.output.AlterableInput;
 import scripts.lib.checks.output.InputRecords;
+import scripts.lib.checks.output.Template;
 import scripts.lib.checks.output.TemplateInput;
 import scripts.lib.checks.reported.RecordId;
 import scripts.lib.core.cli.Cli;
@@ -119,7 +121,7 @@ final class InputOptions {
         if (url == null) {
             planned.add(new InputPlan.Topic(first.name(), alterable::get, first.schemaFor(records::get, first.size())));
             for (InputSource joined : sources.subList(1, sources.size())) {
-                planned.add(joined.joinWith(records, location, keys != null, remarks::add));
+                planned.add(joined.joinWith(records, location, Optional.ofNullable(keys), remarks::add));
             }
         }
 
@@ -139,6 +141,14 @@ final class InputOptions {
                 "Several records in " + firstFile() + " have the ID '"
                         + records.repeatedId().orElse("")
                         + "', so their requests can't be told apart. Locate a unique ID with --id-in-value.");
+
+        require(
+                keys == null
+                        || !files.isEmpty()
+                        || Stream.of(List.of(url), values, headers)
+                                .flatMap(List::stream)
+                                .anyMatch(text -> text.contains(Template.KEY)),
+                "A request has no key. For --keys, put {key} into --input-url, --input-value or --input-header.");
 
         HttpInput http =
                 new HttpInput(url, Objects.requireNonNullElse(method, "POST").toUpperCase(Locale.ROOT), keys != null);

@@ -15,6 +15,8 @@ public final class AppDrain {
 
     private static final Duration QUIET_TIME = Duration.ofMillis(300);
 
+    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
+
     private static final int NUDGE_RECORDS = 24;
     private static final int MAX_NUDGES = 2;
 
@@ -63,12 +65,24 @@ public final class AppDrain {
     /** A rejected request is handled too, so only an accepted one shows that the application has recovered. */
     private void awaitAcceptedRequest() throws Exception {
         int first = progress.fed();
-        Callable<Boolean> hasRecovered = () -> !app.isStarting()
-                && (IntStream.range(first, progress.fed()).anyMatch(progress.inputs::isAcknowledged)
-                        || (!app.willFeedMore() && progress.backlog() == 0));
-        if (!waits.whileHandling(first, hasRecovered)) {
-            throw Stalled.record(app, app.isStarting() ? StallKind.NOT_STARTED : StallKind.REJECTS, app.patience());
+        IdleTimer sinceRequest = new IdleTimer(app::nanoTime);
+        Callable<Boolean> hasRecovered = () -> {
+            // The period's share of an input file may have run out during the fault.
+            if (sinceRequest.sinceChange(progress.fed()).compareTo(PROBE_INTERVAL) > 0 && progress.backlog() == 0) {
+                app.feedMore(1);
+            }
+            return !app.isStarting()
+                    && IntStream.range(first, progress.fed()).anyMatch(progress.inputs::isAcknowledged);
+        };
+        if (waits.whileHandling(first, hasRecovered)) {
+            return;
         }
+
+        if (progress.fed() == first && !app.isStarting() && progress.backlog() == 0) {
+            app.record(new Entry.Missed("the input file had too few records"));
+            return;
+        }
+        throw Stalled.record(app, app.isStarting() ? StallKind.NOT_STARTED : StallKind.REJECTS, app.patience());
     }
 
     private boolean hasOutputFrom(int firstIndex) throws Exception {

@@ -3,6 +3,7 @@
 package scripts.lib.experiments.explore;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -117,7 +118,7 @@ public final class Exploration {
             TrialResult result = runTrial(schedule, runDirectory);
             Schedule injected = trials.withoutSkippedFaults(schedule, result);
             if (result.verdict().equals(TrialResult.SKIPPED)) {
-                OwnFiles.delete(runDirectory);
+                discard(runDirectory);
                 continue;
             }
             report.addSchedule(injected, result, runDirectory, Duration.ofNanos(deadlineNanos - System.nanoTime()));
@@ -128,7 +129,7 @@ public final class Exploration {
                 return;
             }
             if (result.hasPassed()) {
-                OwnFiles.delete(runDirectory);
+                discard(runDirectory);
             }
         } while ((System.nanoTime() - deadlineNanos < 0 || report.schedules() == 0)
                 && report.schedules() < maxSchedules
@@ -157,12 +158,23 @@ public final class Exploration {
         return result;
     }
 
+    /** A container may leave files that belong to another user. Their directory can still be moved out of the way. */
+    private void discard(Path runDirectory) throws IOException {
+        try {
+            OwnFiles.delete(runDirectory);
+        } catch (AccessDeniedException e) {
+            Files.move(
+                    runDirectory,
+                    Files.createTempDirectory(directory, "undeletable-").resolve("run"));
+        }
+    }
+
     private TrialResult runAndDiscard(Schedule schedule) throws Exception {
         Path runDirectory = directory.resolve("trial");
         try {
             return runTrial(schedule, runDirectory);
         } finally {
-            OwnFiles.delete(runDirectory);
+            discard(runDirectory);
         }
     }
 

@@ -2,19 +2,22 @@ package scripts.lib.experiments.feed;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import scripts.lib.checks.history.Entry;
@@ -35,6 +38,10 @@ public final class HttpChannel implements InputChannel {
     private static final int PARALLEL_REQUESTS = 4;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
+
+    /** This outlasts the time for which a fault holds the application's writes. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(40);
+
     private static final int MAX_BODY_CHARACTERS = 200;
     private static final int SUCCESS_CLASS = 2;
     private static final int STATUSES_PER_CLASS = 100;
@@ -111,31 +118,48 @@ public final class HttpChannel implements InputChannel {
         String id = records.id(source == InputRecords.NOT_FOUND ? index : source);
         for (int attempt = 0; ; attempt++) {
             List<Integer> ready = readyInstances.get();
-            try {
-                if (!ready.isEmpty()) {
-                    var request =
-                            target.toRequest(ready.get((index + attempt) % ready.size()), id, record, timestampMs);
-                    return outcomeOf(index, http.send(request, HttpResponse.BodyHandlers.ofByteArray()));
+            if (!ready.isEmpty()) {
+                int instance = ready.get((index + attempt) % ready.size());
+                Optional<Entry.Outcome> outcome = exchange(index, target.toRequest(instance, id, record, timestampMs));
+                if (outcome.isPresent()) {
+                    return outcome.get();
                 }
-            } catch (ConnectException | HttpConnectTimeoutException e) {
-                // The application hasn't received the request, so this isn't a repetition.
-            } catch (IOException e) {
-                return Entry.Outcome.INDETERMINATE;
             }
             Thread.sleep(RETRY_INTERVAL.toMillis());
         }
     }
 
-    private Entry.Outcome outcomeOf(int index, HttpResponse<byte[]> response) {
-        if (response.statusCode() / STATUSES_PER_CLASS == SUCCESS_CLASS) {
+    /** Returns nothing if no connection was made, so that sending the request again isn't a repetition. */
+    private Optional<Entry.Outcome> exchange(int index, HttpRequest request) throws InterruptedException {
+        // The status is a promise even if a crash cuts off the body.
+        CompletableFuture<Integer> status = new CompletableFuture<>();
+        CompletableFuture<HttpResponse<byte[]>> response = http.sendAsync(request, head -> {
+            status.complete(head.statusCode());
+            return HttpResponse.BodySubscribers.ofByteArray();
+        });
+
+        byte[] body = new byte[0];
+        try {
+            body = response.get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .body();
+        } catch (ExecutionException | TimeoutException e) {
+            response.cancel(true);
+            if (e.getCause() instanceof ConnectException || e.getCause() instanceof HttpConnectTimeoutException) {
+                return Optional.empty();
+            }
+        }
+        return Optional.of(status.isDone() ? outcomeOf(index, status.join(), body) : Entry.Outcome.INDETERMINATE);
+    }
+
+    private Entry.Outcome outcomeOf(int index, int status, byte[] body) {
+        if (status / STATUSES_PER_CLASS == SUCCESS_CLASS) {
             return Entry.Outcome.ACKNOWLEDGED;
         }
 
-        if (!records.isAltered(index) && seenStatuses.add(response.statusCode())) {
-            String body =
-                    secrets.hide(new String(response.body(), UTF_8)).strip().replaceAll("\\s+", " ");
+        if (!records.isAltered(index) && seenStatuses.add(status)) {
+            String text = secrets.hide(new String(body, UTF_8)).strip().replaceAll("\\s+", " ");
             history.accept(new Entry.Rejection(
-                    index, response.statusCode(), body.substring(0, Math.min(body.length(), MAX_BODY_CHARACTERS))));
+                    index, status, text.substring(0, Math.min(text.length(), MAX_BODY_CHARACTERS))));
         }
         return Entry.Outcome.FAILED;
     }

@@ -7,7 +7,6 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
@@ -27,13 +26,10 @@ public record HttpInput(String url, String method, boolean isOrdered) {
     private static final String INSTANCE = "{instance}";
     private static final int DEFAULT_PORT = 80;
 
-    /** This outlasts the time for which a fault holds the application's writes. */
-    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(40);
-
     /** Throws {@link Cli.Exit} unless requests like this one can be sent to this machine. */
     public void validate(AppRecord sample) {
         try {
-            URI uri = uriOf(1, "1", 0);
+            URI uri = uriOf(1, "1", "", 0);
             if (!"http".equals(uri.getScheme()) || uri.getHost() == null) {
                 throw new Cli.Exit(
                         Cli.USAGE, "--input-url needs a URL without TLS, such as http://localhost:8080/orders.");
@@ -55,21 +51,24 @@ public record HttpInput(String url, String method, boolean isOrdered) {
     }
 
     public InetSocketAddress address(int instance) {
-        URI uri = uriOf(instance, "1", 0);
+        URI uri = uriOf(instance, "1", "", 0);
         return new InetSocketAddress(uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
     }
 
-    private URI uriOf(int instance, String id, long timeMs) {
+    private URI uriOf(int instance, String id, String key, long timeMs) {
         String filled = Template.withId(
-                url.replace(INSTANCE, String.valueOf(instance)),
-                URLEncoder.encode(id, UTF_8).replace("+", "%20"));
+                url.replace(INSTANCE, String.valueOf(instance)).replace(Template.KEY, encode(key)), encode(id));
         return URI.create(Template.withTime(filled, timeMs));
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, UTF_8).replace("+", "%20");
     }
 
     HttpRequest toRequest(int instance, String id, AppRecord record, long timeMs) {
         byte[] body = Objects.requireNonNullElse(record.value(), new byte[0]);
-        HttpRequest.Builder request = HttpRequest.newBuilder(uriOf(instance, id, timeMs))
-                .timeout(RESPONSE_TIMEOUT)
+        String key = record.key() == null ? "" : new String(record.key(), UTF_8);
+        HttpRequest.Builder request = HttpRequest.newBuilder(uriOf(instance, id, key, timeMs))
                 .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         for (Header header : record.headers()) {
             request.header(header.key(), header.value() == null ? "" : new String(header.value(), ISO_8859_1));

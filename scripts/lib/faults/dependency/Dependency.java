@@ -25,6 +25,7 @@ public final class Dependency implements Closeable {
     private final Predicate<Call> mayProceed;
     private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
     private volatile boolean isUsed;
+    private volatile Optional<Long> lastCallAtNanos = Optional.empty();
 
     /** @param mayProceed sees each call before the server does, and returns false to discard it */
     public Dependency(String name, ProxyAccess access, InetSocketAddress server, Predicate<Call> mayProceed)
@@ -42,6 +43,12 @@ public final class Dependency implements Closeable {
     /** Returns true once the application has connected to the proxy. */
     public boolean isUsed() {
         return isUsed;
+    }
+
+    boolean wasCalledWithin(Duration time) {
+        return lastCallAtNanos
+                .filter(at -> System.nanoTime() - at < time.toNanos())
+                .isPresent();
     }
 
     void add(TrafficRule rule) {
@@ -80,6 +87,7 @@ public final class Dependency implements Closeable {
                 return true;
             }
 
+            lastCallAtNanos = Optional.of(System.nanoTime());
             if (dropsResponse) {
                 // The client hasn't waited for the response, which may never come.
                 return false;

@@ -21,6 +21,7 @@ abstract class Toxic implements ActiveFault, TrafficRule {
     private final Duration duration;
     private long deadlineNanos = System.nanoTime() + MAX_WAIT.toNanos();
     private boolean hasHit;
+    private boolean hasEffect;
     private volatile boolean isActive = true;
 
     Toxic(Dependency dependency, Duration duration) {
@@ -60,6 +61,14 @@ abstract class Toxic implements ActiveFault, TrafficRule {
         return isFirst;
     }
 
+    /** Counts the fault as fired, although its time hasn't started. It ends if no hit follows within the timeout. */
+    final synchronized void takeEffect(Duration timeout) {
+        hasEffect = true;
+        if (!hasHit) {
+            endAfter(timeout);
+        }
+    }
+
     final synchronized void endAfter(Duration time) {
         deadlineNanos = System.nanoTime() + time.toNanos();
     }
@@ -82,7 +91,7 @@ abstract class Toxic implements ActiveFault, TrafficRule {
 
     @Override
     public final synchronized Optional<String> miss() {
-        return hasHit
+        return hasHit || hasEffect
                 ? Optional.empty()
                 : Optional.of("the application made no further call to " + dependency.name + " for "
                         + MAX_WAIT.toSeconds() + " s");

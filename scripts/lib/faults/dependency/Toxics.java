@@ -11,6 +11,9 @@ final class Toxics {
 
     /** Resets the open connections, and every new one. */
     static final class Down extends Toxic {
+        private static final Duration BUSY_TIME = Duration.ofSeconds(3);
+        private static final Duration RECONNECT_TIMEOUT = Duration.ofSeconds(20);
+
         Down(Dependency dependency, Duration duration) {
             super(dependency, duration);
         }
@@ -18,6 +21,11 @@ final class Toxics {
         @Override
         void start() {
             super.start();
+
+            // An application whose busy connection breaks may hang, and never try to connect again.
+            if (dependency.proxy.hasConnections() && dependency.wasCalledWithin(BUSY_TIME)) {
+                takeEffect(RECONNECT_TIMEOUT);
+            }
             dependency.proxy.resetConnections();
         }
 

@@ -133,6 +133,25 @@ class ServiceJudgementTest {
     }
 
     @Test
+    void theOutputOfARejectedRequestIsNotCompared() {
+        PlantedHistory reference = requests(Compare.RECORDS, "out")
+                .feed(2)
+                .outcome('b', Entry.Outcome.FAILED)
+                .write("out", "a")
+                .drain();
+        Event verdict = requests(Compare.RECORDS, "out")
+                .periods(1, "a")
+                .feed(1)
+                .outcome('b', Entry.Outcome.FAILED)
+                .write("out", "b")
+                .drain()
+                .against(reference)
+                .judge();
+
+        assertSays(verdict, "text", "PASS");
+    }
+
+    @Test
     void aRecordThatMayOnlyBeLateComesWithAHint() {
         Event silent = new PlantedHistory(Compare.IDS, "out")
                 .add(new Entry.Feed(List.of("in"), 2_500))

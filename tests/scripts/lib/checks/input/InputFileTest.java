@@ -117,6 +117,7 @@ class InputFileTest {
         {"k":1}~{"a":1} | {"k":1}={"a":1}
         {id}~{"a":{id}} | {id}={"a":{id}}
         gone~null | gone=(null)
+        {"s":"a}:b"} | (null)={"s":"a}:b"}
         {"k":1}:v | {"k":1}=v
         k:{"a":~1} | k={"a":~1}
         {"a":~{id}} | (null)={"a":~{id}}

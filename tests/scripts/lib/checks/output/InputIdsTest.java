@@ -124,6 +124,8 @@ class InputIdsTest {
         IdFinder finder = new IdFinder(input, RecordId.KEY);
 
         assertEquals(InputRecords.NOT_FOUND, find(finder, "numbered", null, "{\"invoice\": 1}"));
+        assertEquals(1, find(finder, "by-customer", "1", "{\"orderId\":2}"));
+        assertEquals(InputRecords.NOT_FOUND, find(finder, "by-customer", "1", "{}"));
         assertEquals(1, find(finder, "out", null, "{\"amount\": 1, \"orderId\": 2}"));
         assertEquals(0, find(finder, "out", null, "{\"amount\": 2, \"orderId\": 1}"));
     }

@@ -2,6 +2,7 @@ package scripts.lib.core.util;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,5 +87,15 @@ class SecretsTest {
         Secrets secrets = Secrets.in(List.of("redis://:a%40b%2F1@cache", "DB_PASSWORD=100%/c"), Map.of());
 
         assertEquals("*** and ***", secrets.hide("a@b/1 and 100%25%2Fc"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"X-Token:", "api-key:", "Cookie: session=", "Authorization: ApiKey "})
+    void masksTheWholeValueOfASensitiveHeader(String start) {
+        List<String> arguments = List.of("--input-header", start + "abcdef123456", "--input-header", "type:created");
+
+        assertFalse(Secrets.mask(arguments).toString().contains("abcdef"));
+        assertEquals("type:created", Secrets.mask(arguments).get(3));
+        assertEquals("got ***", Secrets.in(arguments, Map.of()).hide("got abcdef123456"));
     }
 }

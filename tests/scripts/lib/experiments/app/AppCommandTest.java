@@ -3,6 +3,7 @@ package scripts.lib.experiments.app;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.ProcessTree;
 import support.TestCluster;
 
@@ -83,5 +85,15 @@ class AppCommandTest {
             left.kill();
             other.kill();
         }
+    }
+
+    @Test
+    void aQuotedDockerCommandIsSplitAsAShellWouldSplitIt() throws Exception {
+        AppCommand command = new AppCommand(List.of("docker run -e 'A=b; c' -e B=$KAFKA_BOOTSTRAP shop"));
+
+        assertEquals(
+                List.of("docker", "run", "-e", "A=b; c", "-e", "B={bootstrap}", "shop"),
+                command.withDockerWords().words());
+        assertThrows(Cli.Exit.class, new AppCommand(List.of("docker run shop | tee log"))::withDockerWords);
     }
 }

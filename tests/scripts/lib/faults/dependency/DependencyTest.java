@@ -108,14 +108,23 @@ class DependencyTest {
             down.start();
 
             assertThrows(SocketException.class, () -> old.getInputStream().read());
-            assertTrue(down.miss().isPresent());
+            assertTrue(down.miss().isEmpty(), "resetting a busy connection is an effect");
             assertFalse(succeeds("during"));
-            assertTrue(down.miss().isEmpty());
 
             down.revert();
             assertTrue(succeeds("after"));
             assertEquals(List.of("before", "after"), handled);
         }
+    }
+
+    @Test
+    void anOutageOfAnUnusedServerFiresOnlyAtTheNextConnection() {
+        Toxic down = new Toxics.Down(dependency, LONG);
+        down.start();
+
+        assertTrue(down.miss().isPresent());
+        assertFalse(succeeds("during"));
+        assertTrue(down.miss().isEmpty());
     }
 
     @Test

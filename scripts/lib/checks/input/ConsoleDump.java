@@ -24,9 +24,15 @@ final class ConsoleDump {
     /** In a KEY:VALUE line or in JSON, a tab may be part of the value, so one line must show that it isn't. */
     static boolean isDump(List<String> lines) {
         List<String> records = lines.stream().filter(line -> !line.isEmpty()).toList();
-        return !records.isEmpty()
-                && (endsKeyWithTab(records.get(0)) || records.stream().allMatch(line -> line.contains("\t")))
-                && records.stream().anyMatch(ConsoleDump::endsKeyWithTab);
+        if (records.isEmpty()) {
+            return false;
+        }
+
+        // A title or a warning above the records must cause an error, and not a different format.
+        long dumped = records.stream().filter(ConsoleDump::endsKeyWithTab).count();
+        return endsKeyWithTab(records.get(0))
+                || (dumped > 0 && records.stream().allMatch(line -> line.contains("\t")))
+                || (2 * dumped >= records.size() && !records.get(0).strip().matches("[{\\[].*"));
     }
 
     private static boolean endsKeyWithTab(String line) {
@@ -70,7 +76,8 @@ final class ConsoleDump {
                     lineNumber,
                     "Other lines have a key, a tab and a value, but this line has "
                             + (columns.size() == 1 ? "no tab" : "several tabs")
-                            + ". If the values contain tabs or line breaks, dump the topic with 'kcat -J' instead.");
+                            + ". Remove it if it isn't a record. If the values contain tabs or line breaks, dump the"
+                            + " topic with 'kcat -J' instead.");
         }
         return new AppRecord(toBytes(columns.get(0)), toBytes(columns.get(1)), headers);
     }

@@ -27,6 +27,8 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
     /** The escapes and the metadata of a dump take more room than its records. */
     private static final int MAX_FILE_BYTES = 3 * RecordList.MAX_TOTAL_BYTES;
 
+    private static final int SAMPLED_LINES = 100;
+
     /** Kafka's console consumer and kcat print these lines to stderr, which often ends up in the file too. */
     private static final Pattern TOOL_MESSAGE =
             Pattern.compile("Processed a total of \\d+ messages|% (Reached end of topic|Auto-selecting) .*");
@@ -45,7 +47,7 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
         InputFile result;
         if (ConsoleDump.isDump(lines)) {
             result = new InputFile(ConsoleDump.read(lines, records), true, Optional.empty());
-        } else if (hasJsonName || startsWithJson(text.strip())) {
+        } else if (hasJsonName || JSON_START.matcher(text.strip()).matches() || isMostlyJson(lines)) {
             JsonRecords json = new JsonRecords(text, records);
             result = new InputFile(json.read(), json.isDump(), Optional.empty());
         } else {
@@ -58,10 +60,16 @@ public record InputFile(List<AppRecord> records, boolean isDump, Optional<String
         return result;
     }
 
-    private static boolean startsWithJson(String text) {
-        return JSON_START.matcher(text).matches()
-                || (text.startsWith("{\"")
-                        && JsonRecords.isJson(text.lines().findFirst().orElseThrow()));
+    /** A comment above JSON events must cause an error, instead of a split at the first colon of each event. */
+    private static boolean isMostlyJson(List<String> lines) {
+        List<String> sample = lines.stream()
+                .filter(line -> !line.isEmpty())
+                .limit(SAMPLED_LINES)
+                .toList();
+        long objects = sample.stream()
+                .filter(line -> line.startsWith("{\"") && JsonRecords.isJson(line))
+                .count();
+        return objects > 0 && 2 * objects >= sample.size();
     }
 
     /** A line without a record stays in the list as an empty one, so that the others keep their numbers. */

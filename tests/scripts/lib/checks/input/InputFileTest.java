@@ -143,6 +143,8 @@ class InputFileTest {
         {"value":1};{"vaule":2} | line 2: Some values in the file describe a record
         {"value":{id}} | {id} must be inside a string
         a~1;rest of the value | line 2: Other lines have a key, a tab and a value, but this line has no tab
+        Warning: deprecated;a~{"n":1};b~{"n":2} | line 1: Other lines have a key, a tab and a value
+        // exported;{"n":1};{"n":2} | line 1: The file is read as JSON
         a~1;b~2~3 | line 2: Other lines have a key, a tab and a value, but this line has several tabs
         {"valueBase64":"?"} | valid Base64
         {"value":"a","valueBase64":"YQ=="} | not both

@@ -42,17 +42,15 @@ import scripts.lib.experiments.explore.ExploreOptions;
         customSynopsis = "crash-test --input TOPIC [OPTION...] -- COMMAND...",
         header = {
             "./jbang crash-test --input orders --output invoices -- python3 relay.py",
-            "./jbang crash-test --input orders --output-command ./list-ids.sh -- ./sink",
-            "./jbang crash-test --input orders --output invoices -- docker run shop:latest",
-            "./jbang crash-test @shop.args"
+            "./jbang crash-test --input orders --output invoices -- docker run shop:latest"
         },
         description = {
             "Checks whether your application loses or repeats records. It starts a Kafka cluster, feeds records to the"
                     + " input topic, and runs the application behind a proxy. It then crashes the application at the"
                     + " worst moments, injects Kafka faults, and compares the output with the input.",
             "",
-            "@FILE reads options from a file, in which # starts a comment. The exit code is 0 for PASS, 13 for FAIL"
-                    + " and 14 for INCOMPLETE."
+            "@FILE, as the last option, reads further ones from a file, in which # starts a comment. The exit code is"
+                    + " 0 for PASS, 13 for FAIL and 14 for INCOMPLETE."
         })
 public class CrashTest implements Callable<Integer> {
     @Mixin

@@ -120,7 +120,8 @@ public final class AvroCodec implements SchemaCodec {
         }
         return datum.orElseThrow(() -> new IllegalArgumentException(
                 (path.isEmpty() ? "The value" : "The field '" + path + "'") + " must be " + nameOf(schema)
-                        + ", but it is " + (json.isContainerNode() ? "an " + kindOf(json) : json) + "."));
+                        + ", but it is " + (json.isContainerNode() ? "an " + kindOf(json) : json) + "."
+                        + (json.isNumber() && schema.getType() == Schema.Type.STRING ? " Put it in quotes." : "")));
     }
 
     private static String kindOf(JsonNode container) {

@@ -15,6 +15,9 @@ kl_inputs=()        # The files that the checksum covers.
 is_cacheable() {
   local argument=''
   [[ -n $kl_alias ]] || return 1
+
+  # crash-test reads such files itself, because the arguments of the user's application must stay as they are.
+  [[ $kl_alias != crash-test ]] || return 0
   for argument in "$@"; do
     [[ $argument != @* ]] || return 1
   done

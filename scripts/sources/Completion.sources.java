@@ -105,6 +105,7 @@
 //SOURCES ../lib/checks/app/BadRecordCheck.java
 //SOURCES ../lib/checks/app/BadRecords.java
 //SOURCES ../lib/checks/app/Causes.java
+//SOURCES ../lib/checks/app/CommitTimer.java
 //SOURCES ../lib/checks/app/CoverageCheck.java
 //SOURCES ../lib/checks/app/CrashPointCheck.java
 //SOURCES ../lib/checks/app/DependencyCheck.java
@@ -551,7 +552,7 @@
 //SOURCES ../lib/experiments/container/ContainerLauncher.java
 //SOURCES ../lib/experiments/container/ContainerNetwork.java
 //SOURCES ../lib/experiments/container/DockerRun.java
-//SOURCES ../lib/experiments/container/Engine.java
+//SOURCES ../lib/experiments/container/EngineClient.java
 //SOURCES ../lib/experiments/crash/AppFaultRunner.java
 //SOURCES ../lib/experiments/crash/AppWireFaults.java
 //SOURCES ../lib/experiments/crash/ArgumentFiles.java

@@ -70,6 +70,7 @@
 //SOURCES ../lib/checks/app/BadRecordCheck.java
 //SOURCES ../lib/checks/app/BadRecords.java
 //SOURCES ../lib/checks/app/Causes.java
+//SOURCES ../lib/checks/app/CommitTimer.java
 //SOURCES ../lib/checks/app/CoverageCheck.java
 //SOURCES ../lib/checks/app/CrashPointCheck.java
 //SOURCES ../lib/checks/app/DependencyCheck.java

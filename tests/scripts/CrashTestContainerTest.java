@@ -158,8 +158,9 @@ class CrashTestContainerTest {
     void aCompanionInAContainerReachesTheCluster() throws Exception {
         CrashTestOutcome run = run(
                 "crash app",
-                "--input in --output out --companion RUN~IMAGE~support.SampleApp~{state} -- kcat -Cq -b {bootstrap} -t in"
-                        .replace("RUN", "docker~run~--network~" + NAME));
+                "--input in --output out --companion RUN~IMAGE~support.SampleApp~{state}"
+                                .replace("RUN", "docker~run~--network~" + NAME)
+                        + " -- kcat -Cq -b {bootstrap} -t in");
 
         assertTrue(run.verdict().object("outputs").orElseThrow().whole("out") > 0, run.text());
     }

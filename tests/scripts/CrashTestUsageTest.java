@@ -75,7 +75,7 @@ class CrashTestUsageTest {
         --output out --input-value a{id} --input-value b{id} -- sh | Put each one after its own --input
         --output out --input-url http://localhost:1/ -- sh | Use either --input or --input-url
         --input-url localhost:1 --output out -- sh | needs a URL without TLS
-        --input-url http://192.0.2.1/ --output out -- sh | isn't this machine
+        --input-url http://[2001:db8::1]/ --output out -- sh | isn't this machine
         --input-url http://localhost:1/ --output out --instances 2 -- sh | Put {instance} into --input-url
         --input-url http://localhost:1/ --output out --compare final-values -- sh | doesn't work with --input-url
         --input-url http://localhost:1/ --input-header Host:a --output out -- sh | Cannot send such a request

@@ -53,7 +53,9 @@ final class Compilation {
         }
     }
 
-    /** Returns the jars on the tests' class path and those for scripts/codecs, without the jar of the scripts and tests. */
+    /**
+     * Returns the jars on the tests' class path and those for scripts/codecs, without the jar of the scripts and tests.
+     */
     private static String libraries() throws Exception {
         Path testJar = Path.of(Compilation.class
                 .getProtectionDomain()

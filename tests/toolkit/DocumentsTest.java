@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine.ParameterException;
 import support.Repository;
+import support.TestDownloads;
 
 /** Checks that the scripts accept the commands in the documents, and that links resolve. */
 public class DocumentsTest {
@@ -262,6 +263,9 @@ public class DocumentsTest {
             return;
         }
         if (List.of("info", "export").contains(command.get(0))) return; // of JBang
+        if (command.get(0).equals(TestDownloads.WIREMOCK)) {
+            return;
+        }
         if (command.equals(List.of("help"))) {
             return;
         }

@@ -28,8 +28,8 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.springframework.cloud.stream.schema.registry.client.ConfluentSchemaRegistryClient;
 
 /**
- * Writes an Avro invoice for each Avro order. Confluent's serializers aren't on Maven Central, so it uses Spring Cloud's
- * client for their registry. With --bug, it skips an order whose schema it can't fetch.
+ * Writes an Avro invoice for each Avro order. Confluent's serializers aren't on Maven Central, so it uses Spring
+ * Cloud's client for their registry. With --bug, it skips an order whose schema it can't fetch.
  */
 class AvroInvoicer {
     /** A record starts with a zero byte and the ID of its schema. */

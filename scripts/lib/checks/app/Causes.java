@@ -26,6 +26,9 @@ final class Causes {
     /** How far the output for each missing input record got. */
     private final Map<Integer, WriteState> writes = new HashMap<>();
 
+    /** The topics other than the outputs to which missing input records were written. */
+    private final Map<Integer, String> diversions = new HashMap<>();
+
     /** Consecutive offsets of one input partition. */
     private record Range(TopicPartition partition, long first, long last) {
         String offsets() {
@@ -51,8 +54,15 @@ final class Causes {
                     Entry.Write.class,
                     (write, period) -> write.inputs().stream()
                             .filter(index -> inputs.has(index) && copies.copies(index) == 0)
-                            .forEach(index -> writes.merge(
-                                    index, write.state(), BinaryOperator.maxBy(Comparator.naturalOrder()))));
+                            .forEach(index -> addWrite(index, write)));
+        }
+    }
+
+    private void addWrite(int index, Entry.Write write) {
+        if (history.header.outputs().contains(write.topic())) {
+            writes.merge(index, write.state(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        } else if (write.state().compareTo(WriteState.REJECTED) > 0) {
+            diversions.put(index, write.topic());
         }
     }
 
@@ -69,9 +79,12 @@ final class Causes {
         return isReread && wasStored && !isOnlyInTopic;
     }
 
-    /** Applies to a missing record. Returns false if the application has sent its output, which is then not just late. */
+    /**
+     * Applies to a missing record. Returns false if the application has sent its output, which is then not just late.
+     */
     boolean mayBeLate(int index) {
         return (state(index) == WriteState.NOT_SENT || copies.isPartial(index))
+                && !diversions.containsKey(index)
                 && copies.removalFromSink(index).isEmpty();
     }
 
@@ -122,7 +135,12 @@ final class Causes {
             return List.of(partial, explainRequests(missing));
         }
 
+        List<Entry.FirstFetch> fetches = history.all(Entry.FirstFetch.class);
+        IntPredicate neverFetched = index -> firstFetch(fetches, index)
+                .filter(first -> first.offset() > inputs.offset(index))
+                .isPresent();
         int[] neverStored = IntStream.of(missing)
+                .filter(neverFetched.or(diversions::containsKey).negate())
                 .filter(index -> inputs.isCommitted(index, committed))
                 .toArray();
 
@@ -137,7 +155,39 @@ final class Causes {
                 firstRange(lost, tombstoned.and(byKafka.negate()))
                         .map(range -> "The application wrote only a tombstone for " + range + ", which it never did"
                                 + " without a fault."),
+                firstRange(missing, neverFetched)
+                        .map(range -> "The application never fetched " + range + ", because it started behind "
+                                + range.pronoun() + ". Use auto.offset.reset=earliest."),
+                IntStream.of(missing)
+                        .filter(diversions::containsKey)
+                        .mapToObj(this::explainDiversion)
+                        .findFirst(),
                 neverStored.length == 0 ? Optional.empty() : explainWrites(period, neverStored));
+    }
+
+    private Optional<Entry.FirstFetch> firstFetch(List<Entry.FirstFetch> fetches, int index) {
+        return fetches.stream()
+                .filter(fetch -> new TopicPartition(fetch.topic(), fetch.partition()).equals(inputs.partition(index)))
+                .findFirst();
+    }
+
+    private String explainDiversion(int index) {
+        String topic = diversions.get(index);
+        return "The application wrote the record with the ID " + inputs.id(index) + " to " + topic + ", and not to its"
+                + " output. If that is intended, add --output " + topic + ".";
+    }
+
+    /** Returns where the application began to read a record's partition after the period's latest crash. */
+    private Optional<Entry.FirstFetch> fetchAfterRestart(Period period, int index) {
+        List<Entry.FirstFetch> afterRestart = new ArrayList<>();
+        for (Entry entry : period.all(Entry.class)) {
+            if (entry instanceof Entry.Crash) {
+                afterRestart.clear();
+            } else if (entry instanceof Entry.FirstFetch fetch) {
+                afterRestart.add(fetch);
+            }
+        }
+        return firstFetch(afterRestart, index);
     }
 
     private Optional<String> explainRequests(int[] lost) {
@@ -167,7 +217,10 @@ final class Causes {
         Range range = firstRange(lost, index -> state(index) == furthest).orElseThrow();
         return switch (furthest) {
             case NOT_SENT, UNACKNOWLEDGED ->
-                explainEarlyCommit(period, lost).or(() -> explainMissingWrite(period, furthest, range));
+                explainEarlyCommit(period, lost)
+                        .or(() -> explainJump(period, lost))
+                        .or(() -> explainSkipAfterRestart(period, lost))
+                        .or(() -> explainMissingWrite(period, furthest, range));
             case REJECTED ->
                 Optional.of("Kafka rejected the output for " + range + ", but the application committed past it."
                         + " Check the result of each write, and retry it or stop before you commit.");
@@ -194,15 +247,41 @@ final class Causes {
                 Range range = committed.get();
                 String commit = "The application committed offset "
                         + crash.committed().get(range.partition.toString()) + " of " + range.partition;
-                return Optional.of(
-                        history.header.sink()
-                                ? commit + " before it had stored " + range.offsets()
-                                        + ". Store the records before you commit."
-                                : commit + " before Kafka had acknowledged the output for " + range.offsets()
-                                        + ". Wait for the writes before you commit.");
+                String work = history.header.sink()
+                        ? " before it had stored " + range.offsets()
+                        : " before Kafka had acknowledged the output for " + range.offsets();
+                return Optional.of(commit + work + ". " + adviseOnEarlyCommit());
             }
         }
-        return explainSkipAfterRestart(period, lost);
+        return Optional.empty();
+    }
+
+    private String adviseOnEarlyCommit() {
+        String manual = history.header.sink()
+                ? "Store the records before you commit."
+                : "Wait for the writes before you commit.";
+        return CommitTimer.find(history)
+                .map(interval -> "It commits automatically, about every " + Math.round(interval.toMillis() / 1e3)
+                        + " s, and those commits include unfinished records. Turn them off (enable.auto.commit=false),"
+                        + " or let them cover only the records whose work is done.")
+                .orElse(manual);
+    }
+
+    /** Finds records that a restarted application passed over, although its group hadn't committed them. */
+    private Optional<String> explainJump(Period period, int[] lost) {
+        Map<String, Long> committed = period.all(Entry.Crash.class).stream()
+                .reduce((first, second) -> second)
+                .map(Entry.Crash::committed)
+                .orElse(Map.of());
+        return firstRange(
+                        lost,
+                        index -> !committed.isEmpty()
+                                && !inputs.isCommitted(index, committed)
+                                && fetchAfterRestart(period, index)
+                                        .filter(fetch -> fetch.offset() > inputs.offset(index))
+                                        .isPresent())
+                .map(range -> "After the restart, the application didn't fetch " + range + ", although its group hadn't"
+                        + " committed " + range.pronoun() + ". Make it resume from its committed offsets.");
     }
 
     private boolean wasInterruptedEarlier(Period period, Entry.Crash crash, int[] lost) {
@@ -218,12 +297,18 @@ final class Causes {
         String advice = period.faults().stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY)
                 ? "Check whether it skips a record if a call to a dependency fails, or marks one as done too early."
                 : "Check whether it marks a record as done before the work is stored.";
-        return period.all(Entry.Crash.class).stream()
-                .reduce((first, second) -> second)
-                .flatMap(crash ->
-                        firstRange(lost, index -> isPending(index, crash) && state(index) == WriteState.NOT_SENT))
-                .map(range -> "The application hadn't committed " + range + " when it crashed. After the restart, it"
-                        + " committed past " + range.pronoun() + " without producing any output. " + advice);
+        Optional<Entry.Crash> crash = period.all(Entry.Crash.class).stream().reduce((first, second) -> second);
+        IntPredicate isSkipped =
+                index -> crash.isPresent() && isPending(index, crash.get()) && state(index) == WriteState.NOT_SENT;
+        return firstRange(lost, isSkipped).map(range -> {
+            boolean wasFetched = fetchAfterRestart(
+                            period,
+                            IntStream.of(lost).filter(isSkipped).findFirst().orElseThrow())
+                    .isPresent();
+            return "The application hadn't committed " + range + " when it crashed. After the restart, it "
+                    + (wasFetched ? "fetched " + range.pronoun() + " again, and " : "") + "committed past "
+                    + range.pronoun() + " without producing any output. " + advice;
+        });
     }
 
     private boolean isPending(int index, Entry.Crash crash) {

@@ -46,11 +46,11 @@ final class CrashPointCheck implements HistoryCheck {
                         .with("copies", copies));
             }
 
-            describeGap(points, results, LOST, "loses")
+            describeGap(points, results, LOST, "loses the record")
                     .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
-            describeGap(points, results, PARTIAL, "stores only a part of")
+            describeGap(points, results, PARTIAL, "leaves the record in only one of the outputs")
                     .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
-            describeGap(points, results, DUPLICATED, "repeats")
+            describeGap(points, results, DUPLICATED, "repeats the record")
                     .filter(text -> history.header.guarantee().forbidsDuplicates())
                     .ifPresent(text -> findings.add(new Finding.Cause(period.number, text)));
         }
@@ -107,7 +107,7 @@ final class CrashPointCheck implements HistoryCheck {
 
     /** Describes the first consecutive crash points with this result. */
     private static Optional<String> describeGap(
-            List<Entry.CrashPoint> points, List<String> results, String result, String verb) {
+            List<Entry.CrashPoint> points, List<String> results, String result, String effect) {
         int first = results.indexOf(result);
         if (first < 0) {
             return Optional.empty();
@@ -120,7 +120,7 @@ final class CrashPointCheck implements HistoryCheck {
         String gap = first == 0
                 ? "before " + nameOf(points, last)
                 : "between " + nameOf(points, first - 1) + " and " + nameOf(points, last);
-        return Optional.of("A crash " + gap + " " + verb + " the record.");
+        return Optional.of("A crash " + gap + " " + effect + ".");
     }
 
     /** The number tells equal calls apart, such as the commits of two transactions. */

@@ -2,8 +2,10 @@ package scripts.lib.checks.app;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import scripts.lib.checks.history.Compare;
 import scripts.lib.checks.history.Entry;
@@ -68,7 +70,7 @@ final class IdCheck implements HistoryCheck {
             boolean mayBeMirroredLate = history.header.sink()
                     && !history.isMirrored()
                     && !history.header.outputs().stream().allMatch(Entry.Header::isForDeadLetters);
-            if (mayBeLate || mayBeMirroredLate) {
+            if ((mayBeLate || mayBeMirroredLate) && !hasOnlyUnidentifiedOutput()) {
                 findings.add(LateOutput.hint(history));
             }
             if (misfit.isPresent()) {
@@ -76,6 +78,15 @@ final class IdCheck implements HistoryCheck {
             } else {
                 report();
             }
+        }
+
+        /** Then the output isn't late, but its IDs are in another place. */
+        private boolean hasOnlyUnidentifiedOutput() {
+            Set<Boolean> areIdentified = new HashSet<>();
+            if (neverSeenWithoutFault > 0) {
+                TopicOutput.forEach(history, (record, period) -> areIdentified.add(record.input() != Entry.NO_INPUT));
+            }
+            return areIdentified.equals(Set.of(false));
         }
 
         private void addMissing(int index) {
@@ -159,6 +170,10 @@ final class IdCheck implements HistoryCheck {
             }
             if (differences.total(Differences.Kind.LOST) > 0) {
                 findings.add(new Finding.Failure(describeLoss(), differences.periods(Differences.Kind.LOST)));
+                if (lostByKafka == 0 && !history.hasHttpInput()) {
+                    findings.add(
+                            new Finding.Note("docs/results/frameworks.md lists safe settings for common frameworks."));
+                }
             }
             if (neverSeenWithoutFault > 0) {
                 history.last(Entry.Hint.class).ifPresent(hint -> findings.add(new Finding.Note(hint.text())));

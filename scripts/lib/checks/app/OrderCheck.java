@@ -20,7 +20,8 @@ final class OrderCheck implements HistoryCheck {
     public List<Finding> check(History history) {
         if (history.header.keys().isEmpty()) {
             return history.header.compare() == Compare.IDS && !history.header.faultless()
-                    ? List.of(new Finding.Untested("The order within a key. Add --keys 3."))
+                    ? List.of(new Finding.Untested(
+                            "The order within a key. Add --keys 3, which needs {id} in the value."))
                     : List.of();
         }
         return history.all(Entry.PeriodEnd.class).isEmpty() ? List.of() : new Sequences(history).report();

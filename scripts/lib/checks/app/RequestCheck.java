@@ -76,7 +76,10 @@ public final class RequestCheck implements HistoryCheck {
         }
         if (unanswered.length > 0) {
             findings.add(new Finding.Note(Quantity.of(unanswered.length, "request") + " got no response, and "
-                    + Quantity.of(unansweredButStored) + " of those reached the output. Either outcome is allowed."));
+                    + Quantity.of(unansweredButStored) + " of those reached the output. "
+                    + (history.isMirrored()
+                            ? "Such a request may be in both outputs or in neither."
+                            : "Either outcome is allowed.")));
         }
 
         findings.addAll(findPartialWrites(history, copies, unanswered));
@@ -105,8 +108,8 @@ public final class RequestCheck implements HistoryCheck {
                         index -> history.periodOfInput(index).number, TreeMap::new, Collectors.counting()));
         List<Finding> findings = new ArrayList<>();
         findings.add(new Finding.Failure(
-                Quantity.of(partial.length, "request") + " without a response reached only one of "
-                        + String.join(" and ", history.header.destinations()) + ".",
+                "The sink and " + String.join(" or ", history.header.outputs()) + " disagree about "
+                        + Quantity.of(partial.length, "request") + " that got no response.",
                 countsByPeriod.keySet()));
         findings.add(new Finding.Field("partial", partial.length));
         findings.add(new Finding.Cause(

@@ -121,9 +121,12 @@ public sealed interface Entry {
         ACKNOWLEDGED
     }
 
-    /** The proxy saw a write to an output topic, which contained the output for these input records. */
+    /** The proxy saw a write to a topic, which contained the output for these input records. */
     record Write(int instance, String topic, int partition, int acks, WriteState state, List<Integer> inputs)
             implements Entry {}
+
+    /** A process fetched an input partition for the first time, and started at this offset. */
+    record FirstFetch(int instance, String topic, int partition, long offset) implements Entry {}
 
     /** The proxy saw a request to commit new offsets. The request may have failed. */
     record Commit(int instance, String group, Map<String, Long> offsets, Instant at) implements Entry {}

@@ -34,10 +34,6 @@ public final class AlterableInput implements InputRecords {
         return replacements.containsKey(index);
     }
 
-    public boolean hasAlteredRecords() {
-        return !replacements.isEmpty();
-    }
-
     @Override
     public int limit() {
         return original.limit();

@@ -54,7 +54,9 @@ public interface InputRecords {
         return NOT_FOUND;
     }
 
-    /** Returns the input records whose IDs appear anywhere in a text. Only generated IDs can be told from other text. */
+    /**
+     * Returns the input records whose IDs appear anywhere in a text. Only generated IDs can be told from other text.
+     */
     default IntStream sourcesIn(byte[] text) {
         return IntStream.empty();
     }

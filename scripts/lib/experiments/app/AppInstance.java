@@ -64,7 +64,9 @@ public final class AppInstance {
     private volatile boolean isBeingCrashed;
     private volatile boolean isClosed;
 
-    /** Is true from the moment at which an aimed crash hits a container. The lock is held until the container is dead. */
+    /**
+     * Is true from the moment at which an aimed crash hits a container. The lock is held until the container is dead.
+     */
     private volatile boolean isDying;
 
     private final Object deathLock = new Object();
@@ -181,7 +183,9 @@ public final class AppInstance {
         traffic.trigger = Optional.empty();
     }
 
-    /** Sends SIGKILL without the instance's lock, so that a proxy's thread can call this. {@link #crash} must follow. */
+    /**
+     * Sends SIGKILL without the instance's lock, so that a proxy's thread can call this. {@link #crash} must follow.
+     */
     public void killAtOnce() {
         isBeingCrashed = true;
         synchronized (deathLock) {

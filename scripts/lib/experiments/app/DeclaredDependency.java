@@ -58,7 +58,9 @@ public record DeclaredDependency(String name, ServerAddress address) {
                 .anyMatch(host -> LocalPorts.isServed(new InetSocketAddress(host, address.port())));
     }
 
-    /** Returns the one of the host's addresses on which the server listens. Throws {@link Cli.Exit} if there is none. */
+    /**
+     * Returns the one of the host's addresses on which the server listens. Throws {@link Cli.Exit} if there is none.
+     */
     public InetSocketAddress reach(int exitCode) {
         String problem = "the host is unknown";
         for (InetAddress host : resolve(address.host())) {

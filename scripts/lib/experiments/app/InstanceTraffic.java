@@ -92,6 +92,8 @@ final class InstanceTraffic implements TrafficObserver {
     /** The transactional IDs whose open transactions contain new offsets. */
     private final Set<String> transactionsWithOffsets = ConcurrentHashMap.newKeySet();
 
+    private final Set<TopicPartition> fetchedByProcess = ConcurrentHashMap.newKeySet();
+
     /** When the current process asked for the end offset of each input partition. */
     private final Map<TopicPartition, LongSummaryStatistics> endOffsetPolls = new HashMap<>();
 
@@ -111,6 +113,7 @@ final class InstanceTraffic implements TrafficObserver {
     synchronized void onStart() {
         isReady = false;
         endOffsetPolls.clear();
+        fetchedByProcess.clear();
         commitGaps.onStart();
         onResume();
     }
@@ -185,8 +188,15 @@ final class InstanceTraffic implements TrafficObserver {
 
     private ResponseHandler onFetch(Client client, FetchRequestData request) {
         for (var topic : request.topics()) {
-            topic.partitions()
-                    .forEach(entry -> onFetched(client, partition(topic.topic(), topic.topicId(), entry.partition())));
+            for (var entry : topic.partitions()) {
+                TopicPartition partition = partition(topic.topic(), topic.topicId(), entry.partition());
+                if (inputTopics.contains(partition.topic()) && fetchedByProcess.add(partition)) {
+                    context.history()
+                            .accept(new Entry.FirstFetch(
+                                    instance, partition.topic(), partition.partition(), entry.fetchOffset()));
+                }
+                onFetched(client, partition);
+            }
         }
         return null;
     }

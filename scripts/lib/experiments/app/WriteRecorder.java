@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -53,27 +54,27 @@ final class WriteRecorder implements ResponseHandler {
                     traffic.writeGate.onWrite(partition);
                     inputsByPartition.put(partition, findInputs(name, (MemoryRecords) data.records()));
                 }
-            } else if (context.setup().input().hasAlteredRecords()) {
-                topic.partitionData()
-                        .forEach(data ->
-                                addBadRecords(new TopicPartition(name, data.index()), (MemoryRecords) data.records()));
+            } else if (!name.matches(".*-(changelog|repartition)")) {
+                // A record may go to a dead-letter topic that the user hasn't listed.
+                for (var data : topic.partitionData()) {
+                    List<Integer> diverted = findInputs(name, (MemoryRecords) data.records());
+                    if (!diverted.isEmpty()) {
+                        inputsByPartition.put(new TopicPartition(name, data.index()), diverted);
+                    }
+                }
             }
         }
 
-        List<Integer> inputs =
-                inputsByPartition.values().stream().flatMap(List::stream).toList();
+        List<Integer> inputs = outputPartitions()
+                .flatMap(partition -> inputsByPartition.get(partition).stream())
+                .toList();
         isHeld = (trigger.isPresent() && trigger.get().onWrite(inputs))
                 || !context.callGate().test(Call.toKafka("write to " + String.join(", ", topics)));
     }
 
-    /** A bad record may go to a dead-letter topic that the user hasn't listed. */
-    private void addBadRecords(TopicPartition partition, MemoryRecords records) {
-        List<Integer> bad = findInputs(partition.topic(), records).stream()
-                .filter(context.setup().input()::isAltered)
-                .toList();
-        if (!bad.isEmpty()) {
-            inputsByPartition.put(partition, bad);
-        }
+    private Stream<TopicPartition> outputPartitions() {
+        return inputsByPartition.keySet().stream()
+                .filter(partition -> context.setup().outputTopics().contains(partition.topic()));
     }
 
     private List<Integer> findInputs(String topic, MemoryRecords records) {
@@ -94,7 +95,7 @@ final class WriteRecorder implements ResponseHandler {
     }
 
     boolean writesOutput() {
-        return !inputsByPartition.isEmpty();
+        return outputPartitions().findAny().isPresent();
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Container implements Program {
     private static final int KILLED_EXIT_CODE = 137;
     private static final Duration LAST_OUTPUT_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Engine engine;
+    private final EngineClient engine;
     private final String id;
     private final ContainerNetwork network;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
@@ -36,7 +36,7 @@ final class Container implements Program {
     private volatile List<ProcessHandle> processes = List.of();
 
     /** Starts a container that has been created, and appends its output to the log. */
-    Container(Engine engine, String id, ContainerNetwork network, Path log) throws IOException {
+    Container(EngineClient engine, String id, ContainerNetwork network, Path log) throws IOException {
         this.engine = engine;
         this.id = id;
         this.network = network;

@@ -41,7 +41,7 @@ public final class ContainerLauncher {
 
     public final DockerRun command;
 
-    private final Engine engine = new Engine();
+    private final EngineClient engine = new EngineClient();
     private final ContainerNetwork network;
 
     /** Throws {@link Cli.Exit} if the engine is unreachable, or lacks the image or the network. */

@@ -27,7 +27,7 @@ record ContainerNetwork(String name, ProxyAccess access, boolean isLocal) {
     private static final String DESKTOP_HOST = "host.docker.internal";
 
     /** Throws {@link Cli.Exit} if a container in this network couldn't reach the proxies. */
-    static ContainerNetwork find(Engine engine, Optional<String> option) {
+    static ContainerNetwork find(EngineClient engine, Optional<String> option) {
         Info info = engine.ask(client -> client.infoCmd().exec());
         requireOnThisMachine(engine.address());
 

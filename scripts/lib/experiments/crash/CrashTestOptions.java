@@ -215,6 +215,16 @@ public final class CrashTestOptions {
         services = serviceOptions.toSetup(plan, launcher.command);
     }
 
+    /** An installed JBang expands @FILE in place, so the options after such a file end up in its command. */
+    Optional<String> findMisplacedOption() {
+        return command.stream()
+                .filter(word ->
+                        word.matches("--(scenario|guarantee|compare|explore|dependency|max-stall|instances|junit)"))
+                .findFirst()
+                .map(option -> "Warning: " + option + " comes after '--', so it went to the application. If it is meant"
+                        + " for crash-test, put it before '--' and before any @FILE.");
+    }
+
     /** Made-up requests must not reach a server that was already running. */
     private void validateHttp(HttpInput http) {
         require(instances == 1 || http.hasAddressForEachInstance(), InputOptions.NEEDS_PORT_FOR_EACH_INSTANCE);

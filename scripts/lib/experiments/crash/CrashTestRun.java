@@ -156,6 +156,10 @@ public final class CrashTestRun extends RecordedRun {
         journal.source = "crash-test";
         history = new HistoryFile(folder.file(""));
         history.accept(setup.header());
+        options.findMisplacedOption().ifPresent(warning -> {
+            common.say("%s", warning);
+            history.accept(new Entry.Note(warning));
+        });
         options.input.remarks.forEach(remark -> history.accept(new Entry.Note(remark)));
     }
 

@@ -112,9 +112,15 @@ final class InputSource {
             return new TemplateInput(read.records());
         }
 
-        Optional<String> field = read.findIdField().filter(name -> location.equals(RecordId.KEY));
-        field.ifPresent(name -> remarks.accept("The records in " + value(FILE).orElseThrow()
-                + " have no keys, so their field '" + name + "' is the ID. To choose another, use --id-in-value."));
+        // The option that locates the ID in the output needn't fit the input too.
+        AppRecord sample = read.records().get(0);
+        boolean isLocated = !location.equals(RecordId.KEY)
+                && !location.candidates(sample.key(), sample.value(), sample.headers())
+                        .isEmpty();
+        Optional<String> field = read.findIdField().filter(name -> !isLocated);
+        field.ifPresent(
+                name -> remarks.accept("The records in " + value(FILE).orElseThrow() + " have no keys, so their field '"
+                        + name + "' is the ID. To choose another, pass an --id-in-value that matches it."));
         return new ListedInput(
                 read.records(),
                 field.map(InputFile::locationOf).orElse(location),

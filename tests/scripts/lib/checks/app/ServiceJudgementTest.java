@@ -88,7 +88,7 @@ class ServiceJudgementTest {
 
     @ParameterizedTest
     @CsvSource({
-        "INDETERMINATE, FAIL: 1 request without a response reached only one of the sink and out.",
+        "INDETERMINATE, FAIL: The sink and out disagree about 1 request that got no response.",
         "ACKNOWLEDGED, FAIL: 1 of 3 accepted requests didn't reach both the sink and out.",
         "FAILED, PASS: All 2 accepted requests reached both the sink and out"
     })

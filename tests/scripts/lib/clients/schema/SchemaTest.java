@@ -72,7 +72,8 @@ class SchemaTest {
     void encodesPlainJsonAsAvro() throws IOException {
         assertRoundTrip(
                 write("order.avsc", ORDER, ""),
-                "{\"id\":\"a\",\"count\":3,\"price\":1.5,\"at\":\"1970-01-01T00:00:00.002Z\",\"items\":[{\"size\":\"L\"}]}",
+                "{\"id\":\"a\",\"count\":3,\"price\":1.5,\"at\":\"1970-01-01T00:00:00.002Z\","
+                        + "\"items\":[{\"size\":\"L\"}]}",
                 "0000000001" + "0261" + "0206" + "040096" + "04" + "020200",
                 "{\"id\":\"a\",\"count\":3,\"price\":1.50,\"at\":2,\"items\":[{\"size\":\"L\"}]}");
     }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -24,10 +26,14 @@ class InputOptionsTest {
     Path directory;
 
     private InputPlan plan(String line) {
+        return plan(line, RecordId.KEY);
+    }
+
+    private InputPlan plan(String line, RecordId location) {
         InputOptions options = new InputOptions();
         ParseResult result = new CommandLine(options)
                 .parseArgs(line.replace("DIR", directory.toString()).split(" "));
-        return options.toPlan(result, RecordId.KEY);
+        return options.toPlan(result, location);
     }
 
     private static String describe(InputPlan plan, int topic, int index) {
@@ -80,7 +86,12 @@ class InputOptionsTest {
         Files.writeString(directory.resolve("events"), "{\"userId\":1,\"orderId\":7}\n{\"userId\":1,\"orderId\":8}\n");
 
         InputPlan plan = plan("--input in --input-file DIR/events --input-key {id}");
+        InputPlan renamed =
+                plan("--input in --input-file DIR/events", new RecordId(Pattern.compile("order=(\\d+)"), null));
 
+        assertEquals(
+                List.of("7", "8"),
+                List.of(renamed.records().id(0), renamed.records().id(1)));
         assertEquals("8={\"userId\":1,\"orderId\":8}", describe(plan, 0, 1));
     }
 }

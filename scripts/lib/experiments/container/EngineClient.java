@@ -12,7 +12,7 @@ import scripts.KillNode;
 import scripts.lib.core.cli.Standalone;
 
 /** Sends requests to the Docker engine. An interrupt doesn't cancel one. This class is thread-safe. */
-final class Engine {
+final class EngineClient {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private final KillNode.DockerEngine docker = Standalone.call(() -> new KillNode.DockerEngine(TIMEOUT));

@@ -548,9 +548,9 @@
 //SOURCES ../lib/experiments/badinput/BadRecordRun.java
 //SOURCES ../lib/experiments/badinput/Downtime.java
 //SOURCES ../lib/experiments/badinput/InputFault.java
+//SOURCES ../lib/experiments/container/AppNetwork.java
 //SOURCES ../lib/experiments/container/Container.java
 //SOURCES ../lib/experiments/container/ContainerLauncher.java
-//SOURCES ../lib/experiments/container/ContainerNetwork.java
 //SOURCES ../lib/experiments/container/DockerRun.java
 //SOURCES ../lib/experiments/container/EngineClient.java
 //SOURCES ../lib/experiments/crash/AppFaultRunner.java

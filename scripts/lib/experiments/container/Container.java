@@ -28,7 +28,7 @@ final class Container implements Program {
 
     private final EngineClient engine;
     private final String id;
-    private final ContainerNetwork network;
+    private final AppNetwork network;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
     private final CompletableFuture<Boolean> outputEnd = new CompletableFuture<>();
     private final long pid;
@@ -36,7 +36,7 @@ final class Container implements Program {
     private volatile List<ProcessHandle> processes = List.of();
 
     /** Starts a container that has been created, and appends its output to the log. */
-    Container(EngineClient engine, String id, ContainerNetwork network, Path log) throws IOException {
+    Container(EngineClient engine, String id, AppNetwork network, Path log) throws IOException {
         this.engine = engine;
         this.id = id;
         this.network = network;
@@ -169,7 +169,7 @@ final class Container implements Program {
 
     @Override
     public List<ProcessHandle> processes(Search search) {
-        if (search != Search.KNOWN && isObservable() && network.name().equals(ContainerNetwork.HOST)) {
+        if (search != Search.KNOWN && isObservable() && network.name().equals(AppNetwork.HOST)) {
             processes = findProcesses();
         }
         return processes;
@@ -188,8 +188,6 @@ final class Container implements Program {
 
     @Override
     public List<TcpSockets.TcpSocket> isolatedSockets() {
-        return isObservable() && !network.name().equals(ContainerNetwork.HOST)
-                ? TcpSockets.inNetworkOf(pid)
-                : List.of();
+        return isObservable() && !network.name().equals(AppNetwork.HOST) ? TcpSockets.inNetworkOf(pid) : List.of();
     }
 }

@@ -42,7 +42,7 @@ public final class ContainerLauncher {
     public final DockerRun command;
 
     private final EngineClient engine = new EngineClient();
-    private final ContainerNetwork network;
+    private final AppNetwork network;
 
     /** Throws {@link Cli.Exit} if the engine is unreachable, or lacks the image or the network. */
     public ContainerLauncher(DockerRun command) {
@@ -51,7 +51,7 @@ public final class ContainerLauncher {
             throw new Cli.Exit(Cli.USAGE, "crash-test can't run a container on Windows. Run it in WSL.");
         }
 
-        network = ContainerNetwork.find(engine, command.value("--network", "--net"));
+        network = AppNetwork.find(engine, command.value("--network", "--net"));
         if (engine.askIfPossible(
                         client -> client.inspectImageCmd(command.image()).exec())
                 .isEmpty()) {
@@ -67,7 +67,7 @@ public final class ContainerLauncher {
     }
 
     public boolean sharesHostNetwork() {
-        return network.name().equals(ContainerNetwork.HOST);
+        return network.name().equals(AppNetwork.HOST);
     }
 
     /** In the host's network, only its owner can see a process's sockets, and that is usually root. */

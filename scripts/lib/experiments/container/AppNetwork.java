@@ -18,7 +18,7 @@ import scripts.lib.core.os.TcpSockets;
  *
  * @param isLocal false if the containers run in a virtual machine, where their processes can't be observed
  */
-record ContainerNetwork(String name, ProxyAccess access, boolean isLocal) {
+record AppNetwork(String name, ProxyAccess access, boolean isLocal) {
     static final String HOST = "host";
 
     private static final String DEFAULT_BRIDGE = "bridge";
@@ -27,7 +27,7 @@ record ContainerNetwork(String name, ProxyAccess access, boolean isLocal) {
     private static final String DESKTOP_HOST = "host.docker.internal";
 
     /** Throws {@link Cli.Exit} if a container in this network couldn't reach the proxies. */
-    static ContainerNetwork find(EngineClient engine, Optional<String> option) {
+    static AppNetwork find(EngineClient engine, Optional<String> option) {
         Info info = engine.ask(client -> client.infoCmd().exec());
         requireOnThisMachine(engine.address());
 
@@ -36,7 +36,7 @@ record ContainerNetwork(String name, ProxyAccess access, boolean isLocal) {
                 .filter(name -> !name.equals("default"));
         if (!TcpSockets.areVisible()
                 || String.valueOf(info.getOperatingSystem()).contains("Docker Desktop")) {
-            return new ContainerNetwork(chosen.orElse(DEFAULT_BRIDGE), ProxyAccess.loopbackAs(DESKTOP_HOST), false);
+            return new AppNetwork(chosen.orElse(DEFAULT_BRIDGE), ProxyAccess.loopbackAs(DESKTOP_HOST), false);
         }
         if (String.valueOf(info.getSecurityOptions()).contains("rootless")) {
             throw new Cli.Exit(
@@ -49,16 +49,16 @@ record ContainerNetwork(String name, ProxyAccess access, boolean isLocal) {
         Optional<Network> network = engine.askIfPossible(
                 client -> client.inspectNetworkCmd().withNetworkId(name).exec());
         if (name.equals(HOST) || (network.isEmpty() && chosen.isEmpty())) {
-            return new ContainerNetwork(HOST, ProxyAccess.LOOPBACK, true);
+            return new AppNetwork(HOST, ProxyAccess.LOOPBACK, true);
         }
 
         ProxyAccess access = network.filter(found -> "bridge".equals(found.getDriver()))
-                .flatMap(ContainerNetwork::throughGateway)
+                .flatMap(AppNetwork::throughGateway)
                 .orElseThrow(() -> new Cli.Exit(
                         Cli.USAGE,
                         "'" + name + "' isn't a bridge network on this machine, so the container couldn't reach"
                                 + " crash-test's proxies. Choose one from 'docker network ls', or remove --network."));
-        return new ContainerNetwork(name, access, true);
+        return new AppNetwork(name, access, true);
     }
 
     private static void requireOnThisMachine(URI engine) {

@@ -156,8 +156,8 @@ final class Causes {
                         .map(range -> "The application wrote only a tombstone for " + range + ", which it never did"
                                 + " without a fault."),
                 firstRange(missing, neverFetched)
-                        .map(range -> "The application never fetched " + range + ", because it started behind "
-                                + range.pronoun() + ". Use auto.offset.reset=earliest."),
+                        .map(range -> "The application never fetched " + range + ", because it started at a later"
+                                + " offset. Use auto.offset.reset=earliest."),
                 IntStream.of(missing)
                         .filter(diversions::containsKey)
                         .mapToObj(this::explainDiversion)

@@ -96,6 +96,7 @@
 //SOURCES ../lib/checks/app/IdCopies.java
 //SOURCES ../lib/checks/app/Judgement.java
 //SOURCES ../lib/checks/app/LateOutput.java
+//SOURCES ../lib/checks/app/OffsetJumps.java
 //SOURCES ../lib/checks/app/OrderCheck.java
 //SOURCES ../lib/checks/app/RecordCounts.java
 //SOURCES ../lib/checks/app/ReferenceCheck.java

@@ -137,6 +137,17 @@ class CrashTestServicesTest {
 
     @Test
     @Tag("nightly")
+    void anApplicationThatIgnoresItsCommitsGetsAllOfItsCrashPoints() throws Exception {
+        CrashTestOutcome run =
+                run("crash app at each call", topicAnd(), "ignores-commits").exits(Cli.ANOMALY);
+
+        assertEquals(1, run.verdict().whole("lost"));
+        assertTrue(run.text().contains("Kafka: write to out  LOST"), run.text());
+        assertTrue(run.text().contains("Kafka: commit        stored once"), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
     void theScenarioNoneOnlyChecksTheOptions() throws Exception {
         CrashTestOutcome run = run("none", topicAnd(), "plain").exits(Cli.OK);
 

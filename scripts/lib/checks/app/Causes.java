@@ -29,6 +29,9 @@ final class Causes {
     /** The topics other than the outputs to which missing input records were written. */
     private final Map<Integer, String> diversions = new HashMap<>();
 
+    /** Finding these reads the whole history, so it waits until a record is missing. */
+    private Optional<OffsetJumps> jumps = Optional.empty();
+
     /** Consecutive offsets of one input partition. */
     private record Range(TopicPartition partition, long first, long last) {
         String offsets() {
@@ -64,6 +67,13 @@ final class Causes {
         } else if (write.state().compareTo(WriteState.REJECTED) > 0) {
             diversions.put(index, write.topic());
         }
+    }
+
+    private OffsetJumps jumps() {
+        if (jumps.isEmpty()) {
+            jumps = Optional.of(new OffsetJumps(history));
+        }
+        return jumps.orElseThrow();
     }
 
     private WriteState state(int index) {
@@ -139,8 +149,11 @@ final class Causes {
         IntPredicate neverFetched = index -> firstFetch(fetches, index)
                 .filter(first -> first.offset() > inputs.offset(index))
                 .isPresent();
+        IntPredicate passedOver = index -> state(index) == WriteState.NOT_SENT
+                && !diversions.containsKey(index)
+                && jumps().contains(inputs.partition(index), inputs.offset(index));
         int[] neverStored = IntStream.of(missing)
-                .filter(neverFetched.or(diversions::containsKey).negate())
+                .filter(neverFetched.or(passedOver).or(diversions::containsKey).negate())
                 .filter(index -> inputs.isCommitted(index, committed))
                 .toArray();
 
@@ -158,6 +171,10 @@ final class Causes {
                 firstRange(missing, neverFetched)
                         .map(range -> "The application never fetched " + range + ", because it started at a later"
                                 + " offset. Use auto.offset.reset=earliest."),
+                firstRange(missing, passedOver.and(neverFetched.negate()))
+                        .map(range -> "After a restart, the application didn't fetch " + range + ", although its group"
+                                + " hadn't committed " + range.pronoun() + ". Make it resume from its committed"
+                                + " offsets."),
                 IntStream.of(missing)
                         .filter(diversions::containsKey)
                         .mapToObj(this::explainDiversion)
@@ -218,7 +235,6 @@ final class Causes {
         return switch (furthest) {
             case NOT_SENT, UNACKNOWLEDGED ->
                 explainEarlyCommit(period, lost)
-                        .or(() -> explainJump(period, lost))
                         .or(() -> explainSkipAfterRestart(period, lost))
                         .or(() -> explainMissingWrite(period, furthest, range));
             case REJECTED ->
@@ -265,23 +281,6 @@ final class Causes {
                         + " s, and those commits include unfinished records. Turn them off (enable.auto.commit=false),"
                         + " or let them cover only the records whose work is done.")
                 .orElse(manual);
-    }
-
-    /** Finds records that a restarted application passed over, although its group hadn't committed them. */
-    private Optional<String> explainJump(Period period, int[] lost) {
-        Map<String, Long> committed = period.all(Entry.Crash.class).stream()
-                .reduce((first, second) -> second)
-                .map(Entry.Crash::committed)
-                .orElse(Map.of());
-        return firstRange(
-                        lost,
-                        index -> !committed.isEmpty()
-                                && !inputs.isCommitted(index, committed)
-                                && fetchAfterRestart(period, index)
-                                        .filter(fetch -> fetch.offset() > inputs.offset(index))
-                                        .isPresent())
-                .map(range -> "After the restart, the application didn't fetch " + range + ", although its group hadn't"
-                        + " committed " + range.pronoun() + ". Make it resume from its committed offsets.");
     }
 
     private boolean wasInterruptedEarlier(Period period, Entry.Crash crash, int[] lost) {

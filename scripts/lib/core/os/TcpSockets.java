@@ -36,6 +36,9 @@ public final class TcpSockets {
     private static final int INODE_COLUMN = 9;
     private static final String LISTENING_STATE = "0A";
 
+    /** The state and the empty queues of a socket in TIME_WAIT. A busy machine has thousands of these. */
+    private static final String CLOSED_COLUMNS = " 06 00000000:00000000 ";
+
     /** A socket that listens, is connecting or is connected. */
     public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, boolean isListening) {}
 
@@ -84,6 +87,10 @@ public final class TcpSockets {
         for (String table : TABLES) {
             try {
                 for (String line : Files.readAllLines(directory.resolve(table))) {
+                    if (line.contains(CLOSED_COLUMNS)) {
+                        continue;
+                    }
+
                     String[] columns = SPACES.split(line.strip(), INODE_COLUMN + 2);
                     if (isWantedInode.test(columns[INODE_COLUMN])) {
                         sockets.add(new TcpSocket(

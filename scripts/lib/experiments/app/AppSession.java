@@ -323,6 +323,15 @@ public final class AppSession implements Dependent {
         return instances.stream().filter(AppInstance::isWanted).toList();
     }
 
+    /** Returns true if a running process began to fetch the record's partition at a later offset. */
+    public boolean hasStartedAfter(int index) {
+        long offset = progress.inputs.offset(index);
+        return offset != InputTable.NO_OFFSET
+                && wantedInstances().stream()
+                        .map(instance -> instance.traffic.firstFetches)
+                        .anyMatch(fetches -> fetches.getOrDefault(progress.inputs.partition(index), offset) > offset);
+    }
+
     /** Kills instances, records what they had committed, and starts them again. */
     public void crashAndRestart(List<AppInstance> victims, AppChange.Kind kind)
             throws IOException, InterruptedException {

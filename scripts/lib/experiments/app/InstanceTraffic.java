@@ -92,7 +92,8 @@ final class InstanceTraffic implements TrafficObserver {
     /** The transactional IDs whose open transactions contain new offsets. */
     private final Set<String> transactionsWithOffsets = ConcurrentHashMap.newKeySet();
 
-    private final Set<TopicPartition> fetchedByProcess = ConcurrentHashMap.newKeySet();
+    /** The offset at which the current process began to fetch each input partition. */
+    final Map<TopicPartition, Long> firstFetches = new ConcurrentHashMap<>();
 
     /** When the current process asked for the end offset of each input partition. */
     private final Map<TopicPartition, LongSummaryStatistics> endOffsetPolls = new HashMap<>();
@@ -113,7 +114,7 @@ final class InstanceTraffic implements TrafficObserver {
     synchronized void onStart() {
         isReady = false;
         endOffsetPolls.clear();
-        fetchedByProcess.clear();
+        firstFetches.clear();
         commitGaps.onStart();
         onResume();
     }
@@ -190,7 +191,8 @@ final class InstanceTraffic implements TrafficObserver {
         for (var topic : request.topics()) {
             for (var entry : topic.partitions()) {
                 TopicPartition partition = partition(topic.topic(), topic.topicId(), entry.partition());
-                if (inputTopics.contains(partition.topic()) && fetchedByProcess.add(partition)) {
+                if (inputTopics.contains(partition.topic())
+                        && firstFetches.putIfAbsent(partition, entry.fetchOffset()) == null) {
                     context.history()
                             .accept(new Entry.FirstFetch(
                                     instance, partition.topic(), partition.partition(), entry.fetchOffset()));

@@ -72,12 +72,18 @@ final class CrashPoints {
 
         int tested = 0;
         int reached = 0;
+        boolean hasSkippedRecord = false;
         while (tested < Math.min(points.size(), MAX_POINTS) && hasInput()) {
             reached += test(points.get(tested++)) ? 1 : 0;
             if (!hasRecovered()) {
                 // The drain at the end of the period reports the stall.
                 return;
             }
+            hasSkippedRecord |= !isCommitted();
+        }
+
+        if (hasSkippedRecord) {
+            drain.nudge();
         }
 
         if (!hasInput() && (points.isEmpty() || tested < Math.min(points.size(), MAX_POINTS))) {
@@ -219,8 +225,9 @@ final class CrashPoints {
         return !(progress.hasRequests || session.traffic.commitsOffsets()) || progress.isCommitted(progress.fed() - 1);
     }
 
+    /** An application that ignores its commits may skip the record after a restart, and then never commits it. */
     private boolean hasRecovered() {
-        return !session.isStarting() && isCommitted();
+        return !session.isStarting() && (isCommitted() || session.hasStartedAfter(progress.fed() - 1));
     }
 
     /** Until its record is committed, a later crash would make the application handle it again. */

@@ -152,13 +152,17 @@ public final class AppDrain {
     }
 
     /** An application may skip the last records of a partition, and commit past them only when more arrive. */
+    public void nudge() throws Exception {
+        app.feedMore(NUDGE_RECORDS);
+    }
+
     private void awaitHandled() throws Exception {
         Callable<Boolean> isHandled = () -> isHandledUpTo(progress.fed());
         for (int nudge = 0; nudge < MAX_NUDGES && app.usualDelay().isPresent() && !progress.hasRequests; nudge++) {
             if (waits.whileProgressing(waits::nudgeDelay, isHandled)) {
                 return;
             }
-            app.feedMore(NUDGE_RECORDS);
+            nudge();
         }
 
         if (!waits.whileProgressing(app::patience, isHandled) && !skipLostRecords()) {

@@ -61,6 +61,15 @@ class CausesTest {
     }
 
     @Test
+    void aRestartWithoutACrashMayPassOverARecordToo() {
+        PlantedHistory history = losingD()
+                .add(new Entry.Commit(1, "g", Map.of("in-0", 3L), Instant.EPOCH))
+                .add(new Entry.FirstFetch(1, "in", 0, 4));
+
+        assertCause(history, "didn't fetch offset 3 of in-0, although its group hadn't committed it");
+    }
+
+    @Test
     void aRecordBeforeThePartitionsFirstFetchWasNeverFetched() {
         PlantedHistory history = losingD()
                 .add(new Entry.Input(3, "d", "in", 4, 0, 0, Entry.Outcome.ACKNOWLEDGED))

@@ -25,7 +25,7 @@ import support.Terminal;
 import support.TestCluster;
 import toolkit.DocumentsTest;
 
-/** Runs the guide's command for each framework. The correct applications must pass. */
+/** Runs the documented command for each framework. The correct applications must pass. */
 @Tag("records")
 @Tag("nightly")
 class FrameworksTest {
@@ -41,7 +41,7 @@ class FrameworksTest {
     }
 
     private static List<String> documented(String program) throws Exception {
-        return new ArrayList<>(DocumentsTest.crashTestArguments("docs/guides/test-your-application.md", program));
+        return new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/frameworks.md", program));
     }
 
     private CrashTestOutcome assertPasses(List<String> arguments, Map<String, String> variables) throws Exception {

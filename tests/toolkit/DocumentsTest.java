@@ -39,14 +39,14 @@ public class DocumentsTest {
         return files().stream().filter(name -> name.endsWith(".md")).toList();
     }
 
-    /** Skips symbolic links, which only keep old paths working, and the dependencies of the example clients. */
+    /** Skips symbolic links, which only keep old paths working, and the dependencies and builds of the examples. */
     private static List<String> files() throws IOException {
         List<String> names = new ArrayList<>(List.of("README.md"));
         for (String directory : List.of("docs", "examples")) {
             try (Stream<Path> files = Files.walk(REPO.resolve(directory))) {
                 files.filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS))
                         .map(file -> REPO.relativize(file).toString())
-                        .filter(name -> !name.matches(".*/(node_modules|bin)/.*"))
+                        .filter(name -> !name.matches(".*/(node_modules|bin|build|target)/.*"))
                         .sorted()
                         .forEach(names::add);
             }

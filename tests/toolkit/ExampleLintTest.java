@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -18,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import support.Examples;
+import support.Repository;
 import support.Terminal;
 
 /** Lints and type-checks the example applications and test suites. LintTest covers their JavaScript. */
@@ -27,10 +30,16 @@ class ExampleLintTest {
     private static final List<String> PYTHON_FILES = List.of(
             "examples/frameworks/postgres_sink.py",
             "examples/frameworks/python_invoicer.py",
+            "examples/relays/aiokafka_relay.py",
+            "examples/relays/confluent_relay.py",
+            "examples/relays/kafka_python_relay.py",
             "examples/test-suites/test_broker_failure.py");
 
     static List<Path> scripts() throws IOException {
-        return Examples.scripts("your-application", "published-bugs", "frameworks", "test-suites");
+        List<Path> scripts = new ArrayList<>(
+                Examples.scripts("your-application", "published-bugs", "frameworks", "relays", "test-suites"));
+        scripts.add(Repository.ROOT.resolve("bench/Frameworks.java"));
+        return scripts;
     }
 
     /** The excluded lints concern the libraries' jars and resources that are only closed. */
@@ -51,7 +60,7 @@ class ExampleLintTest {
                         "-cp",
                         libraries,
                         "-sourcepath",
-                        script.getParent().toString(),
+                        script.getParent() + File.pathSeparator + Repository.ROOT,
                         "-d",
                         classes.toString(),
                         script.toString());
@@ -80,7 +89,9 @@ class ExampleLintTest {
                 Terminal.has("go") && Files.exists(Examples.SARAMA),
                 "Debian's Go and Sarama packages aren't installed");
 
-        assertEquals("", Examples.run("gofmt", "-d", "examples/frameworks/sarama-invoicer.go"));
-        assertEquals("", Examples.go("vet", "examples/frameworks/sarama-invoicer.go"));
+        for (String file : List.of("examples/frameworks/sarama-invoicer.go", "examples/relays/sarama/relay.go")) {
+            assertEquals("", Examples.run("gofmt", "-d", file));
+            assertEquals("", Examples.go("vet", file));
+        }
     }
 }

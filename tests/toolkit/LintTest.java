@@ -49,7 +49,13 @@ class LintTest {
 
     @Test
     void esLint() throws Exception {
-        findsNothing(installed("eslint"), "--config", "tests/lint/eslint.config.mjs", "scripts", "examples/frameworks");
+        findsNothing(
+                installed("eslint"),
+                "--config",
+                "tests/lint/eslint.config.mjs",
+                "scripts",
+                "examples/frameworks",
+                "examples/relays/*.js");
     }
 
     @Test

@@ -1,0 +1,139 @@
+package bench;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Generates the table of docs/results/frameworks.md from the data file. */
+final class RelayTable {
+    private static final Path PAGE = Path.of("docs/results/frameworks.md");
+    private static final String FIRST_HEADING = "| Framework | Its documentation |";
+
+    /** Each column covers the faults whose titles start in one of these ways. */
+    private enum Column {
+        CRASH("Crash", "Crash|Stop|Pause|Backlog"),
+        REJECTED_WRITE("Rejected write", "Rejected write"),
+        BROKER_FAILURE("Broker failure", "Death|Isolation|Lost commit"),
+        BAD_RECORD("Bad record", "Malformed|Tombstone|Empty|Record without|Large|Same event"),
+        NEW_PARTITIONS("New partitions", "New partitions");
+
+        final String heading;
+        private final String titles;
+
+        Column(String heading, String titles) {
+            this.heading = heading;
+            this.titles = titles;
+        }
+
+        boolean covers(Map<?, ?> fault) {
+            return String.valueOf(fault.get("fault")).matches("(" + titles + ").*");
+        }
+    }
+
+    /** A later constant is worse, and the worst one describes a column. */
+    private enum Outcome {
+        SKIPPED("-"),
+        SAFE("Safe"),
+        UNKNOWN("Unknown"),
+        RESTART("Needs a restart"),
+        STOPS("Stops"),
+        STALLS("**Stalls**"),
+        LOSES("**Loses**");
+
+        final String text;
+
+        Outcome(String text) {
+            this.text = text;
+        }
+
+        static Outcome of(Map<?, ?> fault) {
+            String note = String.valueOf(fault.get("note"));
+            if (fault.get("lost") instanceof Number lost && lost.longValue() > 0) {
+                return LOSES;
+            }
+            if (note.contains("stopped the application")) {
+                return STOPS;
+            }
+            return switch (String.valueOf(fault.get("result"))) {
+                case "fail" -> STALLS;
+                case "pass" -> note.contains("needed a restart") ? RESTART : SAFE;
+                case "skipped" -> SKIPPED;
+                default -> UNKNOWN;
+            };
+        }
+    }
+
+    private RelayTable() {}
+
+    static void update(List<Relay> relays, List<RelayResult> results) throws IOException {
+        List<String> lines = new ArrayList<>();
+        lines.add(FIRST_HEADING
+                + Stream.of(Column.values())
+                        .map(column -> " " + column.heading + " |")
+                        .collect(Collectors.joining())
+                + " Safe settings | Runs |");
+        lines.add("|---".repeat(Column.values().length + 3) + "|--:|");
+        relays.stream()
+                .filter(relay ->
+                        !RelayResult.of(results, relay, Relay.Variant.DEFAULTS).isEmpty())
+                .sorted(Comparator.comparing((Relay relay) -> relay.text("language"))
+                        .thenComparing(relay -> relay.text("title").toLowerCase(Locale.ROOT)))
+                .forEach(relay -> lines.add(row(relay, results)));
+
+        String table = "(?m)^" + FIRST_HEADING.replace("|", "\\|") + ".*\n(\\|.*\n)*";
+        Files.writeString(
+                PAGE,
+                Files.readString(PAGE).replaceFirst(table, Matcher.quoteReplacement(String.join("\n", lines) + "\n")));
+    }
+
+    private static String row(Relay relay, List<RelayResult> results) {
+        List<RelayResult> defaults = RelayResult.of(results, relay, Relay.Variant.DEFAULTS);
+        List<RelayResult> safe = RelayResult.of(results, relay, Relay.Variant.SAFE);
+        List<String> cells = new ArrayList<>();
+        cells.add(relay.text("title") + " " + relay.text("version") + " (" + relay.text("language") + ")");
+        cells.add("[" + relay.text("promise") + "](" + relay.text("documentation") + ")");
+        Stream.of(Column.values()).forEach(column -> cells.add(describe(column, defaults)));
+        cells.add(describeSettings(relay, defaults, safe));
+
+        boolean isConfirmed = Stream.concat(defaults.stream(), safe.stream()).allMatch(RelayResult::isConfirmed);
+        cells.add(defaults.size()
+                + (relay.has(Relay.Variant.SAFE) ? " + " + safe.size() : "")
+                + (isConfirmed ? "" : ", unconfirmed"));
+        return "| " + String.join(" | ", cells) + " |";
+    }
+
+    private static String describe(Column column, List<RelayResult> runs) {
+        List<Outcome> outcomes = runs.stream()
+                .map(run -> run.faults().stream()
+                        .filter(column::covers)
+                        .map(Outcome::of)
+                        .max(Comparator.naturalOrder())
+                        .orElse(Outcome.UNKNOWN))
+                .distinct()
+                .sorted(Comparator.reverseOrder())
+                .toList();
+        return outcomes.get(0).text + (outcomes.size() > 1 ? " (varies)" : "");
+    }
+
+    private static String describeSettings(Relay relay, List<RelayResult> defaults, List<RelayResult> safe) {
+        if (!relay.has(Relay.Variant.SAFE)) {
+            return defaults.stream().anyMatch(run -> run.verdict().equals("fail")) ? "None found" : "The defaults";
+        }
+
+        String settings = relay.text("safeSettings");
+        if (safe.stream().anyMatch(run -> run.verdict().equals("fail"))) {
+            return "None found. This still fails: " + settings;
+        }
+        boolean hasPassed =
+                !safe.isEmpty() && safe.stream().allMatch(run -> run.verdict().equals("pass"));
+        return hasPassed ? settings : "Not verified: " + settings;
+    }
+}

@@ -1,0 +1,49 @@
+///usr/bin/env jbang "$0" "$@" ; exit $?
+//JAVA 17+
+//DEPS org.apache.flink:flink-connector-kafka:5.0.0-2.2
+//DEPS org.apache.flink:flink-connector-base:2.2.1
+//DEPS org.apache.flink:flink-clients:2.2.1
+//DEPS org.slf4j:slf4j-simple:1.7.36
+//RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
+
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.serialization.SimpleStringSchema;
+import org.apache.flink.connector.base.DeliveryGuarantee;
+import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
+import org.apache.flink.connector.kafka.sink.KafkaSink;
+import org.apache.flink.connector.kafka.source.KafkaSource;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.kafka.clients.consumer.OffsetResetStrategy;
+
+/** Relays with a local Flink job. After a crash, it resumes from the offsets that its last checkpoint committed. */
+class FlinkRelay {
+    private static final long CHECKPOINT_INTERVAL_MS = 1_000;
+
+    @SuppressWarnings("deprecation") // Flink's API still takes Kafka's deprecated enum.
+    public static void main(String... args) throws Exception {
+        String bootstrap = System.getenv("KAFKA_BOOTSTRAP");
+        KafkaSource<String> orders = KafkaSource.<String>builder()
+                .setBootstrapServers(bootstrap)
+                .setTopics("orders")
+                .setGroupId("relay")
+                .setStartingOffsets(OffsetsInitializer.committedOffsets(OffsetResetStrategy.EARLIEST))
+                .setValueOnlyDeserializer(new SimpleStringSchema())
+                .build();
+        KafkaSink<String> invoices = KafkaSink.<String>builder()
+                .setBootstrapServers(bootstrap)
+                .setRecordSerializer(KafkaRecordSerializationSchema.<String>builder()
+                        .setTopic("invoices")
+                        .setValueSerializationSchema(new SimpleStringSchema())
+                        .build())
+                .setDeliveryGuarantee(DeliveryGuarantee.AT_LEAST_ONCE)
+                .build();
+
+        StreamExecutionEnvironment job = StreamExecutionEnvironment.getExecutionEnvironment();
+        job.setParallelism(1).enableCheckpointing(CHECKPOINT_INTERVAL_MS);
+        job.fromSource(orders, WatermarkStrategy.noWatermarks(), "orders")
+                .map(order -> order.split("\"")[3])
+                .sinkTo(invoices);
+        job.execute("relay");
+    }
+}

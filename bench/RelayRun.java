@@ -48,13 +48,14 @@ final class RelayRun {
         arguments.addAll(relay.command(variant));
 
         Instant start = Instant.now();
-        Thread cleanup = new Thread(this::deleteCluster);
+        Process crashTest = jbang(arguments, "output.txt");
+        Thread cleanup = new Thread(() -> cleanUp(crashTest));
         Runtime.getRuntime().addShutdownHook(cleanup);
         try {
-            jbang(arguments, "output.txt").waitFor();
+            crashTest.waitFor();
             return toResult(Duration.between(start, Instant.now()));
         } finally {
-            deleteCluster();
+            cleanUp(crashTest);
             Runtime.getRuntime().removeShutdownHook(cleanup);
         }
     }
@@ -72,7 +73,11 @@ final class RelayRun {
         return builder.start();
     }
 
-    private void deleteCluster() {
+    /** crash-test stops its relay when it gets SIGTERM, but --keep leaves its cluster running. */
+    private synchronized void cleanUp(Process crashTest) {
+        crashTest.destroy();
+        crashTest.onExit().join();
+
         Path cluster = directory.resolve("home/crash-test/cluster-1");
         try {
             jbang(List.of("cluster", "delete", "--data-dir", cluster.toString()), "deletion.txt")
@@ -92,6 +97,10 @@ final class RelayRun {
 
         Map<String, Object> verdict =
                 JSON.std.mapFrom(run.resolve("verdict.json").toFile());
+        if (!List.of("pass", "fail").contains(verdict.get("verdict"))) {
+            throw new IOException(verdict.get("text") + " See " + output);
+        }
+
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("name", relay.name());
         fields.put("variant", variant.toString());
@@ -125,7 +134,19 @@ final class RelayRun {
         Path missing = run.resolve("missing.txt");
         Set<String> reported = (Files.exists(missing) ? Files.readAllLines(missing) : List.<String>of())
                 .stream().map(line -> line.replaceFirst("\t.*", "")).collect(Collectors.toSet());
-        boolean confirmsStall = !verdict.containsKey("stall") || !absent.isEmpty();
-        return Map.of("absent", absent.size(), "confirmsVerdict", absent.containsAll(reported) && confirmsStall);
+        boolean areOthersExplained = verdict.containsKey("stall")
+                ? !absent.isEmpty()
+                : absent.size() <= reported.size() + countSkippedAtBadRecords();
+        return Map.of("absent", absent.size(), "confirmsVerdict", absent.containsAll(reported) && areOthersExplained);
+    }
+
+    private int countSkippedAtBadRecords() throws IOException {
+        int skipped = 0;
+        for (String line : Files.readAllLines(run.resolve("history.jsonl"))) {
+            if (line.startsWith("{\"op\":\"unblocked\"")) {
+                skipped += ((List<?>) JSON.std.mapFrom(line).get("skipped")).size();
+            }
+        }
+        return skipped;
     }
 }

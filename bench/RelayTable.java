@@ -17,30 +17,44 @@ final class RelayTable {
     private static final Path PAGE = Path.of("docs/results/frameworks.md");
     private static final String FIRST_HEADING = "| Framework | Its documentation |";
 
-    /** Each column covers the faults whose titles start in one of these ways. */
+    /** Each column covers the faults whose titles start in one of these ways, and names the last of them. */
     private enum Column {
-        CRASH("Crash", "Crash|Stop|Pause|Backlog"),
-        REJECTED_WRITE("Rejected write", "Rejected write"),
-        BROKER_FAILURE("Broker failure", "Death|Isolation|Lost commit"),
-        BAD_RECORD("Bad record", "Malformed|Tombstone|Empty|Record without|Large|Same event"),
-        NEW_PARTITIONS("New partitions", "New partitions");
+        CRASH("Crash", "Crash|Stop|Pause|Backlog", "Backlog"),
+        REJECTED_WRITE("Rejected write", "Rejected write", "Rejected write"),
+        BROKER_FAILURE("Broker failure", "Death|Isolation|Lost commit", "Death of the group coordinator"),
+        BAD_RECORD("Bad record", "Malformed|Tombstone|Empty|Record without|Large|Same event", "Same event"),
+        NEW_PARTITIONS("New partitions", "New partitions", "New partitions");
 
         final String heading;
         private final String titles;
+        private final String lastTitle;
 
-        Column(String heading, String titles) {
+        Column(String heading, String titles, String lastTitle) {
             this.heading = heading;
             this.titles = titles;
+            this.lastTitle = lastTitle;
         }
 
-        boolean covers(Map<?, ?> fault) {
-            return String.valueOf(fault.get("fault")).matches("(" + titles + ").*");
+        /** A run that ended early proves a loss, but it doesn't prove that the relay is safe. */
+        Outcome outcomeOf(RelayResult run) {
+            boolean isComplete = run.faults().stream().anyMatch(fault -> hasTitle(fault, lastTitle));
+            return Stream.concat(
+                            run.faults().stream()
+                                    .filter(fault -> hasTitle(fault, titles))
+                                    .map(Outcome::of),
+                            Stream.of(isComplete ? Outcome.SKIPPED : Outcome.UNKNOWN))
+                    .max(Comparator.naturalOrder())
+                    .orElseThrow();
+        }
+
+        private static boolean hasTitle(Map<?, ?> fault, String starts) {
+            return String.valueOf(fault.get("fault")).matches("(" + starts + ").*");
         }
     }
 
     /** A later constant is worse, and the worst one describes a column. */
     private enum Outcome {
-        SKIPPED("-"),
+        SKIPPED("Not applicable"),
         SAFE("Safe"),
         UNKNOWN("Unknown"),
         RESTART("Needs a restart"),
@@ -98,7 +112,7 @@ final class RelayTable {
         List<RelayResult> defaults = RelayResult.of(results, relay, Relay.Variant.DEFAULTS);
         List<RelayResult> safe = RelayResult.of(results, relay, Relay.Variant.SAFE);
         List<String> cells = new ArrayList<>();
-        cells.add(relay.text("title") + " " + relay.text("version") + " (" + relay.text("language") + ")");
+        cells.add(relay.text("title") + " (" + relay.text("version") + ", " + relay.text("language") + ")");
         cells.add("[" + relay.text("promise") + "](" + relay.text("documentation") + ")");
         Stream.of(Column.values()).forEach(column -> cells.add(describe(column, defaults)));
         cells.add(describeSettings(relay, defaults, safe));
@@ -112,11 +126,7 @@ final class RelayTable {
 
     private static String describe(Column column, List<RelayResult> runs) {
         List<Outcome> outcomes = runs.stream()
-                .map(run -> run.faults().stream()
-                        .filter(column::covers)
-                        .map(Outcome::of)
-                        .max(Comparator.naturalOrder())
-                        .orElse(Outcome.UNKNOWN))
+                .map(column::outcomeOf)
                 .distinct()
                 .sorted(Comparator.reverseOrder())
                 .toList();
@@ -132,8 +142,6 @@ final class RelayTable {
         if (safe.stream().anyMatch(run -> run.verdict().equals("fail"))) {
             return "None found. This still fails: " + settings;
         }
-        boolean hasPassed =
-                !safe.isEmpty() && safe.stream().allMatch(run -> run.verdict().equals("pass"));
-        return hasPassed ? settings : "Not verified: " + settings;
+        return safe.isEmpty() ? "Not verified: " + settings : settings;
     }
 }

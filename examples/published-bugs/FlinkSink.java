@@ -6,15 +6,17 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 
-import org.apache.kafka.clients.consumer.OffsetResetStrategy;
+import java.util.Map;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
 import org.apache.flink.connector.kafka.source.KafkaSource;
 import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.kafka.clients.consumer.OffsetResetStrategy;
 
 /**
  * An at-least-once Flink job. With flink-connector-kafka 3.2.0, it ignores a failed write (FLINK-35749). After a crash,
@@ -43,7 +45,12 @@ final class FlinkSink {
                 .setDeliveryGuarantee(DeliveryGuarantee.AT_LEAST_ONCE)
                 .build();
 
-        StreamExecutionEnvironment job = StreamExecutionEnvironment.getExecutionEnvironment();
+        // By default, Flink's local cluster accepts jobs from other machines.
+        Configuration loopback = Configuration.fromMap(Map.of(
+                "rest.bind-address", "127.0.0.1",
+                "jobmanager.bind-host", "127.0.0.1",
+                "taskmanager.bind-host", "127.0.0.1"));
+        StreamExecutionEnvironment job = StreamExecutionEnvironment.getExecutionEnvironment(loopback);
         job.setParallelism(1).enableCheckpointing(CHECKPOINT_INTERVAL_MS);
         job.fromSource(orders, WatermarkStrategy.noWatermarks(), "orders").sinkTo(invoices);
         job.execute("invoicer");

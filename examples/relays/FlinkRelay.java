@@ -6,8 +6,10 @@
 //DEPS org.slf4j:slf4j-simple:1.7.36
 //RUNTIME_OPTIONS -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dorg.slf4j.simpleLogger.defaultLogLevel=warn
 
+import java.util.Map;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.serialization.SimpleStringSchema;
+import org.apache.flink.configuration.Configuration;
 import org.apache.flink.connector.base.DeliveryGuarantee;
 import org.apache.flink.connector.kafka.sink.KafkaRecordSerializationSchema;
 import org.apache.flink.connector.kafka.sink.KafkaSink;
@@ -39,7 +41,12 @@ class FlinkRelay {
                 .setDeliveryGuarantee(DeliveryGuarantee.AT_LEAST_ONCE)
                 .build();
 
-        StreamExecutionEnvironment job = StreamExecutionEnvironment.getExecutionEnvironment();
+        // By default, Flink's local cluster accepts jobs from other machines.
+        Configuration loopback = Configuration.fromMap(Map.of(
+                "rest.bind-address", "127.0.0.1",
+                "jobmanager.bind-host", "127.0.0.1",
+                "taskmanager.bind-host", "127.0.0.1"));
+        StreamExecutionEnvironment job = StreamExecutionEnvironment.getExecutionEnvironment(loopback);
         job.setParallelism(1).enableCheckpointing(CHECKPOINT_INTERVAL_MS);
         job.fromSource(orders, WatermarkStrategy.noWatermarks(), "orders")
                 .map(order -> order.split("\"")[3])

@@ -21,7 +21,7 @@ class MirrorRelay {
         settings.put("B.bootstrap.servers", System.getenv("KAFKA_BOOTSTRAP"));
         settings.put("A->B.enabled", "true");
         settings.put("A->B.topics", "orders");
-        settings.put("offset.flush.interval.ms", "1000");
+        settings.put("B.offset.flush.interval.ms", "1000");
 
         MirrorMaker mirror = new MirrorMaker(settings);
         mirror.start();

@@ -17,7 +17,7 @@ def on_delivery(error: Optional[KafkaError], _: Message) -> None:
 
 
 def main() -> None:
-    shared = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP"]}
+    shared: dict[str, object] = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP"]}
     safe = {"enable.auto.offset.store": False, "auto.offset.reset": "earliest"} if IS_SAFE else {}
     producer = Producer(shared)
     consumer = Consumer({**shared, **safe, "group.id": "relay"})

@@ -1,4 +1,5 @@
-// Relays with @platformatic/kafka. With the argument "safe", it resumes from its commits, and commits after each write.
+// Relays with @platformatic/kafka. With the argument "safe", it uses acks=all, commits after each write, and resumes
+// from its commits.
 
 /** @returns {Promise<void>} */
 async function main() {
@@ -6,7 +7,7 @@ async function main() {
   const isSafe = process.argv.includes('safe');
   const shared = { clientId: 'relay', bootstrapBrokers: [String(process.env.KAFKA_BOOTSTRAP)] };
   const consumer = new Consumer({ ...shared, groupId: 'relay', deserializers: stringDeserializers });
-  const producer = new Producer({ ...shared, serializers: stringSerializers });
+  const producer = new Producer({ ...shared, serializers: stringSerializers, ...(isSafe && { acks: -1 }) });
 
   const orders = isSafe
     ? await consumer.consume({ topics: ['orders'], mode: 'committed', fallbackMode: 'earliest', autocommit: false })

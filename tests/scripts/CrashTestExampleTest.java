@@ -90,6 +90,7 @@ class CrashTestExampleTest {
     }
 
     @Test
+    @Tag("nightly")
     void passesTheCorrectVersionThroughEveryFault() throws Exception {
         Path junit = directory.resolve("junit.xml");
         CrashTestOutcome run =

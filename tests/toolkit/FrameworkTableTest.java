@@ -67,6 +67,7 @@ class FrameworkTableTest {
         String line =
                 "{'name':'x','version':'1','variant':'%s','verdict':'fail','count':{'confirmsVerdict':%s},'faults':"
                         + "[{'fault':'Crash before a commit','result':'%s','lost':%d},"
+                        + "{'fault':'Lost commit response','result':'pass'},"
                         + "{'fault':'Tombstone','result':'pass','note':'stopped the application'}]}";
         Files.write(
                 root.resolve(DATA),

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BinaryOperator;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
@@ -19,6 +20,9 @@ import scripts.lib.checks.history.Period;
 
 /** Explains lost and duplicated IDs, but only as far as the recorded commits and acknowledgements prove it. */
 final class Causes {
+    private static final Set<WriteState> UNCONFIRMED =
+            Set.of(WriteState.NOT_SENT, WriteState.UNACKNOWLEDGED, WriteState.REJECTED);
+
     private final History history;
     private final InputTable inputs;
     private final IdCopies copies;
@@ -149,7 +153,7 @@ final class Causes {
         IntPredicate neverFetched = index -> firstFetch(fetches, index)
                 .filter(first -> first.offset() > inputs.offset(index))
                 .isPresent();
-        IntPredicate passedOver = index -> state(index) == WriteState.NOT_SENT
+        IntPredicate passedOver = index -> UNCONFIRMED.contains(state(index))
                 && !diversions.containsKey(index)
                 && jumps().contains(inputs.partition(index), inputs.offset(index));
         int[] neverStored = IntStream.of(missing)
@@ -300,9 +304,9 @@ final class Causes {
         IntPredicate isSkipped =
                 index -> crash.isPresent() && isPending(index, crash.get()) && state(index) == WriteState.NOT_SENT;
         return firstRange(lost, isSkipped).map(range -> {
-            boolean wasFetched = fetchAfterRestart(
-                            period,
-                            IntStream.of(lost).filter(isSkipped).findFirst().orElseThrow())
+            int first = IntStream.of(lost).filter(isSkipped).findFirst().orElseThrow();
+            boolean wasFetched = fetchAfterRestart(period, first)
+                    .filter(fetch -> fetch.offset() <= inputs.offset(first))
                     .isPresent();
             return "The application hadn't committed " + range + " when it crashed. After the restart, it "
                     + (wasFetched ? "fetched " + range.pronoun() + " again, and " : "") + "committed past "

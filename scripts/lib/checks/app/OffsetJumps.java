@@ -17,6 +17,7 @@ final class OffsetJumps {
     OffsetJumps(History history) {
         // A commit request may have failed, which can only hide a jump. A crash records the actual offsets.
         Map<String, Long> committed = new HashMap<>();
+        Map<TopicPartition, Long> firstFetches = new HashMap<>();
         history.replay((entry, period) -> {
             if (entry instanceof Entry.Commit commit) {
                 committed.putAll(commit.offsets());
@@ -24,8 +25,11 @@ final class OffsetJumps {
                 committed.putAll(crash.committed());
             } else if (entry instanceof Entry.FirstFetch fetch) {
                 TopicPartition partition = new TopicPartition(fetch.topic(), fetch.partition());
-                long offset = committed.getOrDefault(partition.toString(), fetch.offset());
-                if (offset < fetch.offset()) {
+                firstFetches.putIfAbsent(partition, fetch.offset());
+                long offset = committed.getOrDefault(partition.toString(), firstFetches.get(partition));
+
+                // An application that never commits keeps its position elsewhere.
+                if (!committed.isEmpty() && offset < fetch.offset()) {
                     jumps.add(new Jump(partition, offset, fetch.offset()));
                 }
             }

@@ -70,6 +70,16 @@ class CausesTest {
     }
 
     @Test
+    void aRestartMayPassOverAPartitionWithoutACommitAndOverARejectedWrite() {
+        PlantedHistory history = losingD()
+                .add(new Entry.Commit(1, "g", Map.of("in-1", 1L), Instant.EPOCH))
+                .add(new Entry.Write(1, "out", 0, -1, Entry.WriteState.REJECTED, List.of(3)))
+                .add(new Entry.FirstFetch(1, "in", 0, 4));
+
+        assertCause(history, "didn't fetch offset 3 of in-0");
+    }
+
+    @Test
     void aRecordBeforeThePartitionsFirstFetchWasNeverFetched() {
         PlantedHistory history = losingD()
                 .add(new Entry.Input(3, "d", "in", 4, 0, 0, Entry.Outcome.ACKNOWLEDGED))

@@ -17,8 +17,8 @@ def on_delivery(error: Optional[KafkaError], _: Message) -> None:
 
 
 def main() -> None:
-    shared: dict[str, object] = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP"]}
-    safe = {"enable.auto.offset.store": False, "auto.offset.reset": "earliest"} if IS_SAFE else {}
+    shared = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP"]}
+    safe = {"enable.auto.offset.store": "false", "auto.offset.reset": "earliest"} if IS_SAFE else {}
     producer = Producer(shared)
     consumer = Consumer({**shared, **safe, "group.id": "relay"})
     consumer.subscribe(["orders"])

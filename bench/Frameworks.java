@@ -43,6 +43,10 @@ class Frameworks implements Callable<Integer> {
     @Option(names = "--parallel", description = "How many runs at a time, with at least one core each (default: 1).")
     int parallel = 1;
 
+    /** At crash-test's own default, a relay that starts slowly spends most of a run on its backlog. */
+    @Option(names = "--rate", description = "The input records per second (default: 50).")
+    int rate = 50;
+
     @Option(names = "--table-only", description = "Only regenerate the table from the data file.")
     boolean isTableOnly;
 
@@ -53,7 +57,7 @@ class Frameworks implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
-        if (!Files.exists(Relay.CATALOG) || rounds < 1 || parallel < 1) {
+        if (!Files.exists(Relay.CATALOG) || rounds < 1 || parallel < 1 || rate < 1) {
             System.err.println("Run this in the repository's root, and pass numbers that are at least 1.");
             return USAGE;
         }
@@ -107,9 +111,9 @@ class Frameworks implements Callable<Integer> {
         return problem.isEmpty();
     }
 
-    private static boolean run(Relay relay, Relay.Variant variant) throws InterruptedException {
+    private boolean run(Relay relay, Relay.Variant variant) throws InterruptedException {
         try {
-            RelayResult result = new RelayRun(relay, variant).run();
+            RelayResult result = new RelayRun(relay, variant, rate).run();
             result.append();
             System.out.println(relay.name() + ", " + variant + ": " + result.lastLine());
             return true;

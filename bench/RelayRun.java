@@ -27,20 +27,34 @@ final class RelayRun {
 
     private final Relay relay;
     private final Relay.Variant variant;
+    private final int rate;
     private final Path directory;
     private final Path run;
+    private Optional<Process> crashTest = Optional.empty();
 
-    RelayRun(Relay relay, Relay.Variant variant) throws IOException {
+    RelayRun(Relay relay, Relay.Variant variant, int rate) throws IOException {
         this.relay = relay;
         this.variant = variant;
+        this.rate = rate;
         directory = Files.createTempDirectory(Files.createDirectories(RUNS), relay.name() + "-" + variant + "-");
         run = directory.resolve("run");
+        shareCache();
+    }
+
+    /** Each run has its own KRAFT_LAB_HOME. Without the user's cache, its brokers would need twice as long to start. */
+    private void shareCache() throws IOException {
+        String home = System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab");
+        Path cache = Path.of(home, "cache").toAbsolutePath();
+        if (Files.isDirectory(cache)) {
+            Files.createSymbolicLink(Files.createDirectory(directory.resolve("home")).resolve("cache"), cache);
+        }
     }
 
     RelayResult run() throws IOException, InterruptedException {
         List<String> arguments =
                 new ArrayList<>(List.of("crash-test", "--scenario", "all", "--keep", "--out", run.toString()));
         arguments.addAll(List.of("--startup-timeout", "2m", "--input", "orders", "--compare", "ids"));
+        arguments.addAll(List.of("--rate", String.valueOf(rate)));
         arguments.addAll(relay.optional("outputFile")
                 .map(file -> List.of("--output-command", "cat {state}/" + file, "--id-in-value", "(\\d{10})"))
                 .orElse(List.of("--output", relay.outputTopic())));
@@ -48,16 +62,21 @@ final class RelayRun {
         arguments.addAll(relay.command(variant));
 
         Instant start = Instant.now();
-        Process crashTest = jbang(arguments, "output.txt");
-        Thread cleanup = new Thread(() -> cleanUp(crashTest));
-        Runtime.getRuntime().addShutdownHook(cleanup);
+        Thread cleanup = new Thread(this::cleanUp);
         try {
-            crashTest.waitFor();
+            start(arguments, cleanup).waitFor();
             return toResult(Duration.between(start, Instant.now()));
         } finally {
-            cleanUp(crashTest);
+            cleanUp();
             Runtime.getRuntime().removeShutdownHook(cleanup);
         }
+    }
+
+    /** Once the JVM is shutting down, it refuses the hook. The runs that are still queued then never start. */
+    private synchronized Process start(List<String> arguments, Thread cleanup) throws IOException {
+        Runtime.getRuntime().addShutdownHook(cleanup);
+        crashTest = Optional.of(jbang(arguments, "output.txt"));
+        return crashTest.get();
     }
 
     private Process jbang(List<String> arguments, String log) throws IOException {
@@ -74,9 +93,12 @@ final class RelayRun {
     }
 
     /** crash-test stops its relay when it gets SIGTERM, but --keep leaves its cluster running. */
-    private synchronized void cleanUp(Process crashTest) {
-        crashTest.destroy();
-        crashTest.onExit().join();
+    private synchronized void cleanUp() {
+        if (crashTest.isEmpty()) {
+            return;
+        }
+        crashTest.get().destroy();
+        crashTest.get().onExit().join();
 
         Path cluster = directory.resolve("home/crash-test/cluster-1");
         try {
@@ -106,6 +128,7 @@ final class RelayRun {
         fields.put("variant", variant.toString());
         fields.put("version", relay.text("version"));
         fields.put("date", LocalDate.now(ZoneOffset.UTC).toString());
+        fields.put("rate", rate);
         fields.put("seconds", took.toSeconds());
         fields.putAll(select(verdict, List.of("verdict", "text", "input", "lost")));
         fields.put("count", count(cluster.group(1), verdict));

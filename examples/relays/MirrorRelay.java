@@ -22,6 +22,8 @@ class MirrorRelay {
         settings.put("A->B.enabled", "true");
         settings.put("A->B.topics", "orders");
         settings.put("B.offset.flush.interval.ms", "1000");
+        // Within one cluster, heartbeats would be mirrored again and again, each time into a new topic.
+        settings.put("emit.heartbeats.enabled", "false");
 
         MirrorMaker mirror = new MirrorMaker(settings);
         mirror.start();

@@ -319,6 +319,7 @@
 //SOURCES ../lib/experiments/app/CommitGaps.java
 //SOURCES ../lib/experiments/app/Companion.java
 //SOURCES ../lib/experiments/app/ConnectionGuard.java
+//SOURCES ../lib/experiments/app/Coordinators.java
 //SOURCES ../lib/experiments/app/CrashTrigger.java
 //SOURCES ../lib/experiments/app/DeclaredDependency.java
 //SOURCES ../lib/experiments/app/Destinations.java

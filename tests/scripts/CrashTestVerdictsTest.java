@@ -77,6 +77,11 @@ class CrashTestVerdictsTest {
     }
 
     @Test
+    void theCoordinatorsExistBeforeTheApplicationStarts() throws Exception {
+        run("crash app", topicAnd("--guarantee exactly-once"), "transactional needs-coordinators").exits(Cli.OK);
+    }
+
+    @Test
     void aTransactionalApplicationPassesExactlyOnce() throws Exception {
         String steps = "crash app with writes held for 1s;crash app before commit;crash app after commit;pause app;"
                 + "drop commit after it is written once";

@@ -89,6 +89,10 @@ public final class SampleApp {
         if (traits.contains("prints-password")) {
             System.out.println("The password is " + System.getenv("DB_PASSWORD"));
         }
+        if (traits.contains("needs-coordinators")
+                && !consumer.listTopics().keySet().containsAll(Set.of("__consumer_offsets", "__transaction_state"))) {
+            throw new IllegalStateException("The coordinators don't exist yet.");
+        }
         if (traits.contains("transactional")) {
             producer.initTransactions();
         }

@@ -31,8 +31,10 @@ class ExampleLintTest {
             "examples/frameworks/postgres_sink.py",
             "examples/frameworks/python_invoicer.py",
             "examples/relays/aiokafka_relay.py",
+            "examples/relays/bugs/kafka_python_hang.py",
             "examples/relays/confluent_relay.py",
             "examples/relays/kafka_python_relay.py",
+            "examples/relays/search/kafka_python_transactions.py",
             "examples/test-suites/test_broker_failure.py");
 
     static List<Path> scripts() throws IOException {

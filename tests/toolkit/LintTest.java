@@ -55,7 +55,9 @@ class LintTest {
                 "tests/lint/eslint.config.mjs",
                 "scripts",
                 "examples/frameworks",
-                "examples/relays/*.js");
+                "examples/relays/*.js",
+                "examples/relays/bugs",
+                "examples/relays/search");
     }
 
     @Test

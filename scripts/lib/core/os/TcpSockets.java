@@ -34,13 +34,14 @@ public final class TcpSockets {
     private static final int REMOTE_COLUMN = 2;
     private static final int STATE_COLUMN = 3;
     private static final int INODE_COLUMN = 9;
+    private static final int UNIX_INODE_COLUMN = 6;
     private static final String LISTENING_STATE = "0A";
 
     /** The state and the empty queues of a socket in TIME_WAIT. A busy machine has thousands of these. */
     private static final String CLOSED_COLUMNS = " 06 00000000:00000000 ";
 
     /** A socket that listens, is connecting or is connected. */
-    public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, boolean isListening) {}
+    public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, boolean isListening, String inode) {}
 
     private TcpSockets() {}
 
@@ -76,6 +77,19 @@ public final class TcpSockets {
         return read(OWN_NETWORK, inodes::contains);
     }
 
+    /** Returns the inodes of all Unix sockets. Every JVM has one. */
+    public static List<String> unixInodes() {
+        try {
+            return Files.readAllLines(OWN_NETWORK.resolve("unix"), ISO_8859_1).stream()
+                    .map(line -> SPACES.split(line, UNIX_INODE_COLUMN + 2))
+                    .filter(columns -> columns.length > UNIX_INODE_COLUMN)
+                    .map(columns -> columns[UNIX_INODE_COLUMN])
+                    .toList();
+        } catch (IOException e) {
+            return List.of();
+        }
+    }
+
     /** Returns the open sockets in the network namespace of a process. Any user may read those. */
     public static List<TcpSocket> inNetworkOf(long pid) {
         // A closed socket stays in the table for a while, without an inode.
@@ -96,7 +110,8 @@ public final class TcpSockets {
                         sockets.add(new TcpSocket(
                                 parseAddress(columns[LOCAL_COLUMN]),
                                 parseAddress(columns[REMOTE_COLUMN]),
-                                columns[STATE_COLUMN].equals(LISTENING_STATE)));
+                                columns[STATE_COLUMN].equals(LISTENING_STATE),
+                                columns[INODE_COLUMN]));
                     }
                 }
             } catch (IOException e) {

@@ -217,6 +217,11 @@ public final class AppSession implements Dependent {
 
     /** Starts the services, the first instance and the background threads. No input is fed yet. */
     void start() throws Exception {
+        Coordinators.awaitGroups(admin);
+        if (setup.header().guarantee().forbidsDuplicates()) {
+            Coordinators.awaitTransactions(admin);
+        }
+
         AppInstance first = createInstance();
         tasks.run(() -> guard.watch(instances, services.companions));
         services.start(first.state);

@@ -18,6 +18,10 @@ final class Destinations {
     private static final int POLLS_PER_FULL_READ = 20;
 
     private final Set<InetSocketAddress> known = new HashSet<>();
+
+    /** The sockets that can't get a new destination, because they are connected, are listening, or are Unix sockets. */
+    private final Set<String> settledInodes = new HashSet<>();
+
     private Set<String> previousInodes = Set.of();
     private int pollsSinceChange;
 
@@ -27,14 +31,20 @@ final class Destinations {
         processes.forEach(process -> inodes.addAll(TcpSockets.inodesOf(process)));
         pollsSinceChange = previousInodes.containsAll(inodes) ? pollsSinceChange + 1 : 0;
         previousInodes = inodes;
+        settledInodes.retainAll(inodes);
 
         // Reading the kernel's table of all sockets takes milliseconds.
-        if (inodes.isEmpty()
+        if (settledInodes.containsAll(inodes)
                 || (pollsSinceChange > POLLS_AFTER_CHANGE && pollsSinceChange % POLLS_PER_FULL_READ != 0)) {
             return List.of();
         }
 
-        return selectNew(TcpSockets.find(inodes));
+        List<TcpSockets.TcpSocket> sockets = TcpSockets.find(inodes);
+        sockets.forEach(socket -> settledInodes.add(socket.inode()));
+        if (!settledInodes.containsAll(inodes)) {
+            settledInodes.addAll(TcpSockets.unixInodes());
+        }
+        return selectNew(sockets);
     }
 
     /** Does the same for the sockets of a container, in which a loopback address means the container itself. */

@@ -13,10 +13,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -84,7 +87,9 @@ class Frameworks implements Callable<Integer> {
         }
 
         List<RelayResult> earlier = RelayResult.readAll();
-        ExecutorService lanes = Executors.newFixedThreadPool(parallel);
+        BlockingQueue<Runnable> waiting = new LinkedBlockingQueue<>();
+        Runtime.getRuntime().addShutdownHook(new Thread(waiting::clear));
+        ExecutorService lanes = new ThreadPoolExecutor(parallel, parallel, 0, TimeUnit.SECONDS, waiting);
         List<Future<Boolean>> runs = new ArrayList<>();
         for (int round = 1; round <= rounds; round++) {
             for (Relay.Variant variant : Relay.Variant.values()) {

@@ -46,7 +46,8 @@ final class RelayRun {
         String home = System.getenv().getOrDefault("KRAFT_LAB_HOME", System.getProperty("user.home") + "/.kraft-lab");
         Path cache = Path.of(home, "cache").toAbsolutePath();
         if (Files.isDirectory(cache)) {
-            Files.createSymbolicLink(Files.createDirectory(directory.resolve("home")).resolve("cache"), cache);
+            Files.createSymbolicLink(
+                    Files.createDirectory(directory.resolve("home")).resolve("cache"), cache);
         }
     }
 
@@ -62,19 +63,17 @@ final class RelayRun {
         arguments.addAll(relay.command(variant));
 
         Instant start = Instant.now();
-        Thread cleanup = new Thread(this::cleanUp);
         try {
-            start(arguments, cleanup).waitFor();
+            start(arguments).waitFor();
             return toResult(Duration.between(start, Instant.now()));
         } finally {
             cleanUp();
-            Runtime.getRuntime().removeShutdownHook(cleanup);
         }
     }
 
-    /** Once the JVM is shutting down, it refuses the hook. The runs that are still queued then never start. */
-    private synchronized Process start(List<String> arguments, Thread cleanup) throws IOException {
-        Runtime.getRuntime().addShutdownHook(cleanup);
+    /** Once the JVM is shutting down, it refuses the hook, so no process can start without one. */
+    private synchronized Process start(List<String> arguments) throws IOException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::cleanUp));
         crashTest = Optional.of(jbang(arguments, "output.txt"));
         return crashTest.get();
     }
@@ -99,6 +98,7 @@ final class RelayRun {
         }
         crashTest.get().destroy();
         crashTest.get().onExit().join();
+        crashTest = Optional.empty();
 
         Path cluster = directory.resolve("home/crash-test/cluster-1");
         try {

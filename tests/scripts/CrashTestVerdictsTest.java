@@ -78,7 +78,8 @@ class CrashTestVerdictsTest {
 
     @Test
     void theCoordinatorsExistBeforeTheApplicationStarts() throws Exception {
-        run("crash app", topicAnd("--guarantee exactly-once"), "transactional needs-coordinators").exits(Cli.OK);
+        run("crash app", topicAnd("--guarantee exactly-once"), "transactional needs-coordinators")
+                .exits(Cli.OK);
     }
 
     @Test

@@ -61,7 +61,7 @@ class PublishedBugsTest {
     @Test
     void theStallOfSpringsAsynchronousListenerFailsTheRun() throws Exception {
         TestCluster.down();
-        List<String> arguments = DocumentsTest.crashTestArguments("docs/results/published-bugs.md", "SpringAsync.java");
+        List<String> arguments = DocumentsTest.crashTestArguments("docs/results/new-bugs.md", "SpringAsync.java");
 
         CrashTestOutcome run =
                 CrashTestOutcome.run(directory.resolve("run"), arguments).exits(Cli.ANOMALY);

@@ -2,6 +2,7 @@ package toolkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
@@ -56,6 +57,24 @@ class FrameworkTableTest {
         run(0, "--table-only");
 
         assertEquals(Files.readString(Repository.ROOT.resolve(PAGE)), Files.readString(root.resolve(PAGE)));
+    }
+
+    /** The README shows the name and the first three kinds of faults. */
+    @Test
+    void theRowsInTheReadmeAgreeWithTheTable() throws Exception {
+        List<String> table = Files.readAllLines(root.resolve(PAGE)).stream()
+                .map(row -> row.replaceFirst(" \\[.*?]\\(\\S+\\) \\|", ""))
+                .toList();
+        List<String> excerpt = Files.readAllLines(Repository.ROOT.resolve("README.md")).stream()
+                .dropWhile(line -> !line.startsWith("| With its defaults |"))
+                .skip(2)
+                .takeWhile(line -> line.startsWith("|"))
+                .toList();
+
+        assertFalse(excerpt.isEmpty());
+        for (String row : excerpt) {
+            assertTrue(table.stream().anyMatch(line -> line.startsWith(row)), row);
+        }
     }
 
     @Test

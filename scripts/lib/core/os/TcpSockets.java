@@ -35,13 +35,22 @@ public final class TcpSockets {
     private static final int STATE_COLUMN = 3;
     private static final int INODE_COLUMN = 9;
     private static final int UNIX_INODE_COLUMN = 6;
+    private static final String CONNECTING_STATE = "02";
     private static final String LISTENING_STATE = "0A";
 
     /** The state and the empty queues of a socket in TIME_WAIT. A busy machine has thousands of these. */
     private static final String CLOSED_COLUMNS = " 06 00000000:00000000 ";
 
     /** A socket that listens, is connecting or is connected. */
-    public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, boolean isListening, String inode) {}
+    public record TcpSocket(InetSocketAddress local, InetSocketAddress remote, String state, String inode) {
+        public boolean isListening() {
+            return state.equals(LISTENING_STATE);
+        }
+
+        public boolean isConnecting() {
+            return state.equals(CONNECTING_STATE);
+        }
+    }
 
     private TcpSockets() {}
 
@@ -110,7 +119,7 @@ public final class TcpSockets {
                         sockets.add(new TcpSocket(
                                 parseAddress(columns[LOCAL_COLUMN]),
                                 parseAddress(columns[REMOTE_COLUMN]),
-                                columns[STATE_COLUMN].equals(LISTENING_STATE),
+                                columns[STATE_COLUMN],
                                 columns[INODE_COLUMN]));
                     }
                 }

@@ -24,8 +24,8 @@ final class Coordinators {
 
     /** Looking up a group's offsets doesn't create the group. */
     static void awaitGroups(Admin admin) throws InterruptedException {
-        await(admin.listConsumerGroupOffsets(
-                        NAMES.stream().collect(Collectors.toMap(name -> name, name -> new ListConsumerGroupOffsetsSpec())))
+        await(admin.listConsumerGroupOffsets(NAMES.stream()
+                        .collect(Collectors.toMap(name -> name, name -> new ListConsumerGroupOffsetsSpec())))
                 .all());
     }
 

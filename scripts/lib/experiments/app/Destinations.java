@@ -40,7 +40,7 @@ final class Destinations {
         }
 
         List<TcpSockets.TcpSocket> sockets = TcpSockets.find(inodes);
-        sockets.forEach(socket -> settledInodes.add(socket.inode()));
+        sockets.stream().filter(socket -> !socket.isConnecting()).forEach(socket -> settledInodes.add(socket.inode()));
         if (!settledInodes.containsAll(inodes)) {
             settledInodes.addAll(TcpSockets.unixInodes());
         }

@@ -68,7 +68,11 @@ class Frameworks implements Callable<Integer> {
         List<Relay> all = Relay.readAll();
         List<String> known = all.stream().map(Relay::name).toList();
         if (!known.containsAll(names)) {
-            System.err.println("The relays are " + String.join(", ", known) + ".");
+            System.err.println("A name is unknown. The relays are " + String.join(", ", known) + ".");
+            return USAGE;
+        }
+        if (startsAgain && names.isEmpty()) {
+            System.err.println("--again discards results, so name the relays that it should repeat.");
             return USAGE;
         }
 
@@ -83,7 +87,10 @@ class Frameworks implements Callable<Integer> {
     /** Every relay gets its first run before any gets its second. Returns false if a run couldn't be made. */
     private boolean runMissing(List<Relay> relays) throws Exception {
         if (startsAgain) {
-            RelayResult.discard(relays.stream().filter(this::isPrepared).toList());
+            if (!relays.stream().allMatch(this::isPrepared)) {
+                return false;
+            }
+            RelayResult.discard(relays);
         }
 
         List<RelayResult> earlier = RelayResult.readAll();

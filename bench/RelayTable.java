@@ -112,7 +112,8 @@ final class RelayTable {
         List<RelayResult> defaults = RelayResult.of(results, relay, Relay.Variant.DEFAULTS);
         List<RelayResult> safe = RelayResult.of(results, relay, Relay.Variant.SAFE);
         List<String> cells = new ArrayList<>();
-        cells.add(relay.text("title") + " (" + relay.text("version") + ", " + relay.text("language") + ")");
+        cells.add("[" + relay.text("title") + "](../../" + relay.text("source") + ") (" + relay.text("version") + ", "
+                + relay.text("language") + ")");
         cells.add("[" + relay.text("promise") + "](" + relay.text("documentation") + ")");
         Stream.of(Column.values()).forEach(column -> cells.add(describe(column, defaults)));
         cells.add(describeSettings(relay, defaults, safe));
@@ -135,12 +136,14 @@ final class RelayTable {
 
     private static String describeSettings(Relay relay, List<RelayResult> defaults, List<RelayResult> safe) {
         if (!relay.has(Relay.Variant.SAFE)) {
-            return defaults.stream().anyMatch(run -> run.verdict().equals("fail")) ? "None found" : "The defaults";
+            return defaults.stream().anyMatch(run -> run.verdict().equals("fail"))
+                    ? "None found"
+                    : relay.optional("safeSettings").orElse("The defaults");
         }
 
         String settings = relay.text("safeSettings");
         if (safe.stream().anyMatch(run -> run.verdict().equals("fail"))) {
-            return "None found. This still fails: " + settings;
+            return "None found";
         }
         return safe.isEmpty() ? "Not verified: " + settings : settings;
     }

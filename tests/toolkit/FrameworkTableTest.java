@@ -59,11 +59,11 @@ class FrameworkTableTest {
         assertEquals(Files.readString(Repository.ROOT.resolve(PAGE)), Files.readString(root.resolve(PAGE)));
     }
 
-    /** The README shows the name and the first three kinds of faults. */
+    /** The README shows the name and the kinds of faults, without the links. */
     @Test
     void theRowsInTheReadmeAgreeWithTheTable() throws Exception {
         List<String> table = Files.readAllLines(root.resolve(PAGE)).stream()
-                .map(row -> row.replaceFirst(" \\[.*?]\\(\\S+\\) \\|", ""))
+                .map(row -> row.replaceFirst("\\[(.*?)]\\(\\S+\\)( .*? \\|) .*? \\|", "$1$2"))
                 .toList();
         List<String> excerpt = Files.readAllLines(Repository.ROOT.resolve("README.md")).stream()
                 .dropWhile(line -> !line.startsWith("| With its defaults |"))
@@ -78,9 +78,20 @@ class FrameworkTableTest {
     }
 
     @Test
+    void againKeepsTheResultsIfItCannotReplaceThem() throws Exception {
+        Path catalog = root.resolve(CATALOG);
+        Files.writeString(catalog, Files.readString(catalog).replace("[\"rsyslogd\"]", "[\"no-such-tool\"]"));
+
+        assertTrue(run(1, "--again", "rsyslog").contains("'no-such-tool'"));
+        assertTrue(run(2, "--again").contains("name the relays"));
+        assertEquals(Files.readString(Repository.ROOT.resolve(DATA)), Files.readString(root.resolve(DATA)));
+    }
+
+    @Test
     void aRowSaysWhatVariesAndAMissingToolIsNamed() throws Exception {
         Files.writeString(root.resolve(CATALOG), """
-            [{"name": "x", "title": "X", "version": "1", "language": "C", "promise": "None", "documentation": "x.md",
+            [{"name": "x", "source": "x.c",
+              "title": "X", "version": "1", "language": "C", "promise": "None", "documentation": "x.md",
               "needs": ["no-such-tool"], "prepare": "true", "defaults": [], "safe": [], "safeSettings": "Wait"}]
             """);
         String line =
@@ -103,8 +114,8 @@ class FrameworkTableTest {
                 run(1).lines().filter(text -> text.contains("'no-such-tool'")).count());
         assertTrue(
                 Files.readString(root.resolve(PAGE))
-                        .contains("| **Loses** (varies) | Unknown | Unknown | Stops | Unknown | None found. This still"
-                                + " fails: Wait | 2 + 1, unconfirmed |"),
+                        .contains("| **Loses** (varies) | Unknown | Unknown | Stops | Unknown | None found | 2 + 1,"
+                                + " unconfirmed |"),
                 Files.readString(root.resolve(PAGE)));
     }
 }

@@ -97,8 +97,8 @@ async function handOverDuringATransaction(kafka) {
   await second.transaction.addOffset(second.records[0]);
   await first.transaction.commit();
   await second.transaction.commit();
-  const offsets = [first, second].map(({ records }) => records[0].offset);
-  console.log(`Two committed transactions processed offsets ${offsets.join(' and ')}.`);
+  const isSame = first.records[0].offset === second.records[0].offset;
+  console.log(`Two committed transactions processed ${isSame ? 'the same record' : 'different records'}.`);
 }
 
 /**

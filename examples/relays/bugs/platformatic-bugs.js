@@ -106,6 +106,9 @@ async function handOverDuringATransaction(kafka) {
  * @returns {Promise<void>}
  */
 async function reuseATransactionalId(kafka) {
+  // The bug spares the producer that gets the ID 0, so another one takes that ID first.
+  await new kafka.Producer({ ...SHARED, idempotent: true }).initIdempotentProducer({});
+
   const topic = await createTopic(kafka, [0]);
   for (const name of ['first', 'second']) {
     const producer = new kafka.Producer({ ...SHARED, idempotent: true, transactionalId: topic });

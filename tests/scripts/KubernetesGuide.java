@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import support.Repository;
 
-/** Reads the shell commands in the Kubernetes sections of the guide, so that the tests run what users copy. */
+/** Reads the shell commands in the Kubernetes guide, so that the tests run what users copy. */
 final class KubernetesGuide {
-    private static final String PAGE = "docs/guides/external-clusters.md";
+    private static final String PAGE = "docs/guides/kubernetes.md";
 
     private KubernetesGuide() {}
 
@@ -36,9 +36,6 @@ final class KubernetesGuide {
 
     private static List<String> lines() throws IOException {
         String page = Files.readString(Repository.ROOT.resolve(PAGE));
-        return page.substring(page.indexOf("\n## Kubernetes\n"))
-                .replaceAll("\\\\\n *", "")
-                .lines()
-                .toList();
+        return page.replaceAll("\\\\\n *", "").lines().toList();
     }
 }

@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import scripts.lib.core.cli.Markdown;
 import scripts.lib.core.cli.TerminalWidth;
 import scripts.lib.experiments.matrix.MatrixCell.Fault;
 import support.Repository;
@@ -23,6 +25,9 @@ import support.Repository;
 class ProgramTableTest {
     private static final ListedProgram SAFE = new ListedProgram("safe", "cat {topic}");
     private static final ListedProgram LOSSY = new ListedProgram("hasty | 1", "cat {topic} -1");
+
+    /** The number of complete runs that docs/results/clients.md states for each cell of its table. */
+    private static final int DOCUMENTED_RUNS = 3;
 
     @TempDir
     Path directory;
@@ -73,21 +78,61 @@ class ProgramTableTest {
     }
 
     @Test
-    void documentedTablesMatchStoredResults() throws Exception {
+    void documentedTableMatchesStoredResults() throws Exception {
         String docs = Files.readString(Repository.ROOT.resolve("docs/results/clients.md"));
         List<ProgramResult> runs = new ArrayList<>();
         for (String line : Files.readAllLines(Repository.ROOT.resolve("docs/results/data/clients.jsonl"))) {
             runs.add(ProgramResult.parse(JSON.std.mapFrom(line)));
         }
 
-        List<String> tables = Stream.of(new ProgramTable(runs).markdown().split("\n\n"))
-                .filter(paragraph -> paragraph.startsWith("|"))
-                .toList();
+        List<Fault> faults = List.of(Fault.ISOLATE_LEADER, Fault.KILL_LEADER, Fault.LOSE_ANSWERS);
+        Map<String, List<ProgramResult>> runsByProgram = runs.stream()
+                .collect(Collectors.groupingBy(
+                        run -> run.plan().program().name(), LinkedHashMap::new, Collectors.toList()));
+        assertEquals(runsByProgram.size() * faults.size() * DOCUMENTED_RUNS, runs.size());
 
-        assertEquals(3, tables.size());
-        for (String table : tables) {
-            assertTrue(docs.contains(table.strip()), table);
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("Program", "Isolated leader", "Killed leader", "Lost responses"));
+        runsByProgram.forEach((name, programRuns) -> {
+            List<String> row = new ArrayList<>(List.of(name));
+            faults.forEach(fault -> row.add(documentedCell(programRuns, fault)));
+            rows.add(row);
+        });
+
+        // The blank lines ensure that the page's table has no additional rows.
+        String table = Markdown.table(rows, rows.get(0).size());
+        assertTrue(docs.contains("\n\n" + table + "\n"), table);
+    }
+
+    /** Condenses the row that {@link ProgramTable} prints for one program and one fault into a list of problems. */
+    private static String documentedCell(List<ProgramResult> programRuns, Fault fault) {
+        List<ProgramResult> runs =
+                programRuns.stream().filter(run -> run.plan().fault() == fault).toList();
+        List<List<String>> table = new ProgramTable(runs)
+                .markdown()
+                .lines()
+                .filter(line -> line.startsWith("| "))
+                .map(line -> List.of(line.split(" *\\| *", -1)))
+                .toList();
+        assertEquals(2, table.size(), "Expected a header and one row: " + table);
+
+        UnaryOperator<String> value = column -> table.get(1).get(table.get(0).indexOf(column));
+        assertEquals(String.valueOf(DOCUMENTED_RUNS), value.apply("runs"), table.toString());
+
+        List<String> problems = new ArrayList<>();
+        for (String anomaly : List.of("lost", "duplicated")) {
+            if (!value.apply(anomaly).equals("0")) {
+                problems.add(value.apply(anomaly) + " " + anomaly);
+            }
         }
+        if (!value.apply("out of order").equals("no")) {
+            assertEquals("yes", value.apply("out of order"), table.toString());
+            problems.add("reordered");
+        }
+        if (!value.apply("resumed writing").equals("yes")) {
+            problems.add("resumed " + value.apply("resumed writing"));
+        }
+        return problems.isEmpty() ? "ok" : String.join(", ", problems);
     }
 
     @Test

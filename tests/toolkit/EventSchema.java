@@ -18,11 +18,23 @@ import support.Repository;
 /** Validates events against the tables in docs/reference/events.md. */
 public final class EventSchema {
     /** One documented field. If {@code values} is empty, any value of the right type is allowed. */
-    private record Field(String name, List<String> types, boolean optional, List<String> values) {}
+    private record Field(String name, List<String> types, boolean optional, List<String> values) {
+        Field withPrefix(String prefix) {
+            String prefixedName = prefix + Character.toUpperCase(name.charAt(0)) + name.substring(1);
+            return new Field(prefixedName, types, optional, values);
+        }
+
+        Field asOptional() {
+            return new Field(name, types, true, values);
+        }
+    }
 
     private static final String TYPE = "(?:string|number|integer|boolean|list|object)";
     private static final Pattern FIELD =
             Pattern.compile("`(\\w+)` (" + TYPE + "(?: or " + TYPE + ")*)(\\?)?(?: \\(([^)]*)\\))?");
+    private static final Pattern GROUP_NAME = Pattern.compile("\\*[a-z]+\\*");
+    private static final Pattern GROUP_REFERENCE =
+            Pattern.compile("(?:`(?<prefix>\\w+)` )?(?<group>" + GROUP_NAME + ")(?<optional>\\?)?");
     private static final Pattern EXTENDS_OTHER_TYPE = Pattern.compile("as `([a-z-]+)`, and (.*)");
     private static final Pattern QUOTED_VALUE = Pattern.compile("`([^`]+)`");
     private static final String COMMA_OUTSIDE_PARENTHESES = ", (?![^(]*\\))";
@@ -43,35 +55,62 @@ public final class EventSchema {
 
     private static Map<String, List<Field>> parseTables(String markdown) {
         Map<String, List<Field>> types = new TreeMap<>();
+        Map<String, List<Field>> groups = new TreeMap<>();
         for (String row : markdown.lines().toList()) {
             String[] cells = row.split("\\s*\\|\\s*");
             // The rows whose second column is just "string" describe ts, source and type, which problems() checks.
-            if (cells.length != CELLS_PER_ROW || !cells[1].matches("`[a-z-]+`") || cells[2].equals("string")) {
+            if (cells.length != CELLS_PER_ROW || cells[2].equals("string")) {
                 continue;
             }
 
-            String type = cells[1].replace("`", "");
-            String declarations = cells[2];
-            List<Field> fields = new ArrayList<>();
-            Matcher extension = EXTENDS_OTHER_TYPE.matcher(declarations);
-            if (extension.matches()) {
-                fields.addAll(types.get(extension.group(1)));
-                declarations = extension.group(2);
+            String name = cells[1];
+            if (GROUP_NAME.matcher(name).matches()) {
+                groups.put(name, parseFields(name, cells[2], types, groups));
+            } else if (name.matches("`[a-z-]+`")) {
+                types.put(name.replace("`", ""), parseFields(name, cells[2], types, groups));
             }
-
-            for (String declaration : declarations.split(COMMA_OUTSIDE_PARENTHESES)) {
-                fields.add(parseField(type, declaration));
-            }
-            types.put(type, fields);
         }
         return types;
     }
 
-    private static Field parseField(String type, String declaration) {
+    /** A row may refer only to the types and groups that the page defines above it. */
+    private static List<Field> parseFields(
+            String rowName, String declarations, Map<String, List<Field>> types, Map<String, List<Field>> groups) {
+        List<Field> fields = new ArrayList<>();
+        Matcher extension = EXTENDS_OTHER_TYPE.matcher(declarations);
+        if (extension.matches()) {
+            fields.addAll(types.get(extension.group(1)));
+            declarations = extension.group(2);
+        }
+
+        for (String declaration : declarations.split(COMMA_OUTSIDE_PARENTHESES)) {
+            Matcher reference = GROUP_REFERENCE.matcher(declaration);
+            if (reference.matches()) {
+                fields.addAll(expandGroup(rowName, reference, groups));
+            } else {
+                fields.add(parseField(rowName, declaration));
+            }
+        }
+        return fields;
+    }
+
+    private static List<Field> expandGroup(String rowName, Matcher reference, Map<String, List<Field>> groups) {
+        String group = reference.group("group");
+        assertTrue(groups.containsKey(group), () -> group + " in " + rowName + " must be one of " + groups.keySet());
+
+        String prefix = reference.group("prefix");
+        boolean isOptional = reference.group("optional") != null;
+        return groups.get(group).stream()
+                .map(field -> prefix == null ? field : field.withPrefix(prefix))
+                .map(field -> isOptional ? field.asOptional() : field)
+                .toList();
+    }
+
+    private static Field parseField(String rowName, String declaration) {
         Matcher field = FIELD.matcher(declaration);
         assertTrue(
                 field.matches(),
-                () -> "'" + declaration + "' in " + type + " must have the form `name` type[?] [(`value`, ...)]");
+                () -> "'" + declaration + "' in " + rowName + " must have the form `name` type[?] [(`value`, ...)]");
 
         List<String> values = QUOTED_VALUE
                 .matcher(Objects.requireNonNullElse(field.group(4), ""))

@@ -105,16 +105,20 @@ public class ProcessingCheckTest {
 
     // ---- The table of docs/reference/checks.md ----
 
+    private static final String TABLE_HEADER =
+            "| Finding | Meaning | at-least-once | at-most-once | exactly-once | copy | auto-commit |";
+    private static final int FIRST_MODE_COLUMN = 2;
+
     /** Returns each cell of the table mode x anomaly that says something. */
     static Stream<Arguments> promises() throws IOException {
         List<String> lines = Files.readAllLines(Repository.ROOT.resolve("docs/reference/checks.md"));
-        int head = lines.indexOf("| | at-least-once | at-most-once | exactly-once | copy | auto-commit |");
+        int head = lines.indexOf(TABLE_HEADER);
         List<String> modes = cells(lines.get(head));
         List<Arguments> promises = new ArrayList<>();
         for (ProcessingAnomaly anomaly : ProcessingAnomaly.values()) {
             List<String> row = cells(lines.get(head + 2 + anomaly.ordinal()));
             assertTrue(anomaly.words().contains(row.get(0)), "rows are in the order of " + anomaly.words());
-            for (int i = 1; i < modes.size(); i++) {
+            for (int i = FIRST_MODE_COLUMN; i < modes.size(); i++) {
                 if (!row.get(i).isEmpty()) promises.add(Arguments.of(modes.get(i), anomaly, row.get(i)));
             }
         }
@@ -147,10 +151,10 @@ public class ProcessingCheckTest {
         group.work(15, 29);
         ProcessingVerdict verdict = group.check();
 
-        boolean isItsWay = promise.equals("its way");
-        assertEquals(isItsWay ? List.of() : List.of(anomaly), found(verdict), "anomalies found");
+        boolean isIntended = promise.equals("intended");
+        assertEquals(isIntended ? List.of() : List.of(anomaly), found(verdict), "anomalies found");
         assertEquals(promise.equals("fails"), verdict.outcome().result() == Verdict.Result.FAIL, verdict.sentence());
-        if (!isItsWay) {
+        if (!isIntended) {
             Map<String, Object> first = verdict.outcome().findings().examples().get(0);
             assertEquals(FIRST.get(anomaly), first.get("offset") + " " + first.get("key") + " " + first.get("members"));
             boolean isOne = anomaly == ProcessingAnomaly.BACKWARDS || anomaly == ProcessingAnomaly.OUT_OF_ORDER;

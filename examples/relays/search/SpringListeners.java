@@ -17,7 +17,7 @@ import org.springframework.kafka.annotation.RetryableTopic;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.stereotype.Component;
 
-/** Two relays that wait for their writes. Select one with --spring.profiles.active=batch or =retry-topics. */
+/** Three relays that commit after their writes. --spring.profiles.active selects batch, async or retry-topics. */
 @SpringBootApplication
 public class SpringListeners {
     public static void main(String... args) {
@@ -33,6 +33,15 @@ public class SpringListeners {
                     .map(order -> template.send("invoices", order.key(), order.value()))
                     .toList()
                     .forEach(CompletableFuture::join);
+        }
+    }
+
+    @Component
+    @Profile("async")
+    record Async(KafkaTemplate<String, String> template) {
+        @KafkaListener(topics = "orders")
+        CompletableFuture<Void> relay(ConsumerRecord<String, String> order) {
+            return template.send("invoices", order.key(), order.value()).thenAccept(result -> {});
         }
     }
 

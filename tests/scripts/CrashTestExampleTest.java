@@ -19,7 +19,6 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +29,7 @@ import support.Repository;
 import support.TestCluster;
 
 /** Runs the example of "Test your application" through the default scenario, with and without its bug. */
-@Tag("shapes")
+@Tag("apps")
 class CrashTestExampleTest {
     private static final String JBANG = Repository.ROOT.resolve("jbang").toString();
     private static final String EXAMPLE =
@@ -38,11 +37,6 @@ class CrashTestExampleTest {
 
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     private CrashTestOutcome run(List<String> options, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(options);
@@ -90,7 +84,7 @@ class CrashTestExampleTest {
     }
 
     @Test
-    @Tag("nightly")
+    @Tag("soak") // FrameworksTest runs the same scenario on an application that restarts faster.
     void passesTheCorrectVersionThroughEveryFault() throws Exception {
         Path junit = directory.resolve("junit.xml");
         CrashTestOutcome run =

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,16 +17,11 @@ import support.SampleApp;
 import support.TestCluster;
 
 /** Runs {@code crash-test --explore} on a real cluster. */
-@Tag("faults")
+@Tag("apps")
 @Tag("nightly")
 class CrashTestExploreTest {
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     private CrashTestOutcome explore(String options, String trait) throws Exception {
         List<String> arguments =

@@ -27,7 +27,7 @@ import support.SampleApp;
 import support.TestCluster;
 
 /** crash-test keeps an application away from other clusters, and keeps secrets out of its files. */
-@Tag("shapes")
+@Tag("apps")
 class CrashTestSafetyTest {
     @TempDir
     Path directory;

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,18 +20,12 @@ import scripts.lib.core.cli.Cli;
 import support.ChildArchive;
 import support.CrashTestOutcome;
 import support.SampleApp;
-import support.TestCluster;
 
 /** Runs the faults on dependencies and on the input, each with a short scenario on one node. */
-@Tag("shapes")
+@Tag("apps")
 class CrashTestServicesTest {
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     private CrashTestOutcome run(String steps, List<String> options, String... traits) throws Exception {
         Path file = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));

@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,15 +31,10 @@ import support.TestCluster;
 import support.TestDownloads;
 
 /** Runs crash-test with HTTP input, several topics, a setup command and companions, each on one node. */
-@Tag("shapes")
+@Tag("apps")
 class CrashTestSurroundingsTest {
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     private CrashTestOutcome run(String steps, List<String> options, List<String> command) throws Exception {
         Path file = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));

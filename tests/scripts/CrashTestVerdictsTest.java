@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,7 @@ import support.SampleApp;
 import support.TestCluster;
 
 /** Runs crash-test on applications of different kinds, each with a short scenario on one node. */
-@Tag("shapes")
+@Tag("apps")
 @Tag("nightly")
 class CrashTestVerdictsTest {
     private static final String BEFORE_COMMIT = "Crash before a commit";
@@ -33,11 +32,6 @@ class CrashTestVerdictsTest {
 
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     /** The directory's name needs quoting in a shell. */
     private Path out() {
@@ -76,18 +70,14 @@ class CrashTestVerdictsTest {
         assertTrue(run.text().contains("so Kafka delivered them again"), run.text());
     }
 
-    @Test
-    void theCoordinatorsExistBeforeTheApplicationStarts() throws Exception {
-        run("crash app", topicAnd("--guarantee exactly-once"), "transactional needs-coordinators")
-                .exits(Cli.OK);
-    }
-
+    /** The application also fails unless the coordinators exist before it starts. */
     @Test
     void aTransactionalApplicationPassesExactlyOnce() throws Exception {
         String steps = "crash app with writes held for 1s;crash app before commit;crash app after commit;pause app;"
                 + "drop commit after it is written once";
 
-        run(steps, topicAnd("--guarantee exactly-once"), "transactional").exits(Cli.OK);
+        run(steps, topicAnd("--guarantee exactly-once"), "transactional needs-coordinators")
+                .exits(Cli.OK);
 
         List<Map<String, Object>> events = TestCluster.events(Files.readAllLines(out().resolve("events.jsonl")));
         assertEquals("EndTxn", TestCluster.ofType(events, "wire-fault").get(0).get("request"));
@@ -100,6 +90,7 @@ class CrashTestVerdictsTest {
     }
 
     @Test
+    @Tag("soak") // JudgementTest and CrashTestSimulationTest cover this rule without a cluster.
     void lateOutputIsNotCalledLostWhenALaterFaultEndsTheRun() throws Exception {
         String steps = "drop commit after it is written once;crash app";
         CrashTestOutcome run = run(steps, topicAnd("--timeout 8s"), "delays-output stalls-after-restart")

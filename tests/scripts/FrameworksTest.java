@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,11 +22,13 @@ import support.Examples;
 import support.Postgres;
 import support.Repository;
 import support.Terminal;
-import support.TestCluster;
 import toolkit.DocumentsTest;
 
-/** Runs the documented command for each framework. The correct applications must pass. */
-@Tag("records")
+/**
+ * Runs the documented command for each framework. The correct applications must pass.
+ * The soak tests repeat a long scenario with further frameworks.
+ */
+@Tag("apps")
 @Tag("nightly")
 class FrameworksTest {
     /** The commands call python3, and only Debian's Python has the modules. */
@@ -34,11 +36,6 @@ class FrameworksTest {
 
     @TempDir
     Path directory;
-
-    @BeforeAll
-    static void freeTheMachine() throws Exception {
-        TestCluster.down();
-    }
 
     private static List<String> documented(String program) throws Exception {
         return new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/frameworks.md", program));
@@ -51,13 +48,28 @@ class FrameworksTest {
         return run;
     }
 
+    /** One crash on one node shows that crash-test can feed, restart and read the program. */
+    private List<String> withOneCrash(List<String> arguments) throws Exception {
+        Path steps = Files.writeString(directory.resolve("steps.txt"), "set nodes 1\ncrash app before commit\n");
+        arguments.addAll(0, List.of("--scenario", steps.toString()));
+        return arguments;
+    }
+
     @ParameterizedTest
+    @ValueSource(strings = {"StreamsCounter.java", "Worker.java", "FlinkSink.java"})
+    void jvmFrameworkSurvivesACrash(String script) throws Exception {
+        assertPasses(withOneCrash(documented(script)), Map.of());
+    }
+
+    @ParameterizedTest
+    @Tag("soak")
     @ValueSource(strings = {"SpringBootInvoicer.java", "StreamsCounter.java", "Worker.java", "FlinkSink.java"})
     void jvmFramework(String script) throws Exception {
         assertPasses(documented(script), Map.of());
     }
 
     @Test
+    @Tag("soak")
     void kafkaJs() throws Exception {
         assumeTrue(
                 Files.exists(Repository.ROOT.resolve("examples/frameworks/node_modules")),
@@ -90,6 +102,7 @@ class FrameworksTest {
     }
 
     @Test
+    @Tag("soak")
     void sarama() throws Exception {
         assumeTrue(
                 Terminal.has("go") && Files.exists(Examples.SARAMA),
@@ -103,10 +116,22 @@ class FrameworksTest {
     }
 
     @Test
-    void python() throws Exception {
+    void twoInstancesInPythonPassTheDefaultScenario() throws Exception {
         Examples.assumePythonModule("confluent_kafka");
 
-        assertPasses(documented("python_invoicer.py"), SYSTEM_PYTHON);
+        Path junit = directory.resolve("junit.xml");
+        List<String> arguments = documented("python_invoicer.py");
+        arguments.addAll(0, List.of("--instances", "2", "--junit", junit.toString()));
+
+        CrashTestOutcome run = assertPasses(arguments, SYSTEM_PYTHON);
+
+        assertEquals(
+                Collections.nCopies(13, "pass"),
+                run.verdict().objects("faults").stream()
+                        .map(row -> row.text("result"))
+                        .toList());
+        assertTrue(run.report().contains("Instance 2: started"));
+        assertTrue(Files.readString(junit).contains("tests=\"14\" failures=\"0\" errors=\"0\""));
     }
 
     @Test
@@ -117,14 +142,34 @@ class FrameworksTest {
         try (Postgres database = new Postgres()) {
             Map<String, String> variables = new HashMap<>(database.environment());
             variables.putAll(SYSTEM_PYTHON);
-            CrashTestOutcome run = assertPasses(documented("postgres_sink.py"), variables);
+            CrashTestOutcome run = assertPasses(withOneCrash(documented("postgres_sink.py")), variables);
 
             assertEquals(run.verdict().whole("input"), Long.parseLong(database.query("SELECT count(*) FROM orders")));
         }
     }
 
+    @Test
+    void aPostgresSinkPassesEveryFault() throws Exception {
+        Examples.assumePythonModule("confluent_kafka");
+        Examples.assumePythonModule("psycopg2");
+
+        try (Postgres database = new Postgres()) {
+            Map<String, String> variables = new HashMap<>(database.environment());
+            variables.putAll(SYSTEM_PYTHON);
+            List<String> arguments = documented("postgres_sink.py");
+            arguments.add(arguments.indexOf("--") + 1, "PGPORT={db.port}");
+            arguments.addAll(0, List.of("--scenario", "all", "--dependency", "db=" + database.address()));
+
+            CrashTestOutcome run = assertPasses(arguments, variables);
+
+            assertEquals("pass", run.fault("Tombstone").text("result"));
+            assertTrue(run.text().contains("db: INSERT INTO orders"), run.text());
+        }
+    }
+
     private CrashTestOutcome runOutboxExample(Postgres database, String scenario, String... switches) throws Exception {
-        List<String> arguments = documented("SpringBootOutbox.java");
+        List<String> arguments = new ArrayList<>(
+                DocumentsTest.crashTestArguments("docs/guides/test-your-application.md", "SpringBootOutbox.java"));
         arguments.replaceAll(word -> word.replace("localhost:5432", database.address()));
         arguments.set(arguments.indexOf("crash-points"), scenario);
         arguments.remove("--dual-write");
@@ -148,6 +193,7 @@ class FrameworksTest {
     }
 
     @Test
+    @Tag("soak")
     void aTransactionalOutboxPassesEveryFault() throws Exception {
         try (Postgres database = new Postgres()) {
             CrashTestOutcome run = runOutboxExample(database, "all").exits(Cli.OK);

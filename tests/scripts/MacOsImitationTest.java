@@ -65,6 +65,7 @@ class MacOsImitationTest {
 
     /** JUnit's timeout is longer than the child's, so that a hang is reported with the child's output. */
     @Test
+    @Tag("soak") // This repeats the whole default tier.
     @Timeout(value = FIRST_TIER_TIMEOUT_MINUTES + 1, unit = TimeUnit.MINUTES)
     void firstTierPassesWithoutLinuxTools() throws Exception {
         TestCluster.Child tests = mac.startFirstTier();

@@ -18,9 +18,12 @@ import support.Examples;
 import support.TestCluster;
 import toolkit.DocumentsTest;
 
-/** Runs each command of docs/results/published-bugs.md with the affected and with the fixed library. */
+/**
+ * Runs each command of docs/results/published-bugs.md with the affected and with the fixed library. These runs repeat
+ * faults and verdicts that CrashTestVerdictsTest covers, so they are soak tests.
+ */
 @Tag("releases")
-@Tag("nightly")
+@Tag("soak")
 class PublishedBugsTest {
     @TempDir
     Path directory;

@@ -225,9 +225,22 @@ public class TestCluster {
         }
 
         public int awaitExit(Duration patience) throws Exception {
-            if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS))
-                fail("Still running after " + patience + ":\n" + text());
+            if (!process.waitFor(patience.toSeconds(), TimeUnit.SECONDS)) {
+                fail("Still running after " + patience + ":\n" + textWithThreadDump());
+            }
             return process.exitValue();
+        }
+
+        /** A JVM prints the stacks of its threads when it receives SIGQUIT. */
+        private String textWithThreadDump() throws Exception {
+            new ProcessBuilder("kill", "-QUIT", String.valueOf(process.pid()))
+                    .start()
+                    .waitFor();
+            long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
+            while (!text().contains("JNI global refs") && System.nanoTime() - deadlineNanos < 0) {
+                Thread.sleep(100);
+            }
+            return text();
         }
     }
 

@@ -39,9 +39,12 @@ public enum TestTier {
         /** The test runs a cluster under {@link Wine}. */
         public static final String WINDOWS = "windows";
 
+        /** The test runs crash-test, usually on one node, and spends most of its time waiting. */
+        public static final String APPS = "apps";
+
         /** The test needs a cluster that its lane starts. Tests with the same tag share one cluster and one JVM. */
         public static final List<String> CLUSTER = List.of(
-                README, "records", "faults", "lab", "screen", "shell", "shapes", "releases", KUBERNETES, WINDOWS);
+                README, APPS, "records", "faults", "lab", "screen", "shell", "shapes", "releases", KUBERNETES, WINDOWS);
 
         /** Each of these tags keeps a test out of the unit tests. */
         public static final List<String> NOT_UNIT = Stream.concat(

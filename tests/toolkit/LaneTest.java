@@ -124,7 +124,7 @@ class LaneTest {
         String pom = Files.readString(Repository.ROOT.resolve("pom.xml"));
         String excluded = pom.replaceFirst("(?s).*<excludedGroups>(.*)</excludedGroups>.*", "$1");
 
-        assertEquals(Set.copyOf(TestTier.Tags.NOT_UNIT), Set.of(excluded.strip().split(",")));
+        assertEquals(Set.copyOf(TestTier.Tags.NOT_UNIT), Set.of(excluded.strip().split(",\\s*")));
     }
 
     private static Set<String> methods(String... args) {

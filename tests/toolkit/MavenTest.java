@@ -19,7 +19,7 @@ import support.MavenBuild;
 import support.Repository;
 import support.TestCluster;
 
-/** Runs {@code mvn package}, which includes the unit tests, and then uses the release outside the checkout. */
+/** Runs {@code mvn package} with one class of unit tests, and then uses the release outside the checkout. */
 @Order(92)
 @Tag("shell")
 @Tag("nightly")
@@ -36,12 +36,21 @@ class MavenTest {
     @Timeout(value = 25, unit = TimeUnit.MINUTES)
     static void buildTheRelease() throws Exception {
         TestCluster.down();
-        build = MavenBuild.run("--offline", "package").exits(0);
+        build = MavenBuild.run("--offline", "package", "-Dtest=ChecksumTest").exits(0);
     }
 
     @Test
-    void mavenRunsTheUnitTests() {
-        assertTrue(build.out().matches("(?s).*Tests run: \\d{4,}, Failures: 0, Errors: 0.*"), build.out());
+    void mavenRunsTheSelectedClass() {
+        assertTrue(build.out().matches("(?s).*Tests run: [1-9]\\d*, Failures: 0, Errors: 0.*"), build.out());
+    }
+
+    @Test
+    @Tag("soak") // This repeats the unit tests, and LaneTest checks that Maven selects the same ones.
+    @Timeout(value = 25, unit = TimeUnit.MINUTES)
+    void mavenRunsTheUnitTests() throws Exception {
+        String output = MavenBuild.run("--offline", "test").exits(0).out();
+
+        assertTrue(output.matches("(?s).*Tests run: \\d{4,}, Failures: 0, Errors: 0.*"), output);
     }
 
     @Test

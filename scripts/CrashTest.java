@@ -26,6 +26,7 @@ import scripts.lib.checks.verdict.JUnitReport;
 import scripts.lib.cluster.embedded.NodesFolder;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.FormerOptions;
 import scripts.lib.core.cli.HelpLayout;
 import scripts.lib.core.cli.StatusArea;
 import scripts.lib.experiments.crash.ArgumentFiles;
@@ -39,6 +40,7 @@ import scripts.lib.experiments.explore.ExploreOptions;
 /** Tests an unmodified application. See docs/guides/test-your-application.md. */
 @Command(
         name = "crash-test",
+        modelTransformer = FormerOptions.OwnCluster.class,
         customSynopsis = "crash-test --input TOPIC [OPTION...] -- COMMAND...",
         header = {
             "./jbang crash-test --input orders --output invoices -- python3 relay.py",

@@ -99,10 +99,9 @@ public class FailoverMatrix implements Callable<Integer> {
             names = "--timeouts",
             split = ",",
             paramLabel = "default|fast",
-            description =
-                    "Choose the cluster's timeouts (default: fast). With 'fast', outages last about a third as long as"
-                            + " with 'default', which keeps Kafka's standard timeouts. This option applies only if the"
-                            + " command starts the cluster itself.")
+            description = "Choose the cluster's timeouts (default: fast). With 'fast', outages are shorter than"
+                    + " with 'default', which keeps Kafka's standard timeouts. This option applies only if the"
+                    + " command starts the cluster itself.")
     List<Timeouts> timeouts;
 
     @HelpLayout.Group("Output options")

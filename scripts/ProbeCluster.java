@@ -18,14 +18,12 @@ import java.util.*;
 import java.util.List;
 import java.util.concurrent.*;
 import java.util.concurrent.Callable;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
-import scripts.lib.cluster.probe.ProbeWording;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.StandardStream;
 import scripts.lib.core.cli.TerminalWidth;
@@ -99,8 +97,8 @@ public class ProbeCluster implements Callable<Integer> {
         int width = TerminalWidth.of(common.out);
         if (!common.json) {
             boolean isTerminal = width != TerminalWidth.NO_LIMIT;
-            ProbeTable.lines(answers, isTerminal ? new ProbeWording("en") : UnaryOperator.identity())
-                    .forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
+            List<String> table = isTerminal ? ProbeTable.lines(answers, "en") : ProbeTable.lines(answers);
+            table.forEach(line -> common.out.println(TerminalWidth.wrap(line, width)));
         }
         probe.requireController();
         probe.requireLeaders();

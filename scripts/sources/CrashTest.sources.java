@@ -59,6 +59,7 @@
 //SOURCES ../lib/analysis/report/RunProgress.java
 //SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
+//SOURCES ../lib/analysis/report/ScenarioResults.java
 //SOURCES ../lib/analysis/report/Severity.java
 //SOURCES ../lib/analysis/report/StateChanges.java
 //SOURCES ../lib/analysis/report/StatusLine.java
@@ -234,10 +235,10 @@
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java
 //SOURCES ../lib/cluster/probe/ProbeCoordinators.java
+//SOURCES ../lib/cluster/probe/ProbeDetail.java
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
@@ -253,6 +254,7 @@
 //SOURCES ../lib/core/cli/Connection.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java
+//SOURCES ../lib/core/cli/FormerOptions.java
 //SOURCES ../lib/core/cli/HelpLayout.java
 //SOURCES ../lib/core/cli/InputParser.java
 //SOURCES ../lib/core/cli/Interrupts.java
@@ -431,6 +433,7 @@
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
 //SOURCES ../lib/experiments/scenario/LabScenario.java
 //SOURCES ../lib/experiments/scenario/ScenarioAction.java
+//SOURCES ../lib/experiments/scenario/ScenarioErrors.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
 //SOURCES ../lib/experiments/scenario/ScenarioTargets.java

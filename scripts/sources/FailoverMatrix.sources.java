@@ -195,10 +195,10 @@
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java
 //SOURCES ../lib/cluster/probe/ProbeCoordinators.java
+//SOURCES ../lib/cluster/probe/ProbeDetail.java
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
 //SOURCES ../lib/cluster/runtime/ClusterWatch.java
@@ -331,6 +331,7 @@
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
 //SOURCES ../lib/experiments/scenario/LabScenario.java
 //SOURCES ../lib/experiments/scenario/ScenarioAction.java
+//SOURCES ../lib/experiments/scenario/ScenarioErrors.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
 //SOURCES ../lib/experiments/workload/BuiltInGroup.java

@@ -68,6 +68,7 @@
 //SOURCES ../lib/analysis/report/RunProgress.java
 //SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
+//SOURCES ../lib/analysis/report/ScenarioResults.java
 //SOURCES ../lib/analysis/report/Severity.java
 //SOURCES ../lib/analysis/report/StateChanges.java
 //SOURCES ../lib/analysis/report/StatusLine.java
@@ -335,10 +336,10 @@
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java
 //SOURCES ../lib/cluster/probe/ProbeCoordinators.java
+//SOURCES ../lib/cluster/probe/ProbeDetail.java
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/cluster/runtime/BrokerSettings.java
 //SOURCES ../lib/cluster/runtime/ClusterRequest.java
 //SOURCES ../lib/cluster/runtime/ClusterRoles.java
@@ -492,6 +493,7 @@
 //SOURCES ../lib/experiments/scenario/ExpectationParser.java
 //SOURCES ../lib/experiments/scenario/LabScenario.java
 //SOURCES ../lib/experiments/scenario/ScenarioAction.java
+//SOURCES ../lib/experiments/scenario/ScenarioErrors.java
 //SOURCES ../lib/experiments/scenario/ScenarioReader.java
 //SOURCES ../lib/experiments/scenario/ScenarioSettings.java
 //SOURCES ../lib/experiments/scenario/ScenarioTargets.java

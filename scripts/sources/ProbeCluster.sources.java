@@ -3,10 +3,10 @@
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java
 //SOURCES ../lib/cluster/probe/ProbeCoordinators.java
+//SOURCES ../lib/cluster/probe/ProbeDetail.java
 //SOURCES ../lib/cluster/probe/ProbeMetadata.java
 //SOURCES ../lib/cluster/probe/ProbeRecords.java
 //SOURCES ../lib/cluster/probe/ProbeTable.java
-//SOURCES ../lib/cluster/probe/ProbeWording.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java

@@ -58,6 +58,7 @@
 //SOURCES ../lib/analysis/report/RunProgress.java
 //SOURCES ../lib/analysis/report/RunSetting.java
 //SOURCES ../lib/analysis/report/RunSummary.java
+//SOURCES ../lib/analysis/report/ScenarioResults.java
 //SOURCES ../lib/analysis/report/Severity.java
 //SOURCES ../lib/analysis/report/StateChanges.java
 //SOURCES ../lib/analysis/report/StatusLine.java

@@ -60,6 +60,7 @@ class KnownFailuresTest {
         assertTrue(report("affected").contains("<h1>1 committed transaction lost records.</h1>"));
         assertEquals(1, report("affected").split("<tr class=\"anomaly\">").length - 1);
         assertFalse(report("fixed").contains("<tr class=\"anomaly\">"));
+        assertTrue(report("fixed").contains("<h1>The late abort had no effect on the next transaction.</h1>"));
         assertTrue(report("fixed").contains("The delayed request reaches the broker."));
         assertTrue(Files.readString(directory.resolve("affected.xml")).contains("1 transaction is torn"));
         assertTrue(Files.readString(directory.resolve("fixed/notebook.md")).contains("have now copied these records"));
@@ -70,11 +71,19 @@ class KnownFailuresTest {
     void aTransactionScenarioIsIncompleteIfItsFaultAffectsNoRequest() throws Exception {
         Path scenario = Files.writeString(
                 directory.resolve("too-late.txt"),
-                "set records 1000\ntransaction write 0\ntransaction commit\ndelay EndTxn by 9s once\n");
+                "set nodes 1\n"
+                        + "set records 1000\n"
+                        + "transaction write 0\n"
+                        + "transaction commit\n"
+                        + "delay EndTxn by 9s once\n"
+                        + "means It was late.\n");
 
         String verdict = runLab(scenario.toString(), "", "missed", Cli.INCOMPLETE);
 
         assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("affected no request"), verdict);
+        assertTrue(report("missed").contains("<h2>What happened</h2>"));
+        assertFalse(report("missed").contains(": It was late."));
+        assertFalse(report("missed").contains("transaction.version=2"));
     }
 
     @Tag("nightly")
@@ -82,7 +91,7 @@ class KnownFailuresTest {
     void aTransactionScenarioIsIncompleteIfItsRequestIsStillDelayed() throws Exception {
         Path scenario = Files.writeString(
                 directory.resolve("held.txt"),
-                "set records 1000\ndelay EndTxn by 55s once\ntransaction write 0\ntransaction abort\n");
+                "set nodes 1\nset records 1000\ndelay EndTxn by 55s once\ntransaction write 0\ntransaction abort\n");
 
         String verdict = runLab(scenario.toString(), "", "held", Cli.INCOMPLETE);
 
@@ -91,21 +100,28 @@ class KnownFailuresTest {
 
     @Tag("nightly")
     @Test
-    void theReportExplainsOnlyTheStepsThatWereCompleted() throws Exception {
+    void theReportExplainsOnlyTheStepsThatEndedAsPlanned() throws Exception {
         Path scenario = Files.writeString(directory.resolve("broken.txt"), """
+            set nodes 1
             set records 1000
             transaction write 0
             transaction commit
             means This step was completed.
+            step Expect an election without a fault
+            means This step ended differently.
+            expect epoch changed
             step Wait for a request that isn't delayed
             await late-request
             means This step failed.
+            delay EndTxn by 9s once
             """);
 
-        runLab(scenario.toString(), "", "broken", Cli.INCOMPLETE);
+        runLab(scenario.toString(), "", "broken", Cli.ANOMALY);
 
         assertTrue(report("broken").contains(": This step was completed."));
+        assertFalse(report("broken").contains("This step ended differently."));
         assertFalse(report("broken").contains("This step failed."));
+        assertFalse(report("broken").contains("transaction.version=2"));
     }
 
     @Tag("nightly")

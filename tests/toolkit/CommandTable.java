@@ -18,6 +18,7 @@ public final class CommandTable {
         WRITES,
         READS,
         STARTS,
+        OWN,
         NONE,
         FILES;
 

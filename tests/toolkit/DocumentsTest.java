@@ -76,9 +76,15 @@ public class DocumentsTest {
             assertDoesNotThrow(() -> parse(c), () -> name + ": ./jbang " + String.join(" ", c));
     }
 
-    /** Removes the output of recorded runs, which belongs to the version that made it. */
+    /** Keeps only the typed commands of a transcript. Its output belongs to the version that made it. */
     private static String withoutOutput(String text) {
-        return text.replaceAll("(?ms)^```console\\R.*?^```$", "");
+        return Pattern.compile("(?ms)^```console\\R.*?^```$")
+                .matcher(text)
+                .replaceAll(block -> Matcher.quoteReplacement(block.group()
+                        .replaceAll("\\\\\\R", " ")
+                        .lines()
+                        .filter(line -> line.startsWith("$ "))
+                        .collect(Collectors.joining("\n", "", "\n"))));
     }
 
     // ---- Form ----

@@ -24,6 +24,7 @@ final class CheckResults {
     private static final int MAX_LISTED_TOPICS = 5;
 
     final TransactionResults transactionResults;
+    final ScenarioResults scenarioResults;
 
     private final RunModel run;
     private final ReportTranslator translator;
@@ -39,6 +40,7 @@ final class CheckResults {
         loadVerdicts = run.verdicts.of(LOAD);
         replicaVerdict = run.verdicts.of(REPLICAS).stream().findFirst();
         transactionResults = new TransactionResults(run.verdicts, translator);
+        scenarioResults = new ScenarioResults(run, translator);
         consumerResults = new ConsumerResults(run.verdicts, translator);
     }
 
@@ -269,7 +271,7 @@ final class CheckResults {
 
     /** Returns the record counts and topics of the delivery checks, followed by the other checks that passed. */
     List<StatusLine> statusLines() {
-        List<StatusLine> lines = new ArrayList<>();
+        List<StatusLine> lines = new ArrayList<>(scenarioResults.statusLines());
         transactionResults.describePass().ifPresent(text -> lines.add(new StatusLine(Severity.PASS, text)));
         if (!deliveryVerdicts.isEmpty()) {
             lines.add(recordCountLine("", deliveryVerdicts, lostProducerRecords()));

@@ -2,6 +2,7 @@ package scripts.lib.analysis.report;
 
 import java.util.List;
 import java.util.Optional;
+import scripts.lib.analysis.outage.Gap;
 import scripts.lib.analysis.outage.Outage;
 import scripts.lib.core.events.Event;
 import scripts.lib.faults.model.Fault;
@@ -21,8 +22,43 @@ final class FaultSummary {
         this.translator = translator;
     }
 
-    /** Describes the cluster's state after a fault, for example "when 1 of 3 nodes was down". */
-    String describeStateAfter(Outage.Fault fault) {
+    /**
+     * Describes the cluster's state during a fault's longest stall, for example "when 1 of 3 nodes was down". If other
+     * faults overlapped with the stall, it names every node that was affected.
+     */
+    String describeState(Outage outage) {
+        Outage.Fault fault = outage.fault();
+        Gap stall = outage.worst();
+        List<InjectedFault> active = stall == null
+                ? List.of()
+                : run.timeline.activeBetween(Event.micros(stall.from()), Event.micros(stall.to()));
+        boolean hasLinks = fault.first().links() != null;
+        if (active.stream().allMatch(other -> !hasLinks && fault.nodes().contains(other.node()))) {
+            return describeStateAfter(fault);
+        }
+
+        String nodes = nameNodes(active);
+        return hasLinks ? describeStateAfter(fault) + ", " + nodes : nodes;
+    }
+
+    private String nameNodes(List<InjectedFault> faults) {
+        List<String> ids = faults.stream()
+                .map(InjectedFault::node)
+                .distinct()
+                .sorted()
+                .map(String::valueOf)
+                .toList();
+        String last = ids.get(ids.size() - 1);
+        String names = ids.size() == 1
+                ? translator.translate("impact.node", last)
+                : translator.translate("impact.nodes", String.join(", ", ids.subList(0, ids.size() - 1)), last);
+
+        return faults.stream().allMatch(InjectedFault::endsProcess)
+                ? translator.translate("impact.named-down", ids.size(), names)
+                : translator.translate("impact.named-faulted", ids.size(), names);
+    }
+
+    private String describeStateAfter(Outage.Fault fault) {
         InjectedFault first = fault.first();
         if (first.isPartition()) {
             return translator.translate("impact.partition");

@@ -69,6 +69,12 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
             return new Headline(Severity.FAIL, failures.get(0), explanation, lines);
         }
 
+        // The verdict file explains an unmet expectation better, and takes precedence later.
+        Optional<String> unmet = results.scenarioResults.describeUnmetExpectation();
+        if (unmet.isPresent() && verdictFile.isEmpty()) {
+            return new Headline(Severity.FAIL, unmet.get(), caveats, results.statusLines());
+        }
+
         if (!caveats.isEmpty()) {
             List<String> explanation = new ArrayList<>(allButFirst(caveats));
             if (results.isDeliveryChecked()) {
@@ -77,7 +83,12 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
             return new Headline(Severity.INCOMPLETE, caveats.get(0), explanation, results.statusLines());
         }
 
+        // Only the verdict file shows that the scenario has run as planned.
         List<StatusLine> lines = results.statusLines();
+        Optional<String> avoided = verdictFile.flatMap(file -> results.scenarioResults.describeAvoidedFailure());
+        if (avoided.isPresent()) {
+            return new Headline(Severity.PASS, avoided.get(), List.of(), lines);
+        }
         return results.isDeliveryChecked()
                 ? new Headline(Severity.PASS, results.describeNoLoss(), List.of(), lines)
                 : new Headline(Severity.PASS, lines.get(0).text(), List.of(), allButFirst(lines));

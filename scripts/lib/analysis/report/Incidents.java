@@ -59,7 +59,7 @@ final class Incidents {
                 : new Wait(run.seconds(Event.micros(longestGap.from())), splitIntoPhases(outage, longestGap));
 
         String name = outage.fault().in(translator.messages);
-        String state = new FaultSummary(run, translator).describeStateAfter(outage.fault());
+        String state = new FaultSummary(run, translator).describeState(outage);
         boolean isProvisional = isProvisional(outage);
         String remark = isProvisional ? translator.translate("pending.writes") : noWaitRemark(outage, faultSeconds);
         incidents.add(new Incident(outage.number(), name, state, faultSeconds, wait, remark, isProvisional));

@@ -77,6 +77,8 @@ final class RunModel {
     final Set<String> unchecked = new LinkedHashSet<>();
     /** The table that explains the scenario, if the lab has written one. */
     Optional<Event> evidence = Optional.empty();
+    /** The results of the scenario's "expect" steps. */
+    final List<Event> expectations = new ArrayList<>();
     /** For how long the lab's machine had no free core. */
     double busyMs;
     /** Of its steps' names, and of its page. */
@@ -116,6 +118,7 @@ final class RunModel {
             entry("replicas-verdict", event -> verdicts.add(REPLICAS, event, "same", "replicas")),
             entry("transaction-verdict", event -> verdicts.add(Verdicts.Check.TRANSACTIONS, event, "transactions")),
             entry("evidence", event -> evidence = Optional.of(event)),
+            entry("expectation", expectations::add),
             entry("mystery", event -> event.whole("seed")),
             entry("load-verdict", event -> verdicts.add(LOAD, event)),
             entry("processing-verdict", event -> verdicts.add(PROCESSING, event, "committed", "processed")),

@@ -3,6 +3,7 @@ package scripts.lib.checks.verdict;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import scripts.lib.checks.verdict.Verdict.Result;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.TerminalWidth;
@@ -52,13 +53,15 @@ public final class OverallVerdict {
     List<String> lines() {
         Summary summary = summarize();
         List<String> clauses = new ArrayList<>(summary.clauses);
-        if (!unchecked.isEmpty()) {
-            // The limit matters most in a PASS, so there it comes before any clause that may be left out.
-            clauses.add(summary.result == Result.PASS ? 1 : clauses.size(), "some traffic wasn't checked");
+        Optional<String> caveat = unchecked.isEmpty() ? Optional.empty() : Optional.of("some traffic wasn't checked");
+        if (summary.result != Result.PASS) {
+            // Only a PASS could be mistaken for more than it is. Otherwise, the findings matter more.
+            caveat.ifPresent(clauses::add);
+            caveat = Optional.empty();
         }
 
         List<String> lines = new ArrayList<>(unchecked);
-        lines.addAll(LastLine.of(summary.result.name(), String.join("; ", clauses) + ".", clauses));
+        lines.addAll(LastLine.of(summary.result.name(), String.join("; ", clauses), clauses, caveat));
         return lines;
     }
 

@@ -87,8 +87,8 @@ public final class ClusterOptions {
     @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
-            description = "Choose between Kafka's default timeouts and shorter ones. With 'fast', outages last about a"
-                    + " third as long. If you omit this option, the cluster keeps the timeouts of its running nodes. If"
+            description = "Choose between Kafka's default timeouts and shorter ones. With 'fast', outages end sooner."
+                    + " If you omit this option, the cluster keeps the timeouts of its running nodes. If"
                     + " no nodes are running, Kafka's defaults apply.")
     public Timeouts timeouts;
 

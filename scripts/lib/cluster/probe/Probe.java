@@ -196,7 +196,7 @@ public class Probe {
         return metadata.absence("there is no topic " + topic);
     }
 
-    private String create(Admin admin) throws Exception {
+    private ProbeDetail create(Admin admin) throws Exception {
         created = true; // also if there is no answer: it may still happen
         try {
             admin.createTopics(List.of(new NewTopic(own, metadata.assignment())))
@@ -211,10 +211,10 @@ public class Probe {
             if (System.nanoTime() > deadline) throw new TimeoutException("created, but without leaders");
             Thread.sleep(20);
         }
-        return "and deleted at the end";
+        return ProbeDetail.Simple.CREATED;
     }
 
-    private String validateCreation(Admin admin) throws Exception {
+    private ProbeDetail validateCreation(Admin admin) throws Exception {
         NewTopic wanted = new NewTopic(own, 1, (short) 1);
         CreateTopicsOptions options = new CreateTopicsOptions().validateOnly(true);
         return validated(admin.createTopics(List.of(wanted), options).all());
@@ -232,9 +232,9 @@ public class Probe {
                         .all()));
     }
 
-    private static String validated(KafkaFuture<Void> answer) throws Exception {
+    private static ProbeDetail validated(KafkaFuture<Void> answer) throws Exception {
         answer.get();
-        return "validated only";
+        return ProbeDetail.Simple.VALIDATED;
     }
 
     private Future<List<ProbeAnswer>> askForGroup(String subject) {
@@ -284,7 +284,7 @@ public class Probe {
         return null;
     }
 
-    private String deleteOld(Admin admin) throws Exception {
+    private ProbeDetail deleteOld(Admin admin) throws Exception {
         List<String> topics = metadata.names().stream().filter(Probe::isOld).toList();
         List<String> groups = admin.listGroups().valid().get().stream()
                 .map(GroupListing::groupId)
@@ -301,7 +301,7 @@ public class Probe {
                     "Deleted the temporary topics and groups that an earlier probe left behind: %s.",
                     String.join(", ", deleted));
         }
-        return "";
+        return ProbeDetail.Simple.NONE;
     }
 
     /** Returns a name that nobody else uses: when it was made up, in seconds in base 36, and a random part. */

@@ -22,7 +22,11 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
     }
 
     /** @param error the exception's name, if it fails */
-    public record Result(Outcome outcome, String error, String detail) {}
+    public record Result(Outcome outcome, String error, ProbeDetail detail) {
+        public Result(Outcome outcome, String error, String text) {
+            this(outcome, error, new ProbeDetail.Verbatim(text));
+        }
+    }
 
     /**
      * The offset of the acknowledged record, and the high watermark of its partition as reading found it; -1: unknown.
@@ -39,7 +43,7 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
         return new ProbeAnswer(question, 0, new Result(Outcome.NOT_ASKED, null, why), 0, Offsets.NONE);
     }
 
-    ProbeAnswer withDetail(String detail) {
+    ProbeAnswer withDetail(ProbeDetail detail) {
         return new ProbeAnswer(question, node, new Result(outcome(), error(), detail), ms, offsets);
     }
 
@@ -65,7 +69,7 @@ public record ProbeAnswer(String question, int node, Result result, long ms, Off
     }
 
     public String detail() {
-        return result.detail;
+        return result.detail.stableText();
     }
 
     /** Returns whether a record was acknowledged that no consumer may see yet. */

@@ -16,7 +16,7 @@ final class ProbeClients {
     private static final Set<String> LATE = Set.of("TimeoutException", "InterruptException", "InterruptedException");
 
     interface Question {
-        String answer(Admin admin) throws Exception;
+        ProbeDetail answer(Admin admin) throws Exception;
     }
 
     final Duration timeout;
@@ -78,7 +78,10 @@ final class ProbeClients {
 
     private static ProbeAnswer.Result resultOf(Throwable cause) {
         String error = cause.getClass().getSimpleName();
-        if (LATE.contains(error)) return new ProbeAnswer.Result(ProbeAnswer.Outcome.HANGS, error, "no answer");
+        if (LATE.contains(error)) {
+            return new ProbeAnswer.Result(ProbeAnswer.Outcome.HANGS, error, ProbeDetail.Simple.NO_RESPONSE);
+        }
+
         String detail = ("" + deepest(cause).getMessage()).lines().findFirst().orElse("");
         return new ProbeAnswer.Result(ProbeAnswer.Outcome.FAILS, error, detail);
     }
@@ -98,7 +101,7 @@ final class ProbeClients {
     }
 
     /** Closes the client with a short timeout: by default it waits for what hangs, sometimes for minutes. */
-    private String askByOwnClient(Question body) throws Exception {
+    private ProbeDetail askByOwnClient(Question body) throws Exception {
         Admin admin = admins.apply(properties());
         try {
             return body.answer(admin);

@@ -74,7 +74,7 @@ final class ProbeCoordinators {
                 .orElseThrow();
     }
 
-    private static String requireNotFound(KafkaFuture<?> answer) throws Exception {
+    private static ProbeDetail requireNotFound(KafkaFuture<?> answer) throws Exception {
         try {
             answer.get();
         } catch (ExecutionException e) {
@@ -82,11 +82,11 @@ final class ProbeCoordinators {
                     || e.getCause() instanceof GroupIdNotFoundException;
             if (!notFound) throw e;
         }
-        return "answers; whether it can commit, --all asks";
+        return ProbeDetail.Simple.RESPONDS;
     }
 
     /** Joins a group and commits an offset. */
-    String join(String topic) throws Exception {
+    ProbeDetail join(String topic) throws Exception {
         long deadline = clients.deadline();
         Properties properties = clients.properties(
                 "group.id",
@@ -107,7 +107,7 @@ final class ProbeCoordinators {
             }
             OffsetAndMetadata start = new OffsetAndMetadata(0);
             consumer.commitSync(Map.of(consumer.assignment().iterator().next(), start), ProbeClients.left(deadline));
-            return "joined, " + consumer.assignment().size() + " partitions assigned, committed";
+            return new ProbeDetail.Joined(consumer.assignment().size());
         } finally {
             consumer.close(CloseOptions.timeout(Duration.ofMillis(500)));
         }

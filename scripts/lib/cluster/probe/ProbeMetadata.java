@@ -35,19 +35,18 @@ final class ProbeMetadata {
         this.securityProtocol = securityProtocol;
     }
 
-    String describeCluster(Admin admin) throws Exception {
+    ProbeDetail describeCluster(Admin admin) throws Exception {
         Collection<Node> nodes = admin.describeCluster().nodes().get();
         brokers = nodes.stream().map(Node::id).sorted().toList();
         int patience = (int) Math.min(timeout.toMillis(), ALIVE_WITHIN_MS);
         nodes.parallelStream()
                 .filter(node -> !Endpoint.answers(node.host(), node.port(), patience, securityProtocol))
                 .forEach(node -> silent.add(node.id()));
-        String dead = silent.isEmpty() ? "" : "; of these " + ProbeTable.commas(silent) + " in fact silent";
-        return "brokers " + ProbeTable.commas(brokers) + dead;
+        return new ProbeDetail.Brokers(brokers, List.copyOf(silent));
     }
 
-    /** Describes the topics that matter here, up to a limit; {@link #withReplicas} completes the sentence. */
-    String describeTopics(Admin admin, String wanted) throws Exception {
+    /** Describes the topics that matter here, up to a limit; {@link #withReplicas} adds the details. */
+    ProbeDetail describeTopics(Admin admin, String wanted) throws Exception {
         ListTopicsOptions options = new ListTopicsOptions().listInternal(true);
         names = admin.listTopics(options).names().get();
         Stream<String> first =
@@ -58,8 +57,7 @@ final class ProbeMetadata {
                 .toList();
         topics = new ConcurrentSkipListMap<>(describe(admin, some));
         topicsDescribed = true;
-        String of = some.size() < names.size() ? some.size() + " of " : "";
-        return of + names.size() + " topics, in-sync replicas ";
+        return ProbeDetail.Simple.NONE;
     }
 
     /** Adds to the answer on topics how many replicas are in sync, and how many of these are on silent nodes. */
@@ -76,16 +74,15 @@ final class ProbeMetadata {
                 .mapToInt(partition -> partition.replicas().size())
                 .sum();
         long dead = inSync.stream().filter(silent::contains).count();
-        return answer.withDetail(answer.detail() + inSync.size() + " of " + replicas
-                + (dead == 0 ? "" : "; of these " + dead + " on silent nodes")
-                + (hasController ? "" : ": frozen metadata"));
+        return answer.withDetail(new ProbeDetail.Replicas(
+                Math.min(names.size(), MOST_TOPICS), names.size(), inSync.size(), replicas, dead, !hasController));
     }
 
     /**
      * Describes the quorum. A leader counts only while a majority of the voters fetches from it, by its own clock: the
      * last survivor still reports itself as leader for some seconds.
      */
-    String describeQuorum(Admin admin) throws Exception {
+    ProbeDetail describeQuorum(Admin admin) throws Exception {
         int patience = (int) Math.min(timeout.toMillis(), 3_000);
         DescribeMetadataQuorumOptions options = new DescribeMetadataQuorumOptions().timeoutMs(patience);
         QuorumInfo quorum = admin.describeMetadataQuorum(options).quorumInfo().get();
@@ -93,8 +90,7 @@ final class ProbeMetadata {
         long followers = countFollowers(quorum);
         hasController = quorum.leaderId() >= 0 && followers * 2 > voters;
         if (!hasController) throw new LeaderNotAvailableException("no majority follows node " + quorum.leaderId());
-        return "active controller " + quorum.leaderId() + ", epoch " + quorum.leaderEpoch() + ", " + followers + " of "
-                + voters + " voters follow";
+        return new ProbeDetail.Quorum(quorum.leaderId(), quorum.leaderEpoch(), followers, voters);
     }
 
     private static long countFollowers(QuorumInfo quorum) {
@@ -181,7 +177,7 @@ final class ProbeMetadata {
     }
 
     /** Waits until all partitions have a leader, since an election may be under way. */
-    String awaitLeaders(Admin admin, String name, long deadline) throws Exception {
+    ProbeDetail awaitLeaders(Admin admin, String name, long deadline) throws Exception {
         while (!leaderless(name).isEmpty()) {
             if (System.nanoTime() > deadline) {
                 throw new LeaderNotAvailableException(
@@ -190,7 +186,7 @@ final class ProbeMetadata {
             Thread.sleep(50);
             topics.putAll(describe(admin, List.of(name)));
         }
-        return "after an election";
+        return new ProbeDetail.Verbatim("after an election");
     }
 
     private static Map<String, TopicDescription> describe(Admin admin, List<String> names) throws Exception {

@@ -61,7 +61,7 @@ final class ProbeRecords {
     private ProbeAnswer send(KafkaProducer<byte[], byte[]> producer, ProbeMetadata.Led led, String acks) {
         long deadline = clients.deadline();
         CompletableFuture<Long> offset = new CompletableFuture<>();
-        String detail = acks.equals("0") ? "sent; nothing is confirmed" : "";
+        ProbeDetail detail = acks.equals("0") ? ProbeDetail.Simple.SENT : ProbeDetail.Simple.NONE;
         ProbeAnswer answer = clients.timed("produce acks=" + acks, led.node(), none -> {
             offset.complete(send(producer, record(led.partition(), "acks=" + acks), deadline));
             return detail;
@@ -100,7 +100,7 @@ final class ProbeRecords {
      *
      * @param to may be null
      */
-    String transact(TopicPartition to) throws Exception {
+    ProbeDetail transact(TopicPartition to) throws Exception {
         KafkaProducer<byte[], byte[]> producer =
                 producer("acks", "all", "transactional.id", mark, "transaction.timeout.ms", 10_000);
         try {
@@ -110,7 +110,7 @@ final class ProbeRecords {
                 producer.send(record(to, "transaction")).get(clients.timeout.toMillis(), TimeUnit.MILLISECONDS);
             }
             producer.commitTransaction();
-            return to == null ? "an empty one" : "one record, committed";
+            return to == null ? ProbeDetail.Simple.COMMITTED_EMPTY : ProbeDetail.Simple.COMMITTED;
         } finally {
             producer.close(Duration.ZERO);
         }
@@ -135,7 +135,7 @@ final class ProbeRecords {
             this.partition = partition;
         }
 
-        String read(Admin admin, CompletableFuture<Long> acked) throws Exception {
+        ProbeDetail read(Admin admin, CompletableFuture<Long> acked) throws Exception {
             Properties properties =
                     clients.properties("isolation.level", "read_committed", "auto.offset.reset", "earliest");
             KafkaConsumer<byte[], byte[]> consumer =
@@ -144,8 +144,9 @@ final class ProbeRecords {
                 awaitHighWatermark(admin, acked);
                 long end = readToEnd(consumer);
                 return end < highWatermark
-                        ? "up to " + end + ", where an open transaction is, of " + highWatermark
-                        : "up to the high watermark";
+                        ? new ProbeDetail.Verbatim(
+                                "up to " + end + ", where an open transaction is, of " + highWatermark)
+                        : ProbeDetail.Simple.READ;
             } finally {
                 consumer.close(CloseOptions.timeout(Duration.ofMillis(300)));
             }

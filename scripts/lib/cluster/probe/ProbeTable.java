@@ -1,3 +1,5 @@
+//RESOURCES probe-messages*.properties
+
 package scripts.lib.cluster.probe;
 
 import java.util.*;
@@ -7,36 +9,52 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.core.cli.Cli;
+import scripts.lib.core.cli.Messages;
 
 /** Prints the answers, with one line for all nodes that gave the same one. */
 public final class ProbeTable {
-    private ProbeTable() {}
+    /** Is empty for the stable texts, which programs may depend on. */
+    private final Optional<Messages> messages;
+
+    private ProbeTable(Optional<Messages> messages) {
+        this.messages = messages;
+    }
 
     /** Returns the table in the form that pipes and files get. */
     public static List<String> lines(List<ProbeAnswer> answers) {
-        return lines(answers, UnaryOperator.identity());
+        return new ProbeTable(Optional.empty()).format(answers);
     }
 
-    /** @param wording rewords the headings, the outcomes and the details */
-    public static List<String> lines(List<ProbeAnswer> answers, UnaryOperator<String> wording) {
+    /** Returns the table for a reader of this language. */
+    public static List<String> lines(List<ProbeAnswer> answers, String language) {
+        return new ProbeTable(Optional.of(Messages.of(language, "probe-messages"))).format(answers);
+    }
+
+    private List<String> format(List<ProbeAnswer> answers) {
         Map<List<Object>, List<ProbeAnswer>> alike = new LinkedHashMap<>();
         for (ProbeAnswer answer : answers) {
             List<Object> key = List.of(answer.question(), answer.result(), answer.isInvisible());
             alike.computeIfAbsent(key, k -> new ArrayList<>()).add(answer);
         }
+
         Object[] headings = Stream.of("QUESTION", "NODE", "ANSWER", "MS", "DETAIL")
-                .map(wording)
+                .map(this::label)
                 .toArray();
         List<String> lines = new ArrayList<>(List.of(line(headings)));
-        alike.values().forEach(same -> lines.add(row(same, wording)));
+        alike.values().forEach(same -> lines.add(row(same)));
         return lines;
     }
 
-    private static String row(List<ProbeAnswer> same, UnaryOperator<String> wording) {
+    /** The stable name of a heading or an outcome is also the key of its message. */
+    private String label(String name) {
+        return messages.map(words -> words.text("table." + name.toLowerCase(Locale.ROOT)))
+                .orElse(name);
+    }
+
+    private String row(List<ProbeAnswer> same) {
         ProbeAnswer first = same.get(0);
         String nodes = commas(
                 same.stream().map(ProbeAnswer::node).filter(node -> node > 0).toList());
@@ -44,33 +62,30 @@ public final class ProbeTable {
         return line(
                 first.question(),
                 nodes.isEmpty() ? "-" : nodes,
-                wording.apply(first.outcome().toString()),
+                label(first.outcome().toString()),
                 first.outcome() == ProbeAnswer.Outcome.NOT_ASKED ? "-" : "" + slowest,
-                Cli.printable(wording.apply(detail(first))));
+                Cli.printable(describe(first)));
     }
 
     private static String line(Object... cells) {
         return String.format(Locale.ROOT, "%-17s %-7s %-10s %8s  %s", cells).stripTrailing();
     }
 
-    private static String detail(ProbeAnswer answer) {
-        return Stream.of(reason(answer), invisibility(answer))
-                .filter(part -> !part.isEmpty())
-                .collect(Collectors.joining("; "));
-    }
+    private String describe(ProbeAnswer answer) {
+        List<ProbeDetail> details = new ArrayList<>();
+        details.add(
+                answer.outcome() == ProbeAnswer.Outcome.FAILS
+                        ? new ProbeDetail.Failure(answer.error(), answer.detail())
+                        : answer.result().detail());
+        if (answer.isInvisible()) {
+            details.add(new ProbeDetail.Invisible(
+                    answer.offsets().acknowledged(), answer.offsets().highWatermark()));
+        }
 
-    private static String reason(ProbeAnswer answer) {
-        if (answer.outcome() != ProbeAnswer.Outcome.FAILS) return answer.detail();
-        String detail = answer.detail().isEmpty() ? "" : ": " + answer.detail();
-        return "with " + answer.error() + detail;
-    }
-
-    private static String invisibility(ProbeAnswer answer) {
-        ProbeAnswer.Offsets offsets = answer.offsets();
-        String where = "(offset " + offsets.acknowledged() + ", high watermark " + offsets.highWatermark() + ")";
-        return answer.isInvisible()
-                ? "the record acknowledged with acks=1 is above it " + where + ": acknowledged and invisible"
-                : "";
+        return details.stream()
+                .map(detail -> messages.map(detail::describe).orElseGet(detail::stableText))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining(ProbeDetail.CLAUSE_SEPARATOR));
     }
 
     static String commas(Collection<Integer> ids) {

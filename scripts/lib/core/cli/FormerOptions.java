@@ -2,7 +2,6 @@
 
 package scripts.lib.core.cli;
 
-import java.util.List;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -14,7 +13,19 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class FormerOptions implements IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec spec) {
-        for (String name : List.of("--bootstrap-server", "--command-config", "--timeout")) {
+        return hide(spec, "--bootstrap-server", "--command-config", "--timeout");
+    }
+
+    /** Is for a command that always starts its own cluster. It still parses the options, to explain its refusal. */
+    public static final class OwnCluster implements IModelTransformer {
+        @Override
+        public CommandSpec transform(CommandSpec spec) {
+            return hide(spec, "--bootstrap-server", "--command-config");
+        }
+    }
+
+    private static CommandSpec hide(CommandSpec spec, String... names) {
+        for (String name : names) {
             OptionSpec option = spec.findOption(name);
             spec.remove(option);
             spec.addOption(OptionSpec.builder(option).hidden(true).build());

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.cluster.runtime.ProcessCluster;
 import scripts.lib.core.cli.Cli;
@@ -19,6 +20,7 @@ import scripts.lib.experiments.badinput.InputFault;
 import scripts.lib.experiments.crashpoint.CrashPointFault;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.experiments.scenario.ScenarioTargets;
 import scripts.lib.faults.dependency.DependencyFault;
 import scripts.lib.faults.model.AppChange;
 import scripts.lib.faults.model.AppFault;
@@ -46,16 +48,18 @@ final class CrashScenario {
         this.isBuiltIn = isBuiltIn;
         parsed = isBuiltIn && lines.isEmpty()
                 ? LabScenario.of(name, List.of())
-                : LabScenario.parse(name, lines, words, roles, FAULTS);
+                : LabScenario.draft(name, lines, words, roles, FAULTS);
     }
 
     /** @param steps the paragraphs, each of which must be independent of the others */
     static CrashScenario of(BuiltInScenario name, List<String> steps, Messages words) {
-        return new CrashScenario(
+        CrashScenario scenario = new CrashScenario(
                 name.toString(), String.join("\n\n", steps).lines().toList(), true, words, ClusterRoles.CLASSIC);
+        scenario.parsed.requireValid();
+        return scenario;
     }
 
-    /** Throws {@link Cli.Exit} if the file is invalid, or has a step that only the lab supports. */
+    /** Reads the user's file. The caller must call {@link #requireValid}. */
     static CrashScenario read(String file, Messages words) {
         List<String> lines = LabScenario.readLines(file);
         CrashScenario classic = new CrashScenario(file, lines, false, words, ClusterRoles.CLASSIC);
@@ -63,14 +67,23 @@ final class CrashScenario {
                 classic.parsed.settings.clusterRequest(null).toOptions().make());
 
         CrashScenario scenario = new CrashScenario(file, lines, false, words, roles);
-        scenario.parsed.requireNodes(roles);
-        scenario.parsed.requireNone(
+        scenario.parsed.checkNodes(roles);
+        scenario.parsed.checkUnsupported(
                 action -> action.affectsMembers() || action.changesCluster() || LAB_KEYWORDS.contains(action.keyword()),
                 "Only 'lab' supports this step. See docs/reference/crash-test.md for the steps of crash-test.");
-        if (scenario.faultCount() == 0) {
-            throw new Cli.Exit(Cli.USAGE, file + ": The scenario has no fault. Add a step such as 'crash app'.");
-        }
         return scenario;
+    }
+
+    /** Reports all errors in the file, including steps that don't fit the options, and throws {@link Cli.Exit}. */
+    void requireValid(AppSetup setup, ClusterShape cluster, Cli.Common common) {
+        checkDependencies(setup);
+        checkInstances(setup);
+        ScenarioTargets.checkRacks(parsed, cluster);
+        parsed.requireValid(common);
+
+        if (!isBuiltIn && faultCount() == 0) {
+            throw new Cli.Exit(Cli.USAGE, parsed.name + ": The scenario has no fault. Add a step such as 'crash app'.");
+        }
     }
 
     int neededRecords() {
@@ -99,27 +112,29 @@ final class CrashScenario {
                 .count();
     }
 
-    /** Throws {@link Cli.Exit} if a step refers to a dependency that the user hasn't declared. */
-    void requireDependencies(AppSetup setup) {
+    private void checkDependencies(AppSetup setup) {
         List<String> names = setup.services().faultTargets();
         for (ScenarioAction action : parsed.actions) {
             if (action.isFaultOf(DependencyFault.class) && !names.contains(action.target())) {
-                parsed.requireNone(
-                        action::equals,
+                parsed.errors.add(
+                        action,
                         "'" + action.target() + "' isn't a dependency." + Typos.suggest(action.target(), names)
                                 + " Declare it with --dependency " + action.target() + "=HOST:PORT.");
             }
         }
     }
 
-    /** Throws {@link Cli.Exit} if a step refers to an instance that won't be running then. */
-    void requireInstances(AppSetup setup) {
+    /** After an impossible step, it isn't known which instances the user expects, so only the first is reported. */
+    private void checkInstances(AppSetup setup) {
         SortedSet<Integer> running =
                 IntStream.rangeClosed(1, setup.instances()).boxed().collect(Collectors.toCollection(TreeSet::new));
         for (ScenarioAction action : parsed.actions) {
             if (action.fault().orElse(null) instanceof AppFault fault) {
-                follow(fault.kind, AppFault.instanceOf(action.target()), running, setup)
-                        .ifPresent(problem -> parsed.requireNone(action::equals, problem));
+                Optional<String> problem = follow(fault.kind, AppFault.instanceOf(action.target()), running, setup);
+                if (problem.isPresent()) {
+                    parsed.errors.add(action, problem.get());
+                    return;
+                }
             }
         }
     }

@@ -46,7 +46,6 @@ import scripts.lib.experiments.engine.Workload;
 import scripts.lib.experiments.feed.InputPlan;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioSettings;
-import scripts.lib.experiments.scenario.ScenarioTargets;
 
 /** One run of crash-test: its cluster, its application, its scenario and the comparison of the output. */
 public final class CrashTestRun extends RecordedRun {
@@ -145,11 +144,9 @@ public final class CrashTestRun extends RecordedRun {
 
         scenario = own.orElseGet(
                 () -> CrashScenario.of(builtIn.get(), builtIn.get().possibleSteps(setup), words));
-        scenario.requireDependencies(setup);
-        scenario.requireInstances(setup);
-        requireEnoughInput();
         ClusterRequest request = declared.clusterRequest(options.kafka);
-        request.toOptions().make();
+        scenario.requireValid(setup, request.toOptions().make(), common);
+        requireEnoughInput();
 
         open(newFolder(), words, () -> newCluster(request), List.of(""), setup.topics());
         journal.mute();
@@ -198,7 +195,6 @@ public final class CrashTestRun extends RecordedRun {
                 ? joinCluster(runningCluster.get())
                 : PrivateCluster.in(clustersDirectory, timeouts, folder.absolute(), common, words);
         planned.require(request);
-        ScenarioTargets.requireRacks(scenario.parsed, planned.expectedShape());
         planned.brokerProperties = options.effectiveBrokerProperties();
         if (scenario.parsed.needsLinks(KillNode.RuntimeKind.EMBEDDED)) {
             planned.needLinks();

@@ -10,12 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.*;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.cluster.probe.ProbeAnswer;
+import scripts.lib.cluster.probe.ProbeDetail;
 import scripts.lib.core.cli.Messages;
 
 /** Says what a probe's answers mean, in their own figures. */
@@ -28,7 +26,6 @@ public final class ProbeMeaning {
     }
 
     private static final String LEADER = "produce acks=1";
-    private static final Pattern IN_SYNC = Pattern.compile("in-sync replicas (\\d+) of (\\d+)(?:; of these (\\d+))?");
 
     private final int brokers;
     private final ClusterState state;
@@ -80,9 +77,9 @@ public final class ProbeMeaning {
     private String leadership() {
         if (leaders.isEmpty() || leaders.size() == brokers) return words.text("probe.each-leads");
         boolean allLive = answers.stream()
-                .anyMatch(a -> a.question().equals("describe cluster")
-                        && a.detail() != null
-                        && a.detail().matches("brokers \\d+(,\\d+){" + (brokers - 1) + "}"));
+                .anyMatch(answer -> answer.result().detail() instanceof ProbeDetail.Brokers found
+                        && found.listed().size() == brokers
+                        && found.silent().isEmpty());
         return words.text(allLive ? "probe.few-lead-of-all" : "probe.few-lead", nodes(leaders));
     }
 
@@ -120,17 +117,14 @@ public final class ProbeMeaning {
     }
 
     private Optional<String> frozenMetadata() {
-        Optional<ProbeAnswer> description = answers.stream()
-                .filter(a -> a.question().equals("describe topics") && a.isOk())
-                .findFirst();
-        if (description.isEmpty()) return Optional.empty();
-        long ms = description.get().ms();
-        Matcher m = IN_SYNC.matcher(description.get().detail());
-        if (!m.find()) return Optional.empty();
-        String text = m.group(3) == null
-                ? words.text("probe.frozen", ms, m.group(1), m.group(2))
-                : words.text("probe.frozen-silent", ms, m.group(1), m.group(2), m.group(3));
-        return Optional.of(text);
+        for (ProbeAnswer answer : answers) {
+            if (answer.result().detail() instanceof ProbeDetail.Replicas counts) {
+                String key = counts.onSilentNodes() == 0 ? "probe.frozen" : "probe.frozen-silent";
+                return Optional.of(
+                        words.text(key, answer.ms(), counts.inSync(), counts.replicas(), counts.onSilentNodes()));
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<List<String>> invisibleRecord() {

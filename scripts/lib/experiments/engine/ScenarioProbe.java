@@ -3,12 +3,10 @@ package scripts.lib.experiments.engine;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import scripts.WatchIsr;
 import scripts.lib.cluster.probe.Probe;
 import scripts.lib.cluster.probe.ProbeAnswer;
 import scripts.lib.cluster.probe.ProbeTable;
-import scripts.lib.cluster.probe.ProbeWording;
 import scripts.lib.cluster.runtime.ClusterWatch;
 import scripts.lib.cluster.runtime.ExperimentCluster;
 import scripts.lib.core.cli.Cli;
@@ -50,8 +48,9 @@ final class ScenarioProbe {
 
         expectations.onProbe(answers);
         boolean isForPeople = journal.isBrief() || !journal.words.language.equals("en");
-        ProbeTable.lines(answers, isForPeople ? new ProbeWording(journal.words.language) : UnaryOperator.identity())
-                .forEach(journal::detail);
+        List<String> table =
+                isForPeople ? ProbeTable.lines(answers, journal.words.language) : ProbeTable.lines(answers);
+        table.forEach(journal::detail);
 
         ProbeMeaning meaning =
                 new ProbeMeaning(answers, cluster.roles().brokers().size(), clusterState(), journal.words);

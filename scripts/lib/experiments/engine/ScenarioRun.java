@@ -43,6 +43,11 @@ public final class ScenarioRun implements FaultSite {
     private final Map<String, Integer> stepsByMeaning = new HashMap<>();
     private final List<String> meaning = new ArrayList<>();
 
+    /** The "means" texts of the current step. They describe the outcome that the scenario expects. */
+    private final List<String> declaredMeaning = new ArrayList<>();
+
+    private boolean hasUnmetExpectation;
+
     /** The action that began the current step, or null between steps. */
     private ScenarioAction stepAction;
 
@@ -214,10 +219,16 @@ public final class ScenarioRun implements FaultSite {
             return;
         }
 
+        if (hasUnmetExpectation) {
+            meaning.removeAll(declaredMeaning);
+        }
+
         String text = meaning.isEmpty() ? texts.usualMeaning(stepAction) : String.join(" ", meaning);
         Integer earlierStep = stepsByMeaning.putIfAbsent(text, journal.steps.size());
         journal.end(earlierStep == null || text.isEmpty() ? text : journal.text("scenario.as-in", earlierStep));
         meaning.clear();
+        declaredMeaning.clear();
+        hasUnmetExpectation = false;
         stepAction = null;
     }
 
@@ -238,7 +249,10 @@ public final class ScenarioRun implements FaultSite {
             case "expect" -> expect(action);
             case "transaction" -> runTransaction(action.target());
             case "name" -> nodes.name(action);
-            case "means" -> meaning.add(action.text());
+            case "means" -> {
+                meaning.add(action.text());
+                declaredMeaning.add(action.text());
+            }
             default -> changeCluster(ClusterAction.of(action.keyword()), action.target());
         }
     }
@@ -348,6 +362,7 @@ public final class ScenarioRun implements FaultSite {
 
     private void expect(ScenarioAction expectation) throws Exception {
         ScenarioExpectations.Result result = expectations.evaluate(expectation);
+        hasUnmetExpectation |= !result.isMet();
         if (!result.isMet() && !result.explanation().isEmpty()) {
             meaning.add(result.explanation());
         }

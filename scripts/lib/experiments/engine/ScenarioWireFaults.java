@@ -59,6 +59,11 @@ public final class ScenarioWireFaults {
         faults.forEach(ActiveWireFault::stop);
     }
 
+    /** Returns true if {@link #evaluate} found a fault without an effect. */
+    public boolean hasMissed() {
+        return !doubts.isEmpty();
+    }
+
     /** Throws if {@link #evaluate} found a fault without an effect. */
     public void requireEffect() {
         if (!doubts.isEmpty()) {

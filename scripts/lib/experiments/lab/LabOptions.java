@@ -69,8 +69,8 @@ public final class LabOptions {
     @Option(
             names = "--timeouts",
             paramLabel = "default|fast",
-            description = "Choose between Kafka's default timeouts and shorter ones. With 'fast', outages last about a"
-                    + " third as long. If you omit this option, Kafka's defaults apply.")
+            description = "Choose between Kafka's default timeouts and shorter ones. With 'fast', outages end sooner."
+                    + " If you omit this option, Kafka's defaults apply.")
     public Timeouts timeouts;
 
     @Option(

@@ -132,7 +132,7 @@ public final class LabRun extends RecordedRun {
         runtime = choice.runtime == KillNode.RuntimeKind.AUTO ? ContainerCluster.orProcesses() : choice.runtime;
         riddle = choice.mystery.draw(runtime);
         scenario = readScenario(words, ClusterRoles.CLASSIC);
-        scenario.requireNone(
+        scenario.checkUnsupported(
                 action -> action.affectsApp() || action.targetsWrittenLeader(),
                 words.text("scenario.needs-crash-test"));
         scenario.requireRuntime(runtime, words);
@@ -145,6 +145,7 @@ public final class LabRun extends RecordedRun {
             scenario.requireNoMembers(words);
         }
         if (choice.isExternal()) {
+            scenario.requireValid(common);
             if (choice.killCommand == null || choice.startCommand == null) {
                 throw new Cli.Exit(Cli.USAGE, words.text("external.commands"));
             }
@@ -162,7 +163,7 @@ public final class LabRun extends RecordedRun {
 
     private LabScenario readScenario(Messages words, ClusterRoles roles) {
         return riddle == null
-                ? LabScenario.of(choice.scenarioName, words, roles)
+                ? LabScenario.draft(choice.scenarioName, words, roles)
                 : LabMystery.scenario(riddle, words, roles);
     }
 
@@ -186,27 +187,30 @@ public final class LabRun extends RecordedRun {
         if (planned.dataDir().isPresent()) {
             DiskSpaceCheck.require(planned.dataDir().get(), choice.records, words);
         }
-        ScenarioTargets.requireMembers(scenario, LabConsumers.MEMBERS);
+        ScenarioTargets.checkMembers(scenario, LabConsumers.MEMBERS);
         if (planned instanceof ProcessCluster embedded) {
-            requireTargets(embedded, words);
+            checkTargets(embedded, words);
         }
+        scenario.requireValid(common);
         return planned;
     }
 
-    private void requireTargets(ProcessCluster planned, Messages words) throws Exception {
+    private void checkTargets(ProcessCluster planned, Messages words) throws Exception {
         ClusterShape shape = planned.expectedShape();
         ClusterRoles roles = ProcessCluster.rolesOf(shape);
-        readScenario(words, roles).requireNodes(roles);
-        ScenarioTargets.requireRacks(scenario, shape);
+        LabScenario expanded = readScenario(words, roles);
+        expanded.checkNodes(roles);
+        scenario.errors.addAll(expanded.errors);
+        ScenarioTargets.checkRacks(scenario, shape);
 
         // An existing cluster or the user's programs can have further topics and groups.
         if (planned.willBeNew() && choice.userProducer() == null && choice.userGroup() == null) {
             List<String> topics = scenario.hasTransactions() ? TOPICS : List.of(LOAD, CRITICAL, PROBED);
-            ScenarioTargets.requireTopics(scenario, topics, PARTITIONS);
+            ScenarioTargets.checkTopics(scenario, topics, PARTITIONS);
 
             // Kafka 3 names a coordinator even for a group that doesn't exist.
             if (choice.settings.kafka == null) {
-                ScenarioTargets.requireGroup(scenario, LabConsumers.GROUP);
+                ScenarioTargets.checkGroup(scenario, LabConsumers.GROUP);
             }
         }
     }
@@ -264,7 +268,8 @@ public final class LabRun extends RecordedRun {
     @Override
     protected void onClusterUp() throws Exception {
         scenario = readScenario(journal.words, cluster.roles());
-        scenario.requireNodes(cluster.roles());
+        scenario.checkNodes(cluster.roles());
+        scenario.requireValid(common);
         expectSteps(journal.plan, scenario, choice.storedOptions);
         if (dashboard != null) {
             dashboard.watch(cluster, background);
@@ -382,7 +387,7 @@ public final class LabRun extends RecordedRun {
     @Override
     protected void afterChecks() throws InterruptedException {
         if (evidence != null && verdict.hasAnswer()) {
-            evidence.emit(transactions.history, verdict);
+            evidence.emit(transactions.history, verdict, List.of(producer.wireFaults, transactions.wireFaults));
         }
         if (mystery != null) {
             mystery.gradeAnswers(verdict, notebookRun().command());

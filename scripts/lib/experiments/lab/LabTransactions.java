@@ -35,7 +35,7 @@ public final class LabTransactions implements Workload, Transacting, RequestFaul
     private final ExperimentCluster cluster;
     private final LabJournal journal;
     private final Path ledger;
-    private final ScenarioWireFaults wireFaults;
+    final ScenarioWireFaults wireFaults;
 
     final TransactionHistory history;
 

@@ -15,6 +15,7 @@ import scripts.lib.core.cli.Cli;
 import scripts.lib.experiments.engine.LabJournal;
 import scripts.lib.experiments.engine.Rig;
 import scripts.lib.experiments.engine.ScenarioExpectations;
+import scripts.lib.experiments.engine.ScenarioWireFaults;
 import scripts.lib.experiments.scenario.LabScenario;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.Fault;
@@ -83,18 +84,18 @@ final class ScenarioEvidence {
     }
 
     /** The verdict doesn't depend on the evidence, so a cluster that doesn't respond causes only a warning. */
-    void emit(TransactionHistory transactions, LabVerdict verdict) throws InterruptedException {
-        List<ScenarioExpectations.Result> expectations = verdict.expectations;
+    void emit(TransactionHistory transactions, LabVerdict verdict, List<ScenarioWireFaults> wireFaults)
+            throws InterruptedException {
         try {
             if (scenario.hasTransactions()) {
-                transactions.compareWithLog(rig.cluster().common).emit(journal, explain(expectations));
+                transactions.compareWithLog(rig.cluster().common).emit(journal, explain(verdict, wireFaults));
             } else if (history.isPresent()) {
                 boolean hasLoss = verdict.totalLost() > 0;
                 boolean isAboutQuorum = hasExpectations() && !hasLoss && !has(Fault.Effect.POWER_LOSS);
                 Evidence table = isAboutQuorum
                         ? history.get().controllers(verdict.hasFailed())
                         : history.get().replicas(hasLoss);
-                table.emit(journal, explain(expectations));
+                table.emit(journal, explain(verdict, wireFaults));
             }
         } catch (InterruptException e) {
             throw new InterruptedException();
@@ -103,31 +104,46 @@ final class ScenarioEvidence {
         }
     }
 
-    private List<String> explain(List<ScenarioExpectations.Result> expectations)
+    private List<String> explain(LabVerdict verdict, List<ScenarioWireFaults> wireFaults)
             throws ExecutionException, InterruptedException {
+        // Any of the scenario's explanations may assume that a wire fault has had its effect.
+        if (wireFaults.stream().anyMatch(ScenarioWireFaults::hasMissed)) {
+            return List.of();
+        }
+
         List<String> sentences = new ArrayList<>(scenario.actions.stream()
                 .filter(action -> action.keyword().equals("means"))
                 .map(ScenarioAction::text)
                 .distinct()
                 .flatMap(explanation -> withStepTitle(explanation).stream())
                 .toList());
-        expectations.stream()
+        verdict.expectations.stream()
                 .filter(ScenarioExpectations.Result::isMet)
                 .forEach(result -> sentences.add(result.describe()));
 
-        if (affectsEndOfTransaction()) {
-            sentences.add(journal.text(
-                    featureLevel("transaction.version") >= 2 ? "evidence.own-epochs" : "evidence.shared-epoch"));
-        } else if (has(Fault.Effect.POWER_LOSS) && flushesEveryRecord()) {
-            sentences.add(journal.text("evidence.flushed"));
-        } else if (has(Fault.Effect.POWER_LOSS)) {
-            sentences.add(journal.text(
-                    featureLevel("eligible.leader.replicas.version") >= 1 ? "evidence.elr" : "evidence.no-elr"));
+        // After a failed step, the fault that the setting is about may never have been injected.
+        if (verdict.scenarioFailure.isEmpty()) {
+            describeDecisiveSetting().ifPresent(sentences::add);
         }
         return sentences;
     }
 
-    /** Returns nothing if the scenario failed before that step was complete. */
+    private Optional<String> describeDecisiveSetting() throws ExecutionException, InterruptedException {
+        if (affectsEndOfTransaction()) {
+            return Optional.of(journal.text(
+                    featureLevel("transaction.version") >= 2 ? "evidence.own-epochs" : "evidence.shared-epoch"));
+        }
+        if (!has(Fault.Effect.POWER_LOSS)) {
+            return Optional.empty();
+        }
+        if (flushesEveryRecord()) {
+            return Optional.of(journal.text("evidence.flushed"));
+        }
+        return Optional.of(journal.text(
+                featureLevel("eligible.leader.replicas.version") >= 1 ? "evidence.elr" : "evidence.no-elr"));
+    }
+
+    /** Returns nothing unless the step was completed, and its expectations were met. */
     private Optional<String> withStepTitle(String explanation) {
         return journal.steps.stream()
                 .filter(step -> step.meaning.contains(explanation))

@@ -26,7 +26,6 @@ import scripts.lib.core.cli.TextFile;
 import scripts.lib.faults.model.Fault;
 import scripts.lib.faults.model.FaultCatalog;
 import scripts.lib.faults.model.NodeSyntax;
-import scripts.lib.faults.model.ScenarioLine;
 
 /**
  * What is done to the cluster under the running producer, read from a small text, one action a line
@@ -70,7 +69,11 @@ public final class LabScenario {
     public final ScenarioSettings settings;
     public String title;
 
-    private LabScenario(String name, String title, ScenarioSettings settings) {
+    /** The methods whose names start with "check" add to these errors. */
+    public final ScenarioErrors errors;
+
+    private LabScenario(String name, String title, ScenarioSettings settings, ScenarioErrors errors) {
+        this.errors = errors;
         this.settings = settings;
         this.name = name;
         this.title = title;
@@ -125,17 +128,13 @@ public final class LabScenario {
         }
     }
 
-    /** Throws {@link Cli.Exit} for the first action that the command doesn't support. */
-    public void requireNone(Predicate<ScenarioAction> isUnsupported, String problem) {
-        for (ScenarioAction action : actions) {
-            if (isUnsupported.test(action)) {
-                throw ScenarioLine.error(name, action.position().line(), problem);
-            }
-        }
+    /** Adds an error for each action that the command doesn't support. */
+    public void checkUnsupported(Predicate<ScenarioAction> isUnsupported, String problem) {
+        actions.stream().filter(isUnsupported).forEach(action -> errors.add(action, problem));
     }
 
-    /** Throws an Exit if an action is on a node that the cluster does not have, which would be seen only then. */
-    public void requireNodes(ClusterRoles roles) {
+    /** Adds an error for each action on a node that the cluster doesn't have. */
+    public void checkNodes(ClusterRoles roles) {
         boolean addsNodes = actions.stream().anyMatch(action -> action.keyword().equals("add-controller"));
         List<String> ids = roles.nodes().stream().map(String::valueOf).toList();
         for (ScenarioAction action : actions) {
@@ -147,31 +146,36 @@ public final class LabScenario {
                 if (!addsNodes && !ids.contains(id)) {
                     String problem = "The cluster has no node " + id + ". Use one of its node IDs: "
                             + String.join(", ", ids) + ".";
-                    throw ScenarioLine.error(name, action.position().line(), problem);
+                    errors.add(action, problem);
                 }
             }
             if (named.size() == 2 && named.get(0).equals(named.get(1))) {
-                throw ScenarioLine.error(name, action.position().line(), "A link needs two different nodes.");
+                errors.add(action, "A link needs two different nodes.");
             }
         }
     }
 
     /** Creates a scenario that a command has generated. */
     public static LabScenario of(String name, List<ScenarioAction> actions) {
-        LabScenario scenario = new LabScenario(name, name, new ScenarioSettings());
+        LabScenario scenario = new LabScenario(name, name, new ScenarioSettings(), new ScenarioErrors(name));
         scenario.actions.addAll(actions);
         return scenario;
     }
 
     /** Reads a built-in scenario, or a file. Throws an Exit when there is none, or a line of it is wrong. */
     public static LabScenario of(String nameOrFile, Messages words, ClusterRoles roles) {
+        return draft(nameOrFile, words, roles).requireValid();
+    }
+
+    /** Like {@link #of}, but only collects the errors, so that the caller can add to them. */
+    public static LabScenario draft(String nameOrFile, Messages words, ClusterRoles roles) {
         try {
             if (BUILT_IN.contains(nameOrFile)) {
                 String text = MESSAGE.matcher(builtIn(variant(nameOrFile, roles)))
                         .replaceAll(m -> Matcher.quoteReplacement(words.text(m.group(1))));
-                return parse(nameOrFile, text.lines().toList(), words, roles);
+                return draft(nameOrFile, text.lines().toList(), words, roles, FaultCatalog.all());
             }
-            return parse(nameOrFile, readFile(nameOrFile), words, roles);
+            return draft(nameOrFile, readFile(nameOrFile), words, roles, FaultCatalog.all());
         } catch (NoSuchFileException e) {
             String builtIn = String.join(", ", BUILT_IN);
             throw new Cli.Exit(
@@ -229,16 +233,29 @@ public final class LabScenario {
     }
 
     public static LabScenario parse(String name, List<String> lines, Messages words, ClusterRoles roles) {
-        return parse(name, lines, words, roles, FaultCatalog.all());
+        return draft(name, lines, words, roles, FaultCatalog.all()).requireValid();
     }
 
-    /** @param faults the faults that the command knows */
-    public static LabScenario parse(
+    /** Prints all errors that have been found so far, and throws {@link Cli.Exit} if there are any. */
+    public void requireValid(Cli.Common common) {
+        errors.requireNone(message -> common.say("%s", message));
+    }
+
+    /** Throws {@link Cli.Exit} for the first error. Use this for a scenario that the user didn't write. */
+    public LabScenario requireValid() {
+        errors.requireNone(message -> {
+            throw new Cli.Exit(Cli.USAGE, message);
+        });
+        return this;
+    }
+
+    /** Parses the lines with the faults that the command knows. The caller must call {@link #requireValid}. */
+    public static LabScenario draft(
             String name, List<String> lines, Messages words, ClusterRoles roles, List<Fault> faults) {
         ScenarioReader reader = new ScenarioReader(name, roles, faults);
         reader.read(lines);
 
-        LabScenario scenario = new LabScenario(name, words.text("scenario.title"), reader.settings);
+        LabScenario scenario = new LabScenario(name, words.text("scenario.title"), reader.settings, reader.errors);
         scenario.actions.addAll(reader.actions);
         if (reader.title != null) scenario.title = reader.title;
         return scenario;

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.cluster.runtime.ClusterRoles;
@@ -28,9 +29,13 @@ final class ScenarioReader {
     /** Represents "repeat nodes" in {@link #repeatCount}. */
     private static final int ONCE_PER_NODE = 0;
 
+    private static final Pattern NAME_DEFINITION = Pattern.compile("\\sas\\s+(\\S+)");
+
     final List<ScenarioAction> actions = new ArrayList<>();
 
     final ScenarioSettings settings = new ScenarioSettings();
+
+    final ScenarioErrors errors;
 
     /** Is null if the scenario has no title line. */
     String title;
@@ -46,7 +51,9 @@ final class ScenarioReader {
     /** Collects the actions of the open repeat block. It is null outside a block. */
     private List<ScenarioAction> repeatBody;
 
+    private boolean hasListedKeywords;
     private boolean isTransactionOpen;
+    private int nestedBlocks;
     private int repeatLineNumber;
     private int repeatCount;
 
@@ -54,6 +61,7 @@ final class ScenarioReader {
         this.faults = faults;
         this.file = file;
         this.roles = roles;
+        errors = new ScenarioErrors(file);
 
         // The error message for an unknown keyword lists the keywords in this order.
         faults.forEach(fault -> registerAction(fault.keyword(), this::parseFault));
@@ -79,19 +87,41 @@ final class ScenarioReader {
         handlers.put(keyword, line -> add(parser.apply(line)));
     }
 
-    /** Parses the whole scenario into {@link #actions} and {@link #title}. Throws {@link Cli.Exit} if it is invalid. */
+    /** Parses the whole scenario into {@link #actions}, {@link #title} and {@link #errors}. */
     void read(List<String> lines) {
         for (int i = 0; i < lines.size(); i++) {
             String text = stripComment(lines.get(i));
-            if (!text.isEmpty()) {
-                readLine(new ScenarioLine(file, i + 1, text, definedNames));
+            if (text.isEmpty()) {
+                continue;
+            }
+
+            ScenarioLine line = new ScenarioLine(file, i + 1, text, definedNames);
+            try {
+                readLine(line);
+            } catch (Cli.Exit e) {
+                errors.add(line.number, e);
+                skipInvalid(line, text);
             }
         }
 
         if (repeatBody != null) {
-            throw ScenarioLine.error(file, repeatLineNumber, "This 'repeat' block isn't closed. Add an 'end' line.");
+            errors.add(repeatLineNumber, "This 'repeat' block isn't closed. Add an 'end' line.");
+            expandRepeat();
         }
-        requireActions();
+        checkActions();
+    }
+
+    /** Keeps whatever later lines may rely on, so that one mistake doesn't cause further errors. */
+    private void skipInvalid(ScenarioLine line, String text) {
+        NAME_DEFINITION.matcher(text).results().forEach(name -> definedNames.add(name.group(1)));
+        isTransactionOpen |= text.startsWith(ScenarioAction.TRANSACTION + " ");
+
+        if (line.keyword.equals("repeat") && repeatBody == null) {
+            beginRepeat(line, 1);
+            definedNames.add(CURRENT_NODE);
+        } else {
+            add(ScenarioAction.of(line.number, "wait"));
+        }
     }
 
     private static String stripComment(String rawLine) {
@@ -107,26 +137,27 @@ final class ScenarioReader {
     private void readLine(ScenarioLine line) {
         Consumer<ScenarioLine> handler = handlers.get(line.keyword);
         if (handler == null) {
-            String keywords = String.join(", ", handlers.keySet());
+            String keywords =
+                    hasListedKeywords ? "" : " Valid keywords are " + String.join(", ", handlers.keySet()) + ".";
+            hasListedKeywords = true;
             throw line.error("'" + line.keyword + "' isn't a scenario keyword."
-                    + Typos.suggest(line.keyword, handlers.keySet()) + " Valid keywords are " + keywords + ".");
+                    + Typos.suggest(line.keyword, handlers.keySet()) + keywords);
         }
 
         handler.accept(line);
         line.requireEnd();
     }
 
-    private void requireActions() {
+    private void checkActions() {
         for (int i = 0; i < actions.size(); i++) {
             ScenarioAction action = actions.get(i);
             boolean isLast = i + 1 == actions.size();
             if (action.isHeading() && (isLast || actions.get(i + 1).isHeading())) {
-                throw ScenarioLine.error(
-                        file, action.position().line(), "This step has no actions. Add an action, or remove the step.");
+                errors.add(action, "This step has no actions. Add an action, or remove the step.");
             }
         }
 
-        if (actions.stream().noneMatch(action -> action.startsStep() || action.isTransaction())) {
+        if (errors.isEmpty() && actions.stream().noneMatch(action -> action.startsStep() || action.isTransaction())) {
             throw new Cli.Exit(Cli.USAGE, file + ": The scenario has no actions. See docs/guides/scenarios.md.");
         }
     }
@@ -141,6 +172,7 @@ final class ScenarioReader {
 
     private void openRepeat(ScenarioLine line) {
         if (repeatBody != null) {
+            nestedBlocks++;
             throw line.error("'repeat' blocks can't be nested. Close the block from line " + repeatLineNumber
                     + " with 'end' first.");
         }
@@ -150,7 +182,11 @@ final class ScenarioReader {
             throw line.error("'" + count + "' isn't a valid repeat count. Use a number from 1 to 99, or 'nodes'.");
         }
 
-        repeatCount = count.equals("nodes") ? ONCE_PER_NODE : Integer.parseInt(count);
+        beginRepeat(line, count.equals("nodes") ? ONCE_PER_NODE : Integer.parseInt(count));
+    }
+
+    private void beginRepeat(ScenarioLine line, int count) {
+        repeatCount = count;
         if (repeatCount == ONCE_PER_NODE) {
             definedNames.add(CURRENT_NODE);
         }
@@ -159,13 +195,20 @@ final class ScenarioReader {
     }
 
     private void closeRepeat(ScenarioLine line) {
+        if (nestedBlocks > 0) {
+            nestedBlocks--;
+            return;
+        }
         if (repeatBody == null) {
             throw line.error("This 'end' has no matching 'repeat'. Remove it, or add a 'repeat' line.");
         }
         if (repeatBody.isEmpty()) {
-            throw line.error("The 'repeat' block is empty. Add an action between 'repeat' and 'end'.");
+            errors.add(line.number, "The 'repeat' block is empty. Add an action between 'repeat' and 'end'.");
         }
+        expandRepeat();
+    }
 
+    private void expandRepeat() {
         if (repeatCount == ONCE_PER_NODE) {
             roles.nodes().forEach(this::expandForNode);
             definedNames.remove(CURRENT_NODE);
@@ -189,9 +232,10 @@ final class ScenarioReader {
                 if (NodeName.toId(link.node()).equals(NodeName.toId(link.peer()))) {
                     String problem = "When the block repeats for node " + nodeId
                             + ", this link connects that node to itself. Use two different nodes.";
-                    throw ScenarioLine.error(file, action.position().line(), problem);
+                    errors.add(action, problem);
+                } else {
+                    actions.add(action.withTarget(link.toString()));
                 }
-                actions.add(action.withTarget(link.toString()));
             } else {
                 actions.add(action.withTarget(resolve.apply(action.target())));
             }

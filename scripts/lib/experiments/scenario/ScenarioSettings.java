@@ -44,6 +44,7 @@ public final class ScenarioSettings {
             throw line.error("The scenario already sets '" + name + "'. Remove one of the lines.");
         }
         if (values.containsKey("nodes") && (values.containsKey("brokers") || values.containsKey("controllers"))) {
+            values.remove(name);
             throw line.error("You can't combine 'nodes' with 'brokers' or 'controllers'. Remove one of the lines.");
         }
     }

@@ -11,7 +11,6 @@ import scripts.lib.cluster.embedded.ClusterShape;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.faults.model.MemberFault;
 import scripts.lib.faults.model.PowerFault;
-import scripts.lib.faults.model.ScenarioLine;
 import scripts.lib.faults.model.Typos;
 import scripts.lib.faults.power.PowerCut;
 
@@ -22,8 +21,8 @@ public final class ScenarioTargets {
 
     private ScenarioTargets() {}
 
-    /** Throws {@link Cli.Exit} if a step names another topic than these, or a partition that they don't have. */
-    public static void requireTopics(LabScenario scenario, List<String> topics, int partitions) {
+    /** Adds an error if a step names another topic than these, or a partition that they don't have. */
+    public static void checkTopics(LabScenario scenario, List<String> topics, int partitions) {
         for (ScenarioAction action : scenario.actions) {
             for (String target : action.nodes()) {
                 Matcher role = PARTITION_ROLE.matcher(target);
@@ -33,29 +32,24 @@ public final class ScenarioTargets {
 
                 String topic = role.group(1);
                 if (!topics.contains(topic)) {
-                    throw error(
-                            scenario.name,
+                    scenario.errors.add(
                             action,
                             "The cluster won't have a topic '" + topic + "'." + Typos.suggest(topic, topics)
                                     + " The topics are " + String.join(", ", topics) + ".");
-                }
-                if (!isBelow(role.group(2), partitions)) {
-                    throw error(
-                            scenario.name,
-                            action,
-                            "The topic " + topic + " has only the partitions 0 to " + (partitions - 1) + ".");
+                } else if (!isBelow(role.group(2), partitions)) {
+                    scenario.errors.add(
+                            action, "The topic " + topic + " has only the partitions 0 to " + (partitions - 1) + ".");
                 }
             }
         }
     }
 
-    /** Throws {@link Cli.Exit} if a step refers to the coordinator of another group than this one. */
-    public static void requireGroup(LabScenario scenario, String group) {
+    /** Adds an error if a step refers to the coordinator of another group than this one. */
+    public static void checkGroup(LabScenario scenario, String group) {
         for (ScenarioAction action : scenario.actions) {
             for (String target : action.nodes()) {
                 if (target.startsWith(COORDINATOR) && !target.equals(COORDINATOR + group)) {
-                    throw error(
-                            scenario.name,
+                    scenario.errors.add(
                             action,
                             "The cluster won't have a group '" + target.substring(COORDINATOR.length()) + "'. Use "
                                     + COORDINATOR + group + ".");
@@ -64,21 +58,21 @@ public final class ScenarioTargets {
         }
     }
 
-    /** Throws {@link Cli.Exit} if a step cuts the power of a rack that the cluster doesn't have. */
-    public static void requireRacks(LabScenario scenario, ClusterShape cluster) {
+    /** Adds an error if a step cuts the power of a rack that the cluster doesn't have. */
+    public static void checkRacks(LabScenario scenario, ClusterShape cluster) {
         for (ScenarioAction action : scenario.actions) {
             if (action.isFaultOf(PowerFault.class) && action.target().startsWith(PowerCut.RACK)) {
                 try {
                     PowerCut.nodesOf(action.target(), cluster);
                 } catch (Cli.Exit e) {
-                    throw error(scenario.name, action, e.getMessage());
+                    scenario.errors.add(action, e.getMessage());
                 }
             }
         }
     }
 
-    /** Throws {@link Cli.Exit} if a step needs a group member that won't have been started, or if none will be left. */
-    public static void requireMembers(LabScenario scenario, int initialMembers) {
+    /** Adds an error if a step needs a group member that won't have been started, or if none will be left. */
+    public static void checkMembers(LabScenario scenario, int initialMembers) {
         List<String> started = IntStream.rangeClosed(1, initialMembers)
                 .mapToObj(number -> "m-" + number)
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -91,13 +85,13 @@ public final class ScenarioTargets {
                 running.add(added);
             } else if (action.affectsMembers()) {
                 if (action.target() == null && running.isEmpty()) {
-                    throw error(scenario.name, action, "No member will be running here. Add one with 'add-member'.");
+                    scenario.errors.add(action, "No member will be running here. Add one with 'add-member'.");
+                    continue;
                 }
 
                 String member = action.target() == null ? running.get(0) : action.target();
                 if (!started.contains(member)) {
-                    throw error(
-                            scenario.name,
+                    scenario.errors.add(
                             action,
                             "The group won't have a member " + member + " here. Its members are m-1 to m-"
                                     + started.size() + ".");
@@ -111,9 +105,5 @@ public final class ScenarioTargets {
 
     private static boolean isBelow(String digits, int limit) {
         return new BigInteger(digits).compareTo(BigInteger.valueOf(limit)) < 0;
-    }
-
-    private static Cli.Exit error(String file, ScenarioAction action, String problem) {
-        return ScenarioLine.error(file, action.position().line(), problem);
     }
 }

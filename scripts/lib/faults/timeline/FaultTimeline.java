@@ -162,6 +162,12 @@ public final class FaultTimeline {
                 .toList();
     }
 
+    /** Returns the faults on nodes that were active at any time in this interval. */
+    public List<InjectedFault> activeBetween(long from, long to) {
+        Stream<InjectedFault> later = nodeFaults().stream().filter(fault -> fault.at() > from && fault.at() < to);
+        return Stream.concat(activeAt(from).stream(), later).toList();
+    }
+
     /** Returns the node's latest fault up to the given time, whether or not it was still active. */
     public Optional<InjectedFault> latestFault(NodeTime time) {
         return latest(nodeFaults(), time);

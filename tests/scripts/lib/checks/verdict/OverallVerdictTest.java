@@ -36,6 +36,15 @@ class OverallVerdictTest {
     }
 
     @Test
+    void aLongPassStillSaysThatSomeTrafficWasNotChecked() {
+        overall.add(PlantedVerdicts.lost("t".repeat(120), 0, 10));
+        overall.addUnchecked(List.of("Share group workers wasn't checked."));
+
+        assertEquals(
+                "PASS: all 10 acknowledged records are in ... (see above); some traffic wasn't checked.", lastLine());
+    }
+
+    @Test
     void passedChecksHideNeitherAFailedProgramNorAnUntestedFault() {
         overall.add(PlantedVerdicts.lost("orders", 0, 10));
 

@@ -156,10 +156,10 @@ class ScheduleSearchTest {
         Set<String> steps = Stream.generate(
                         ScheduleGenerator.forApplication(1, Timeouts.FAST, true, true, List.of("db", "api"))::next)
                 .limit(SCHEDULES)
-                .flatMap(schedule ->
-                        LabScenario.parse("f", schedule.toScenario(), english, ClusterRoles.CLASSIC, known)
-                                .actions
-                                .stream())
+                .flatMap(schedule -> LabScenario.draft("f", schedule.toScenario(), english, ClusterRoles.CLASSIC, known)
+                        .requireValid()
+                        .actions
+                        .stream())
                 .filter(action -> action.isFaultOf(DependencyFault.class))
                 .map(action -> action.keyword() + " " + action.target())
                 .collect(Collectors.toSet());

@@ -41,6 +41,7 @@ import scripts.lib.analysis.outage.OutageFindings;
 import scripts.lib.analysis.outage.OutageStream;
 import scripts.lib.analysis.outage.OutageTable;
 import scripts.lib.cluster.probe.ProbeAnswer;
+import scripts.lib.cluster.probe.ProbeDetail;
 import scripts.lib.cluster.runtime.ClusterRoles;
 import scripts.lib.core.cli.Messages;
 import scripts.lib.core.cli.Plurals;
@@ -107,7 +108,7 @@ class LabMessagesTest {
 
     /** Returns the text of the sources and scenarios that may use the lab's messages. */
     private static String source() throws Exception {
-        String classes = ".*/(Lab|Scenario|Probe|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
+        String classes = ".*/(Lab|Scenario|Probe(?!Detail)|Outage|LogExplainer|LogSummary|Kill)\\w*\\.java";
         String packages = ".*/lib/\\w+/(lab|engine|model|timeline|outage|report|workload|runtime|node"
                 + "|mystery|delivery|transactions)/\\w+\\.java";
         String scenarios = ".*/scenario/builtin/.*";
@@ -334,6 +335,11 @@ class LabMessagesTest {
     // ---- Texts composed of several messages ----
 
     private static ProbeAnswer answer(String question, int node, ProbeAnswer.Outcome outcome, long ms, String detail) {
+        return answer(question, node, outcome, ms, new ProbeDetail.Verbatim(detail));
+    }
+
+    private static ProbeAnswer answer(
+            String question, int node, ProbeAnswer.Outcome outcome, long ms, ProbeDetail detail) {
         return new ProbeAnswer(
                 question,
                 node,
@@ -350,7 +356,12 @@ class LabMessagesTest {
     @Test
     void timeoutsAloneAreNotReportedAsDeadNodesOrFrozenMetadata() {
         List<ProbeAnswer> answers = List.of(
-                answer("describe topics", -1, ProbeAnswer.Outcome.OK, 900, "5 topics, in-sync replicas 120 of 120"),
+                answer(
+                        "describe topics",
+                        -1,
+                        ProbeAnswer.Outcome.OK,
+                        900,
+                        new ProbeDetail.Replicas(5, 5, 120, 120, 0, false)),
                 answer("metadata quorum", -1, ProbeAnswer.Outcome.HANGS, 15_000, "no answer"));
         String observed =
                 "1 of the 2 checks failed or timed out. These checks did not succeed on any node: metadata quorum.";
@@ -397,7 +408,7 @@ class LabMessagesTest {
                                 + " \u0443\u0437\u043b\u0430\u0445 2 \u0438 3"),
                 meaning(well, RU));
         List<ProbeAnswer> back = new ArrayList<>(well);
-        back.add(0, answer("describe cluster", -1, ok, 5, "brokers 1,2,3"));
+        back.add(0, answer("describe cluster", -1, ok, 5, new ProbeDetail.Brokers(List.of(1, 2, 3), List.of())));
         assertTrue(
                 meaning(back, EN)
                         .endsWith("All brokers are running, but the partitions are led only by nodes 2 and 3, because"
@@ -405,12 +416,7 @@ class LabMessagesTest {
                                 + " preferred leaders within five minutes."),
                 meaning(back, EN));
         List<ProbeAnswer> lost = List.of(
-                answer(
-                        "describe topics",
-                        -1,
-                        ok,
-                        13,
-                        "5 topics, in-sync replicas 80 of 120; of these 40 on silent nodes: frozen metadata"),
+                answer("describe topics", -1, ok, 13, new ProbeDetail.Replicas(5, 5, 80, 120, 40, true)),
                 answer("metadata quorum", -1, hangs, 3000, "no answer"),
                 answer("produce acks=1", 2, hangs, 3000, ""),
                 new ProbeAnswer(
@@ -479,7 +485,7 @@ class LabMessagesTest {
         assertTrue(new OutageTable(seen, OutageTable.Gaps.LONGEST, EN)
                 .withFullPhaseNames()
                 .markdown()
-                .contains("| gap | before the fault | election | new leaders | first acknowledgement | sum |"));
+                .contains("| gap | before the fault | election | leader and ISR | first acknowledgement | sum |"));
         assertTrue(
                 en.contains("| # | gap | before | election | leaders, ISR | first ack | sum | producer's |\n"),
                 "all in seconds, and no column without a value: " + en);

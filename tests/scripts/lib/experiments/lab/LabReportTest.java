@@ -83,7 +83,7 @@ class LabReportTest {
                 .stripTrailing()
                 .lines()
                 .map(line -> line.replaceAll("[^\\x20-\\x7e]|[#=~:.-]{3,}", "").stripTrailing())
-                .filter(line -> !line.contains("new leaders"))
+                .filter(line -> !line.contains("leader and ISR"))
                 .map(line -> LabScreen.fold(line, 79) + "\n")
                 .collect(Collectors.joining());
         Path golden = Repository.ROOT.resolve("tests/golden/endings/" + outcome + ".txt");

@@ -255,9 +255,13 @@ class ScenarioTest {
 
     @Test
     void aNodeThatIsNotThereIsNamed() {
-        scenario("kill 3\nstart kafka03").requireNodes(ClusterRoles.CLASSIC);
-        Cli.Exit e =
-                assertThrows(Cli.Exit.class, () -> scenario("probe\nkill 4").requireNodes(ClusterRoles.CLASSIC));
+        LabScenario valid = scenario("kill 3\nstart kafka03");
+        valid.checkNodes(ClusterRoles.CLASSIC);
+        valid.requireValid();
+
+        LabScenario invalid = scenario("probe\nkill 4");
+        invalid.checkNodes(ClusterRoles.CLASSIC);
+        Cli.Exit e = assertThrows(Cli.Exit.class, invalid::requireValid);
         assertEquals("f, line 2: The cluster has no node 4. Use one of its node IDs: 1, 2, 3.", e.getMessage());
     }
 
@@ -401,7 +405,7 @@ class ScenarioTest {
         Matcher block = Pattern.compile("(?ms)^```\n(# .*?)^```").matcher(document);
         assertTrue(block.find());
         assertEquals(
-                "What two faults within ten seconds cost",
+                "Two faults within ten seconds",
                 LabScenario.parse("docs", block.group(1).lines().toList(), EN, ClusterRoles.CLASSIC).title);
         String verbs = assertThrows(Cli.Exit.class, () -> read("what"))
                 .getMessage()

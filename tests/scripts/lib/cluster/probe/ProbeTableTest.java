@@ -1,0 +1,72 @@
+package scripts.lib.cluster.probe;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import scripts.lib.cluster.probe.ProbeAnswer.Outcome;
+
+/** A pipe gets the texts of earlier releases, and a reader gets plain sentences. */
+class ProbeTableTest {
+    static Stream<Arguments> details() {
+        return Stream.of(
+                arguments(
+                        new ProbeDetail.Brokers(List.of(1, 2), List.of(2)),
+                        "brokers 1,2; of these 2 in fact silent",
+                        "the metadata lists brokers 1,2; no response from 2"),
+                arguments(
+                        new ProbeDetail.Replicas(500, 600, 8, 9, 0, true),
+                        "500 of 600 topics, in-sync replicas 8 of 9: frozen metadata",
+                        "500 of 600 topics, 8 of 9 replicas in sync (stale metadata)"),
+                arguments(
+                        new ProbeDetail.Replicas(5, 5, 8, 9, 3, false),
+                        "5 topics, in-sync replicas 8 of 9; of these 3 on silent nodes",
+                        "5 topics, 8 of 9 replicas in sync; 3 of them are on nodes that don't respond"),
+                arguments(
+                        new ProbeDetail.Quorum(1, 4, 2, 3),
+                        "active controller 1, epoch 4, 2 of 3 voters follow",
+                        "active controller 1, epoch 4, 2 of 3 voters in contact"),
+                arguments(
+                        ProbeDetail.Simple.SENT, "sent; nothing is confirmed", "sent; acks=0 gets no acknowledgement"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("details")
+    void aDetailHasAStableTextAndOneForReaders(ProbeDetail detail, String stable, String readable) {
+        List<ProbeAnswer> answers = answers(new ProbeAnswer.Result(Outcome.OK, null, detail));
+
+        assertEquals(stable, lastCell(ProbeTable.lines(answers)));
+        assertEquals(readable, lastCell(ProbeTable.lines(answers, "en")));
+    }
+
+    @Test
+    void aBrokersMessageIsNeverReworded() {
+        List<ProbeAnswer> answers = answers(new ProbeAnswer.Result(Outcome.FAILS, "ApiException", "denied; no answer"));
+
+        assertEquals("with ApiException: denied; no answer", lastCell(ProbeTable.lines(answers)));
+        assertEquals("ApiException: denied; no answer", lastCell(ProbeTable.lines(answers, "en")));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void everySimpleDetailIsTranslated(ProbeDetail.Simple detail) {
+        String cell = lastCell(ProbeTable.lines(answers(new ProbeAnswer.Result(Outcome.HANGS, null, detail)), "ru"));
+
+        assertTrue(cell.matches(".*\\p{IsCyrillic}.*"), cell);
+    }
+
+    private static List<ProbeAnswer> answers(ProbeAnswer.Result result) {
+        return List.of(new ProbeAnswer("check", 0, result, 7, ProbeAnswer.Offsets.NONE));
+    }
+
+    private static String lastCell(List<String> table) {
+        return table.get(1).split(" 7  ", 2)[1];
+    }
+}

@@ -3,7 +3,7 @@
 # The official images are untested. The tests use an image built from Kafka's jars.
 #
 #   docker compose -f compose/compose.yaml up -d --wait                 # three healthy nodes
-#   KRAFT_LAB_TIMEOUTS=fast docker compose -f compose/compose.yaml up -d --wait   # with outages a third as long
+#   KRAFT_LAB_TIMEOUTS=fast docker compose -f compose/compose.yaml up -d --wait   # with shorter outages
 #   docker compose -f compose/compose.yaml --profile ui up -d --wait    # with web UIs: localhost:8080, localhost:8082
 #   docker compose -f compose/compose.yaml --profile ui down -t 5       # end it; with -v, delete the data as well
 #

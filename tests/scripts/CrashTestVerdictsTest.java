@@ -90,7 +90,6 @@ class CrashTestVerdictsTest {
     }
 
     @Test
-    @Tag("soak") // JudgementTest and CrashTestSimulationTest cover this rule without a cluster.
     void lateOutputIsNotCalledLostWhenALaterFaultEndsTheRun() throws Exception {
         String steps = "drop commit after it is written once;crash app";
         CrashTestOutcome run = run(steps, topicAnd("--timeout 8s"), "delays-output stalls-after-restart")

@@ -1,6 +1,7 @@
 package scripts;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -22,6 +23,7 @@ import support.Examples;
 import support.Postgres;
 import support.Repository;
 import support.Terminal;
+import support.TestCluster;
 import toolkit.DocumentsTest;
 
 /**
@@ -56,7 +58,7 @@ class FrameworksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"StreamsCounter.java", "Worker.java", "FlinkSink.java"})
+    @ValueSource(strings = {"SpringBootInvoicer.java", "StreamsCounter.java", "Worker.java", "FlinkSink.java"})
     void jvmFrameworkSurvivesACrash(String script) throws Exception {
         assertPasses(withOneCrash(documented(script)), Map.of());
     }
@@ -69,13 +71,12 @@ class FrameworksTest {
     }
 
     @Test
-    @Tag("soak")
     void kafkaJs() throws Exception {
         assumeTrue(
                 Files.exists(Repository.ROOT.resolve("examples/frameworks/node_modules")),
                 "npm couldn't install KafkaJS");
 
-        assertPasses(documented("kafkajs-invoicer.js"), Map.of());
+        assertPasses(withOneCrash(documented("kafkajs-invoicer.js")), Map.of());
     }
 
     @ParameterizedTest
@@ -102,7 +103,6 @@ class FrameworksTest {
     }
 
     @Test
-    @Tag("soak")
     void sarama() throws Exception {
         assumeTrue(
                 Terminal.has("go") && Files.exists(Examples.SARAMA),
@@ -112,7 +112,7 @@ class FrameworksTest {
 
         List<String> arguments = documented("sarama-invoicer");
         arguments.set(arguments.size() - 1, program);
-        assertPasses(arguments, Map.of());
+        assertPasses(withOneCrash(arguments), Map.of());
     }
 
     @Test
@@ -130,6 +130,8 @@ class FrameworksTest {
                 run.verdict().objects("faults").stream()
                         .map(row -> row.text("result"))
                         .toList());
+        assertTrue(run.fault("Crash before a commit").whole("duplicated") > 0, run.text());
+        assertFalse(TestCluster.isRunning("python_invoicer"));
         assertTrue(run.report().contains("Instance 2: started"));
         assertTrue(Files.readString(junit).contains("tests=\"14\" failures=\"0\" errors=\"0\""));
     }

@@ -18,9 +18,10 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
     /** Derives the headline from the run's checks, or from the reason why they didn't run. */
     static Headline of(RunModel run, Optional<VerdictFile> verdictFile, ReportTranslator translator) {
         if (!run.isChecked()) {
-            return verdictFile.isPresent()
+            Headline unchecked = verdictFile.isPresent()
                     ? fromVerdictFile(run, verdictFile.get(), translator)
                     : withoutVerdict(run, translator);
+            return unchecked.withDetails(List.of(), new ScenarioResults(run, translator).statusLines());
         }
 
         Headline checked = fromChecks(new CheckResults(run, translator), verdictFile, translator);
@@ -72,7 +73,7 @@ record Headline(Severity severity, String sentence, List<String> explanation, Li
         // The verdict file explains an unmet expectation better, and takes precedence later.
         Optional<String> unmet = results.scenarioResults.describeUnmetExpectation();
         if (unmet.isPresent() && verdictFile.isEmpty()) {
-            return new Headline(Severity.FAIL, unmet.get(), caveats, results.statusLines());
+            return new Headline(Severity.FAIL, unmet.get() + ".", caveats, results.statusLines());
         }
 
         if (!caveats.isEmpty()) {

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import scripts.lib.core.events.Event;
 
-/** Answers the questions that a scenario itself asks: its expectations, and whether a known failure occurred. */
+/** Describes the results of a scenario's expectations, and the absence of a known failure. */
 final class ScenarioResults {
     private static final int MAX_EXPECTATIONS = 20;
 

@@ -55,7 +55,7 @@ public final class OverallVerdict {
         List<String> clauses = new ArrayList<>(summary.clauses);
         Optional<String> caveat = unchecked.isEmpty() ? Optional.empty() : Optional.of("some traffic wasn't checked");
         if (summary.result != Result.PASS) {
-            // Only a PASS could be mistaken for more than it is. Otherwise, the findings matter more.
+            // In a FAIL or an INCOMPLETE, the findings matter more, so the caveat may be left out.
             caveat.ifPresent(clauses::add);
             caveat = Optional.empty();
         }

@@ -45,7 +45,7 @@ record NodeSettings(
         boolean hasLinks,
         boolean batchesReplication) {
     /**
-     * The tuned timeouts: an outage takes a third as long. Connecting to a host that is gone, as in Docker, would by
+     * These timeouts make each outage much shorter. Connecting to a host that is gone, as in Docker, would by
      * itself take 10 s.
      */
     private static final String FAST = """

@@ -2,7 +2,7 @@ package scripts.lib.cluster.embedded;
 
 import java.util.Locale;
 
-/** Kafka's default timeouts, or fast ones, with outages a third as long. */
+/** Kafka's default timeouts, or fast ones that shorten the outages. */
 public enum Timeouts {
     DEFAULT,
     FAST;

@@ -121,7 +121,7 @@ public class Probe {
         String message = "No active controller was found";
         if (!metadata.silent.isEmpty()) {
             String brokers = metadata.silent.size() == 1 ? "broker " : "brokers ";
-            message += ", and " + brokers + ProbeTable.commas(metadata.silent) + " didn't respond";
+            message += ", and " + brokers + ProbeDetail.commas(metadata.silent) + " didn't respond";
         }
 
         throw new Cli.Exit(
@@ -136,8 +136,8 @@ public class Probe {
         String partitions = leaderless.size() == 1 ? "partition " : "partitions ";
         throw new Cli.Exit(
                 Cli.MISSED,
-                "Topic " + topic + " has no leader for " + partitions + ProbeTable.commas(leaderless) + ", so producers"
-                        + " can't write there. Run './jbang health' for suggested fixes.");
+                "Topic " + topic + " has no leader for " + partitions + ProbeDetail.commas(leaderless)
+                        + ", so producers" + " can't write there. Run './jbang health' for suggested fixes.");
     }
 
     private void requireDescribed(ProbeAnswer answer) throws IOException {

@@ -1,5 +1,6 @@
 package scripts.lib.cluster.probe;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Collectors;
 import scripts.lib.core.cli.Messages;
@@ -12,6 +13,10 @@ public sealed interface ProbeDetail {
     String stableText();
 
     String describe(Messages messages);
+
+    static String commas(Collection<Integer> ids) {
+        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
 
     /** A text that has no translation, such as a broker's error message. */
     record Verbatim(String stableText) implements ProbeDetail {
@@ -58,16 +63,16 @@ public sealed interface ProbeDetail {
     record Brokers(List<Integer> listed, List<Integer> silent) implements ProbeDetail {
         @Override
         public String stableText() {
-            String dead = silent.isEmpty() ? "" : "; of these " + ProbeTable.commas(silent) + " in fact silent";
-            return "brokers " + ProbeTable.commas(listed) + dead;
+            String dead = silent.isEmpty() ? "" : "; of these " + commas(silent) + " in fact silent";
+            return "brokers " + commas(listed) + dead;
         }
 
         @Override
         public String describe(Messages messages) {
-            String brokers = messages.text("table.brokers", ProbeTable.commas(listed));
+            String brokers = messages.text("table.brokers", commas(listed));
             return silent.isEmpty()
                     ? brokers
-                    : brokers + CLAUSE_SEPARATOR + messages.text("table.silent", ProbeTable.commas(silent));
+                    : brokers + CLAUSE_SEPARATOR + messages.text("table.silent", commas(silent));
         }
     }
 

@@ -181,7 +181,7 @@ final class ProbeMetadata {
         while (!leaderless(name).isEmpty()) {
             if (System.nanoTime() > deadline) {
                 throw new LeaderNotAvailableException(
-                        "no leader for partitions " + ProbeTable.commas(leaderless(name)));
+                        "no leader for partitions " + ProbeDetail.commas(leaderless(name)));
             }
             Thread.sleep(50);
             topics.putAll(describe(admin, List.of(name)));

@@ -4,7 +4,6 @@ package scripts.lib.cluster.probe;
 
 import java.util.*;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -16,7 +15,7 @@ import scripts.lib.core.cli.Messages;
 
 /** Prints the answers, with one line for all nodes that gave the same one. */
 public final class ProbeTable {
-    /** Is empty for the stable texts, which programs may depend on. */
+    /** This is empty for the stable texts, which programs may depend on. */
     private final Optional<Messages> messages;
 
     private ProbeTable(Optional<Messages> messages) {
@@ -56,7 +55,7 @@ public final class ProbeTable {
 
     private String row(List<ProbeAnswer> same) {
         ProbeAnswer first = same.get(0);
-        String nodes = commas(
+        String nodes = ProbeDetail.commas(
                 same.stream().map(ProbeAnswer::node).filter(node -> node > 0).toList());
         long slowest = same.stream().mapToLong(ProbeAnswer::ms).max().orElse(0);
         return line(
@@ -86,9 +85,5 @@ public final class ProbeTable {
                 .map(detail -> messages.map(detail::describe).orElseGet(detail::stableText))
                 .filter(text -> !text.isEmpty())
                 .collect(Collectors.joining(ProbeDetail.CLAUSE_SEPARATOR));
-    }
-
-    static String commas(Collection<Integer> ids) {
-        return ids.stream().map(String::valueOf).collect(Collectors.joining(","));
     }
 }

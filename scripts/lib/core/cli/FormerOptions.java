@@ -16,7 +16,7 @@ public final class FormerOptions implements IModelTransformer {
         return hide(spec, "--bootstrap-server", "--command-config", "--timeout");
     }
 
-    /** Is for a command that always starts its own cluster. It still parses the options, to explain its refusal. */
+    /** A command that always starts its own cluster still parses these options, so that it can explain the error. */
     public static final class OwnCluster implements IModelTransformer {
         @Override
         public CommandSpec transform(CommandSpec spec) {

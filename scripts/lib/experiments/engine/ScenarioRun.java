@@ -362,9 +362,9 @@ public final class ScenarioRun implements FaultSite {
 
     private void expect(ScenarioAction expectation) throws Exception {
         ScenarioExpectations.Result result = expectations.evaluate(expectation);
-        hasUnmetExpectation |= !result.isMet();
-        if (!result.isMet() && !result.explanation().isEmpty()) {
-            meaning.add(result.explanation());
+        if (!result.isMet()) {
+            hasUnmetExpectation = true;
+            meaning.add(result.explanation().isEmpty() ? result.observation() : result.explanation());
         }
     }
 }

@@ -135,6 +135,16 @@ public final class LabRun extends RecordedRun {
         scenario.checkUnsupported(
                 action -> action.affectsApp() || action.targetsWrittenLeader(),
                 words.text("scenario.needs-crash-test"));
+        try {
+            reserveClusterAndDirectory(words);
+        } catch (Cli.Exit e) {
+            // Another refusal must not hide the errors in the file.
+            scenario.requireValid(common);
+            throw e;
+        }
+    }
+
+    private void reserveClusterAndDirectory(Messages words) throws Exception {
         scenario.requireRuntime(runtime, words);
         choice.applyDefaults(scenario.settings, common.spec.commandLine().getParseResult());
 

@@ -72,6 +72,8 @@ public final class LabScenario {
     /** The methods whose names start with "check" add to these errors. */
     public final ScenarioErrors errors;
 
+    private boolean isTopologyKnown = true;
+
     private LabScenario(String name, String title, ScenarioSettings settings, ScenarioErrors errors) {
         this.errors = errors;
         this.settings = settings;
@@ -143,7 +145,7 @@ public final class LabScenario {
                     .map(node -> node.replaceFirst("^(kafka)?0*(?=\\d)", ""))
                     .toList();
             for (String id : named) {
-                if (!addsNodes && !ids.contains(id)) {
+                if (isTopologyKnown && !addsNodes && !ids.contains(id)) {
                     String problem = "The cluster has no node " + id + ". Use one of its node IDs: "
                             + String.join(", ", ids) + ".";
                     errors.add(action, problem);
@@ -249,7 +251,7 @@ public final class LabScenario {
         return this;
     }
 
-    /** Parses the lines with the faults that the command knows. The caller must call {@link #requireValid}. */
+    /** Parses the lines with the faults that the command knows. The caller must validate the result. */
     public static LabScenario draft(
             String name, List<String> lines, Messages words, ClusterRoles roles, List<Fault> faults) {
         ScenarioReader reader = new ScenarioReader(name, roles, faults);
@@ -257,6 +259,7 @@ public final class LabScenario {
 
         LabScenario scenario = new LabScenario(name, words.text("scenario.title"), reader.settings, reader.errors);
         scenario.actions.addAll(reader.actions);
+        scenario.isTopologyKnown = reader.isTopologyKnown;
         if (reader.title != null) scenario.title = reader.title;
         return scenario;
     }

@@ -42,12 +42,16 @@ public final class ScenarioErrors {
         return problems.isEmpty();
     }
 
-    /** Throws {@link Cli.Exit} if there is an error. Several errors are first printed, in the order of their lines. */
+    /**
+     * Throws {@link Cli.Exit} if there is a new error. Several errors are first printed, in the order of their lines.
+     */
     void requireNone(Consumer<String> printer) {
         List<String> messages = problems.stream()
                 .sorted(Comparator.comparingInt(Problem::line))
                 .map(Problem::message)
                 .toList();
+        problems.clear();
+
         if (messages.size() == 1) {
             throw new Cli.Exit(Cli.USAGE, messages.get(0));
         }

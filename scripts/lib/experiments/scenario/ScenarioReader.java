@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -39,6 +40,9 @@ final class ScenarioReader {
 
     /** Is null if the scenario has no title line. */
     String title;
+
+    /** An invalid "set" line may have been meant to declare further nodes. */
+    boolean isTopologyKnown = true;
 
     private final String file;
     private final ClusterRoles roles;
@@ -113,6 +117,19 @@ final class ScenarioReader {
 
     /** Keeps whatever later lines may rely on, so that one mistake doesn't cause further errors. */
     private void skipInvalid(ScenarioLine line, String text) {
+        Optional<String> intended = Typos.closest(line.keyword, handlers.keySet());
+        if (intended.isPresent() && !handlers.containsKey(line.keyword)) {
+            String corrected = intended.get() + text.substring(line.keyword.length());
+            ScenarioLine retried = new ScenarioLine(file, line.number, corrected, definedNames);
+            try {
+                readLine(retried);
+            } catch (Cli.Exit alsoInvalid) {
+                skipInvalid(retried, corrected);
+            }
+            return;
+        }
+
+        isTopologyKnown &= !line.keyword.equals("set");
         NAME_DEFINITION.matcher(text).results().forEach(name -> definedNames.add(name.group(1)));
         isTransactionOpen |= text.startsWith(ScenarioAction.TRANSACTION + " ");
 

@@ -21,7 +21,7 @@ public final class ScenarioTargets {
 
     private ScenarioTargets() {}
 
-    /** Adds an error if a step names another topic than these, or a partition that they don't have. */
+    /** Adds an error if a step names a topic or a partition that the cluster won't have. */
     public static void checkTopics(LabScenario scenario, List<String> topics, int partitions) {
         for (ScenarioAction action : scenario.actions) {
             for (String target : action.nodes()) {
@@ -44,7 +44,7 @@ public final class ScenarioTargets {
         }
     }
 
-    /** Adds an error if a step refers to the coordinator of another group than this one. */
+    /** Adds an error if a step refers to the coordinator of any other group. */
     public static void checkGroup(LabScenario scenario, String group) {
         for (ScenarioAction action : scenario.actions) {
             for (String target : action.nodes()) {

@@ -3,6 +3,7 @@ package scripts.lib.faults.model;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** Finds the word that a user most likely meant. */
@@ -13,13 +14,17 @@ public final class Typos {
 
     /** Returns " Did you mean 'x'?", or an empty string. A command such as kill-node suggests its first word. */
     public static String suggest(String typed, Collection<String> words) {
+        return closest(typed, words)
+                .map(word -> " Did you mean '" + word + "'?")
+                .orElse("");
+    }
+
+    public static Optional<String> closest(String typed, Collection<String> words) {
         String lowerCase = typed.toLowerCase(Locale.ROOT);
         int allowedEdits = Math.min(MAX_EDITS, lowerCase.length() / 2);
         return words.stream()
                 .filter(word -> distance(lowerCase, word) <= allowedEdits || lowerCase.startsWith(word + "-"))
-                .min(Comparator.comparingInt(word -> distance(lowerCase, word)))
-                .map(word -> " Did you mean '" + word + "'?")
-                .orElse("");
+                .min(Comparator.comparingInt(word -> distance(lowerCase, word)));
     }
 
     /** Returns the Levenshtein distance. */

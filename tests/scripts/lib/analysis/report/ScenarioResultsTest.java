@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import support.PlantedRun;
 
-/** The top of the report answers the question that the scenario asked. */
+/** The top of the report shows the scenario's own results, and the nodes that were down. */
 class ScenarioResultsTest {
     private static final StatusLine CROSS =
             new StatusLine(Severity.FAIL, "The expectation 'epoch unchanged' wasn't met");

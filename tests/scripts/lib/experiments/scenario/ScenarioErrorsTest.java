@@ -34,7 +34,10 @@ class ScenarioErrorsTest {
         repeat 2;end;kill 1                                        | 2
         step One;kil 1;step Two                                    | 2 3
         transaction write 8;transaction commit                     | 1
-        set nodes 3;set brokers 3;kill 4                           | 2 3
+        set nodes 3;set brokers 3;kill x                           | 2 3
+        set nodes five;kill 5                                      | 1
+        prboe;expect probe create topic ok                         | 1
+        repaet 2;kill 1;end                                        | 1
         """)
     void labListsEachInvalidLineOnce(String scenario, String lines) throws IOException {
         assertEquals(lines, invalidLines(lab(scenario)));
@@ -48,6 +51,13 @@ class ScenarioErrorsTest {
                 TestCluster.run(CrashTest::run, "--input", "a", "--output", "b", "--scenario", file, "--", "true");
 
         assertEquals("1 2 3 4 5", invalidLines(run.exits(Cli.USAGE)));
+    }
+
+    @Test
+    void aUsedDirectoryDoesNotHideTheErrors() throws IOException {
+        Files.createFile(directory.resolve("run"));
+
+        assertEquals("1 2", invalidLines(lab("kil 1;await nothing")));
     }
 
     @Test

@@ -216,7 +216,8 @@ public final class TopicChannel implements InputChannel {
 
     @Override
     public void close() {
-        // The callbacks of the pending records must still reach the history.
-        producer.close(Duration.ofMillis(1));
+        // This still waits for the callbacks of the pending records. If a short timeout runs out early in the call, the
+        // producer passes 0 to Thread.join, and waits until the records expire.
+        producer.close(Duration.ZERO);
     }
 }

@@ -40,7 +40,8 @@ final class CoverageCheck implements HistoryCheck {
         history.last(Entry.ReducedRate.class)
                 .ifPresent(rate -> untested.add("The full rate of "
                         + Quantity.of(rate.requested()) + " records a second. The application handled about "
-                        + Quantity.of(rate.achieved()) + ", and got less input. Set --rate to what it must sustain."));
+                        + Quantity.of(rate.achieved())
+                        + " a second, so the input was slowed down. Set --rate to the rate that it must sustain."));
 
         if (writesWithoutAllAcks(history)) {
             untested.add("Every failure of a leader, although the application can lose writes because it doesn't use"
@@ -66,7 +67,7 @@ final class CoverageCheck implements HistoryCheck {
 
         if (history.last(Entry.StartsAtLatest.class).isPresent()) {
             notes.add("Warning: The application uses auto.offset.reset=latest. It skips the records that arrive before"
-                    + " its first start, and the first records of a new partition.");
+                    + " its first start, and the first records of a new partition. Use earliest instead.");
         }
         history.last(Entry.Connections.class).ifPresent(connections -> {
             List<String> undeclared = new ArrayList<>(connections.others());
@@ -83,8 +84,8 @@ final class CoverageCheck implements HistoryCheck {
         boolean hitApp = history.all(Entry.Instance.class).stream()
                 .anyMatch(change -> Set.of("crashed", "paused").contains(change.state()));
         if (history.header.shortTimeouts() && hitApp) {
-            notes.add("crash-test ended the sessions and transactions of dead or paused instances early, so recovery"
-                    + " takes longer in production. Use --timeouts default to wait for Kafka's timeouts.");
+            notes.add("crash-test ended the sessions and transactions of dead or paused instances early. In production,"
+                    + " recovery takes longer than shown here. Use --timeouts default to wait for Kafka's timeouts.");
         }
         return notes;
     }

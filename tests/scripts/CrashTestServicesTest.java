@@ -64,12 +64,9 @@ class CrashTestServicesTest {
             CrashTestOutcome run = run("crash app at each call;down api for 1s", options, "calls-server")
                     .exits(Cli.ANOMALY);
 
-            long dropped = Files.readAllLines(run.out().resolve("app-1.log")).stream()
-                    .filter(line -> line.startsWith("Dropped"))
-                    .count();
-            assertEquals(dropped, run.fault("Outage of api for 1 s").whole("lost"));
+            run.assertLostExactlyTheDroppedRecords(Files.readAllLines(rows));
             assertEquals(
-                    run.verdict().whole("input") - dropped,
+                    run.verdict().whole("input") - run.fault("Outage of api for 1 s").whole("lost"),
                     Set.copyOf(Files.readAllLines(rows)).size());
             assertTrue(
                     run.text().matches("(?s).*api: GET /orders/\\* +stored once\nKafka: commit +stored twice.*"),

@@ -227,9 +227,7 @@ class CrashTestSurroundingsTest {
 
         CrashTestOutcome run = run("down api for 1s", options, command).exits(Cli.ANOMALY);
 
-        assertEquals(
-                Files.readAllLines(run.out().resolve("app-1.log")).size(),
-                run.verdict().whole("lost"));
+        run.assertLostExactlyTheDroppedRecords(Files.readAllLines(run.out().resolve("sink-1.txt")));
         assertFalse(TestCluster.isRunning(directory.resolve("stubs").toString()));
     }
 }

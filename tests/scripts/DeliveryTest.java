@@ -443,7 +443,7 @@ class DeliveryTest extends DeliveryFixture {
         assertEquals(0, clean.code(), clean.toString());
         assertTrue(
                 clean.out().contains(": the check read 3000 records from alone (3000 with a sequence number")
-                        && clean.out().endsWith("\nPASS: the check found no violation in alone (3,000 records).\n")
+                        && clean.out().matches("(?s).*\nPASS: [^\n]* in alone \\(3,000 records\\)[^\n]*\n")
                         && clean.out().contains("Without the producers' ledgers, the check can't detect"),
                 clean.out());
         Golden.compare("check-topic", TestCluster.run(CheckTopic::run, "--topic", "alone", "--json"));

@@ -159,7 +159,7 @@ class FrameworksTest {
             Map<String, String> variables = new HashMap<>(database.environment());
             variables.putAll(SYSTEM_PYTHON);
             List<String> arguments = documented("postgres_sink.py");
-            arguments.add(arguments.indexOf("--") + 1, "PGPORT={db.port}");
+            arguments.addAll(arguments.indexOf("--") + 1, List.of("PGHOST={db.host}", "PGPORT={db.port}"));
             arguments.addAll(0, List.of("--scenario", "all", "--dependency", "db=" + database.address()));
 
             CrashTestOutcome run = assertPasses(arguments, variables);

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import scripts.CrashTest;
 import scripts.lib.core.events.Event;
 
@@ -64,6 +66,24 @@ public record CrashTestOutcome(Path out, int code, String text) {
                 .filter(row -> row.text("fault").equals(title))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError("There is no row '" + title + "' in " + text));
+    }
+
+    /**
+     * Compares the lost IDs with the application's own log. An outage can also reset a call that the server has already
+     * handled, so the application may log a record as dropped although it was stored.
+     */
+    public void assertLostExactlyTheDroppedRecords(List<String> storedIds) throws IOException {
+        Set<String> expected = Files.readAllLines(out.resolve("app-1.log")).stream()
+                .filter(line -> line.startsWith("Dropped "))
+                .map(line -> line.substring("Dropped ".length()))
+                .filter(id -> !storedIds.contains(id))
+                .collect(Collectors.toSet());
+        Set<String> lost = Files.readAllLines(out.resolve("missing.txt")).stream()
+                .map(line -> line.replaceFirst("\t.*", ""))
+                .collect(Collectors.toSet());
+
+        assertEquals(expected, lost, text);
+        assertEquals(expected.size(), verdict().whole("lost"), text);
     }
 
     public String report() throws IOException {

@@ -66,7 +66,8 @@ class CrashTestServicesTest {
 
             run.assertLostExactlyTheDroppedRecords(Files.readAllLines(rows));
             assertEquals(
-                    run.verdict().whole("input") - run.fault("Outage of api for 1 s").whole("lost"),
+                    run.verdict().whole("input")
+                            - run.fault("Outage of api for 1 s").whole("lost"),
                     Set.copyOf(Files.readAllLines(rows)).size());
             assertTrue(
                     run.text().matches("(?s).*api: GET /orders/\\* +stored once\nKafka: commit +stored twice.*"),

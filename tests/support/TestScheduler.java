@@ -1,6 +1,5 @@
 package support;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +35,7 @@ public final class TestScheduler {
 
     /** The lanes in the order in which they start. Long ones come first, so that all end at about the same time. */
     public static final List<String> LANES = List.of(
+            Tags.README,
             Tags.APPS,
             "records",
             "faults",
@@ -44,7 +44,6 @@ public final class TestScheduler {
             "lab",
             "shapes",
             Tags.KUBERNETES,
-            Tags.README,
             Tags.PROCESSES + " & " + Tags.NO_CLUSTER,
             "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 0,
             "!" + Tags.PROCESSES + " & " + Tags.NO_CLUSTER + TestExecution.HALF + 1,
@@ -96,19 +95,14 @@ public final class TestScheduler {
         // Without network namespaces, all clusters use the same ports, so one worker takes all their lanes in turn.
         Queue<String> exclusive = new ConcurrentLinkedQueue<>();
         Queue<String> shared = new ConcurrentLinkedQueue<>();
-        List<Callable<Void>> workers = new ArrayList<>();
         for (String lane : lanes) {
             boolean isExclusive = TestLane.needsCluster(lane) && !TestLane.canIsolate();
-            if (lane.equals(Tags.APPS) && !isExclusive) {
-                // This lane needs only about half a core, so it doesn't count towards the limit.
-                workers.add(() -> runLanes(List.of(new ArrayDeque<>(List.of(lane)))));
-            } else {
-                (isExclusive ? exclusive : shared).add(lane);
-            }
+            (isExclusive ? exclusive : shared).add(lane);
         }
 
+        List<Callable<Void>> workers = new ArrayList<>();
         workers.add(() -> runLanes(List.of(exclusive, shared)));
-        for (int worker = 1; worker < parallelLanes(); worker++) {
+        while (workers.size() < parallelLanes()) {
             workers.add(() -> runLanes(List.of(shared)));
         }
 

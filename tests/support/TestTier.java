@@ -39,7 +39,7 @@ public enum TestTier {
         /** The test runs a cluster under {@link Wine}. */
         public static final String WINDOWS = "windows";
 
-        /** The test runs crash-test, usually on one node, and spends most of its time waiting. */
+        /** The test runs crash-test, which starts its own cluster. */
         public static final String APPS = "apps";
 
         /** The test needs a cluster that its lane starts. Tests with the same tag share one cluster and one JVM. */

@@ -151,12 +151,11 @@ class CrashTestVerdictsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        crash app | --rate 200 | rekey | Add --id-in-value '"id":"(\\d+)'.
         crash app | --rate 200 | filter | add --compare records
         crash app | --rate 200 | count | Add --compare final-values.
         crash app | --compare records | random | Two runs without faults produced different output
         crash app | --output-command false | plain | The output command failed with exit code 1
-        delay fetch by 1ms;crash app | --timeout 5s | stalls-after-restart | A fault was still active
+        delay fetch by 1ms;crash app;await caught-up | --timeout 5s | stalls-after-restart | A fault was still active
         drop produce topic other once | --timeout 5s | plain | never fired
         """)
     void missingEvidenceIsIncomplete(String steps, String options, String traits, String reason) throws Exception {
@@ -240,8 +239,10 @@ class CrashTestVerdictsTest {
     }
 
     @Test
-    void anApplicationThatPollsEndOffsetsGetsItsInput() throws Exception {
-        run("crash app", TOPIC, "fetches-lazily").exits(Cli.OK);
+    void anApplicationThatPollsEndOffsetsAndDropsTheKeysPasses() throws Exception {
+        CrashTestOutcome run = run("crash app", TOPIC, "fetches-lazily rekey").exits(Cli.OK);
+
+        assertTrue(run.text().contains("the records were identified by the IDs in their values"), run.text());
     }
 
     @Test

@@ -75,12 +75,30 @@ class KnownFailuresTest {
                         + "set records 1000\n"
                         + "transaction write 0\n"
                         + "transaction commit\n"
-                        + "delay EndTxn by 9s once\n"
-                        + "means It was late.\n");
+                        + "delay EndTxn by 9s once\n");
 
         String verdict = runLab(scenario.toString(), "", "missed", Cli.INCOMPLETE);
 
         assertTrue(verdict.startsWith("INCOMPLETE: ") && verdict.contains("affected no request"), verdict);
+    }
+
+    /** Without the unmet expectation, the run would be INCOMPLETE, and its report would have no such table. */
+    @Tag("nightly")
+    @Test
+    void theReportDoesNotExplainAFaultThatAffectedNoRequest() throws Exception {
+        Path scenario = Files.writeString(directory.resolve("too-late.txt"), """
+            set nodes 1
+            set records 1000
+            transaction write 0
+            transaction commit
+            expect epoch changed
+            step Delay a request that never comes
+            delay EndTxn by 9s once
+            means It was late.
+            """);
+
+        runLab(scenario.toString(), "", "missed", Cli.ANOMALY);
+
         assertTrue(report("missed").contains("<h2>What happened</h2>"));
         assertFalse(report("missed").contains(": It was late."));
         assertFalse(report("missed").contains("transaction.version=2"));

@@ -24,6 +24,9 @@ import scripts.lib.faults.timeline.FaultTimeline;
  * needs no more memory for ten million events than for a thousand. Times are microseconds since 1970.
  */
 final class RunModel {
+    /** Scenarios can express fewer conditions than this, so the limit affects only damaged events. */
+    private static final int MAX_CONDITIONS = 100;
+
     static final int DRAWN_GAPS = 1_000;
     /** Of whatever has no better limit. */
     private static final int MANY = 500;
@@ -77,8 +80,8 @@ final class RunModel {
     final Set<String> unchecked = new LinkedHashSet<>();
     /** The table that explains the scenario, if the lab has written one. */
     Optional<Event> evidence = Optional.empty();
-    /** The results of the scenario's "expect" steps. */
-    final List<Event> expectations = new ArrayList<>();
+    /** Maps each condition of the scenario's "expect" steps to true if it was met every time. */
+    final Map<String, Boolean> expectations = new LinkedHashMap<>();
     /** For how long the lab's machine had no free core. */
     double busyMs;
     /** Of its steps' names, and of its page. */
@@ -118,7 +121,7 @@ final class RunModel {
             entry("replicas-verdict", event -> verdicts.add(REPLICAS, event, "same", "replicas")),
             entry("transaction-verdict", event -> verdicts.add(Verdicts.Check.TRANSACTIONS, event, "transactions")),
             entry("evidence", event -> evidence = Optional.of(event)),
-            entry("expectation", expectations::add),
+            entry("expectation", this::addExpectation),
             entry("mystery", event -> event.whole("seed")),
             entry("load-verdict", event -> verdicts.add(LOAD, event)),
             entry("processing-verdict", event -> verdicts.add(PROCESSING, event, "committed", "processed")),
@@ -311,6 +314,13 @@ final class RunModel {
         event.whole("controllers");
         setup = event.scalars();
         brokerSettings = settingsIn(event, "brokerSettings");
+    }
+
+    private void addExpectation(Event event) {
+        String condition = event.text("condition", "");
+        if (expectations.size() < MAX_CONDITIONS || expectations.containsKey(condition)) {
+            expectations.merge(condition, !event.denies("met"), Boolean::logicalAnd);
+        }
     }
 
     private void addUnchecked(Event event) {

@@ -3,12 +3,9 @@ package scripts.lib.analysis.report;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import scripts.lib.core.events.Event;
 
 /** Describes the results of a scenario's expectations, and the absence of a known failure. */
 final class ScenarioResults {
-    private static final int MAX_EXPECTATIONS = 20;
-
     private final RunModel run;
     private final ReportTranslator translator;
 
@@ -19,11 +16,9 @@ final class ScenarioResults {
 
     /** Returns a line for each expectation, starting with the unmet ones. */
     List<StatusLine> statusLines() {
-        return run.expectations.stream()
-                .map(this::describe)
-                .distinct()
+        return run.expectations.entrySet().stream()
+                .map(expectation -> describe(expectation.getKey(), expectation.getValue()))
                 .sorted(Comparator.comparing(StatusLine::severity))
-                .limit(MAX_EXPECTATIONS)
                 .toList();
     }
 
@@ -34,11 +29,10 @@ final class ScenarioResults {
                 .findFirst();
     }
 
-    private StatusLine describe(Event expectation) {
-        String condition = expectation.text("condition", "");
-        return expectation.denies("met")
-                ? new StatusLine(Severity.FAIL, translator.translate("check.expectation-unmet", condition))
-                : new StatusLine(Severity.PASS, translator.translate("check.expectation-met", condition));
+    private StatusLine describe(String condition, boolean isMet) {
+        return isMet
+                ? new StatusLine(Severity.PASS, translator.translate("check.expectation-met", condition))
+                : new StatusLine(Severity.FAIL, translator.translate("check.expectation-unmet", condition));
     }
 
     /** Returns the headline of a run that has passed, if its scenario reproduces a known failure. */

@@ -41,6 +41,7 @@ final class PngCanvas {
     private static final int SCALE = 2;
 
     private static final int FONT_SIZE_PX = 12;
+    private static final int MARGIN_PX = 10;
     private static final int CURVE_WIDTH_PX = 2;
     private static final String TEXT_COLOR = "#333333";
 
@@ -67,12 +68,21 @@ final class PngCanvas {
     void drawText(double x, double baseline, Alignment alignment, String text) {
         addOperation(TEXT_COLOR, graphics -> {
             try {
-                double width = graphics.getFontMetrics().stringWidth(text);
-                graphics.drawString(text, (float) (x - alignment.fractionLeftOfX * width), (float) baseline);
+                String shown = alignment == Alignment.LEFT ? shorten(text, graphics, WIDTH_PX - MARGIN_PX - x) : text;
+                double width = graphics.getFontMetrics().stringWidth(shown);
+                graphics.drawString(shown, (float) (x - alignment.fractionLeftOfX * width), (float) baseline);
             } catch (RuntimeException | InternalError | LinkageError noFonts) {
                 // The machine has no fonts. The chart is still useful, because its caption contains the numbers.
             }
         });
+    }
+
+    private static String shorten(String text, Graphics2D graphics, double roomPx) {
+        String shown = text;
+        for (int end = text.length(); end > 0 && graphics.getFontMetrics().stringWidth(shown) > roomPx; end--) {
+            shown = text.substring(0, end - 1) + "...";
+        }
+        return shown;
     }
 
     byte[] toPng(int heightPx) throws IOException {

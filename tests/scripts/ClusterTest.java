@@ -332,8 +332,11 @@ class ClusterTest {
     }
 
     private static void atHome(Path home, Path data, String action, String said) throws Exception {
+        String[] command = action.equals("up") ? new String[] {"up", "--nodes", "1"} : new String[] {action};
         TestCluster.Child child = TestCluster.child(
-                Map.of("KRAFT_LAB_HOME", home.toString()), Cluster.class, action, "--data-dir", data.toString());
+                Map.of("KRAFT_LAB_HOME", home.toString()),
+                Cluster.class,
+                TestCluster.with(command, "--data-dir", data.toString()));
         assertEquals(0, child.awaitExit(), child.text());
         assertTrue(child.text().contains(said), child.text());
         assertEquals(said.isEmpty() ? 1 : 2, child.text().lines().count(), child.text());

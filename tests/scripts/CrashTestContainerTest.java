@@ -19,8 +19,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.cli.Cli;
 import support.CrashTestOutcome;
 import support.Examples;
@@ -146,11 +144,13 @@ class CrashTestContainerTest {
     @Test
     @Tag("nightly")
     void requestsReachAPublishedPort() throws Exception {
-        run(
+        CrashTestOutcome run = run(
                         "crash app at each call",
                         "--input-url http://127.0.0.1:18391/{id} --output out -- RUN -p 127.0.0.1:18391:8080 IMAGE"
                                 + " support.SampleService {state} 8080 in-container responds-first")
                 .exits(Cli.ANOMALY);
+
+        assertEquals(1, run.verdict().whole("lost"));
     }
 
     @Test
@@ -181,10 +181,19 @@ class CrashTestContainerTest {
         assertEquals(Cli.INTERRUPTED, child.interrupt(), child.text());
     }
 
-    @ParameterizedTest
+    @Test
     @Tag("nightly")
-    @ValueSource(booleans = {true, false})
-    void anAvroServiceMustNotSkipRecordsWhileItsRegistryIsDown(boolean hasBug, @TempDir Path context) throws Exception {
+    void anAvroServiceMustNotSkipRecordsWhileItsRegistryIsDown(@TempDir Path context) throws Exception {
+        runAvroService(true, context);
+    }
+
+    @Test
+    @Tag("soak") // This repeats the previous test without the bug.
+    void aCorrectAvroServiceOutlastsAnOutageOfItsRegistry(@TempDir Path context) throws Exception {
+        runAvroService(false, context);
+    }
+
+    private void runAvroService(boolean hasBug, Path context) throws Exception {
         String directoryOfExample = Repository.ROOT.resolve("examples/frameworks/schemas") + "/";
         Examples.run("./jbang", "build", directoryOfExample + "AvroInvoicer.java");
         String classPath = Examples.run("./jbang", "info", "classpath", directoryOfExample + "AvroInvoicer.java");

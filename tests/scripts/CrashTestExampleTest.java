@@ -48,7 +48,7 @@ class CrashTestExampleTest {
 
     @Test
     void findsTheBugAndCountsWhatTheTopicsShow() throws Exception {
-        CrashTestOutcome run = run(List.of("--keep"), "--bug");
+        CrashTestOutcome run = run(List.of("--keep", "--rate", "50"), "--bug");
         Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)")
                 .matcher(run.text());
         assertTrue(kept.find(), run.text());

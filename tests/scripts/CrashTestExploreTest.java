@@ -24,8 +24,8 @@ class CrashTestExploreTest {
     Path directory;
 
     private CrashTestOutcome explore(String options, String trait) throws Exception {
-        List<String> arguments =
-                new ArrayList<>(List.of(("--explore 5m --input in --output out " + options + " --").split(" ")));
+        List<String> arguments = new ArrayList<>(
+                List.of(("--explore 5m --input in --output out --rate 20 " + options + " --").split(" ")));
         arguments.addAll(ChildArchive.java());
         arguments.addAll(List.of(SampleApp.class.getName(), "{state}", trait));
         CrashTestOutcome run = CrashTestOutcome.run(directory.resolve("out"), arguments);
@@ -45,31 +45,25 @@ class CrashTestExploreTest {
         assertTrue(run.lastLine().endsWith("never reached out."), run.text());
     }
 
-    /** The first schedule of this seed only rejects a write, but this sink doesn't write to Kafka. */
+    /**
+     * This sink doesn't write to Kafka. The seed's first schedule only rejects a write, and its second one also stops the application.
+     */
     @Test
-    void aScheduleWithoutAnApplicableFaultIsNotCounted() throws Exception {
-        CrashTestOutcome run = explore("--seed 83 --schedules 1 --output-command cat\t{state}/rows", "sink");
+    void neitherASkippedFaultNorAScheduleWithoutFaultsIsCounted() throws Exception {
+        CrashTestOutcome run = explore("--seed 28137 --schedules 1 --output-command cat\t{state}/rows", "sink");
 
         assertEquals(Cli.OK, run.code(), run.text());
         assertFalse(run.text().contains("Schedule 1 (reject-write)"), run.text());
-    }
-
-    /** The first schedule of this seed stops the application and rejects a write. */
-    @Test
-    void aSkippedFaultDoesNotCountAsCovered() throws Exception {
-        CrashTestOutcome run = explore("--seed 23 --schedules 1 --output-command cat\t{state}/rows", "sink");
-
-        assertEquals(Cli.OK, run.code(), run.text());
         assertTrue(run.text().contains("Faults covered: stop-app (1).\n"), run.text());
     }
 
-    /** Records or offsets that an earlier schedule left in the cluster would make a later one fail. */
+    /** Records or offsets that an earlier schedule left in the cluster would make a later one fail. The seed crashes the application, and then kills a node. */
     @Test
     void aCorrectApplicationPassesSeveralSchedulesOnOneCluster() throws Exception {
-        CrashTestOutcome run = explore("--seed 1 --schedules 3 --guarantee exactly-once", "transactional");
+        CrashTestOutcome run = explore("--seed 1992 --schedules 2 --guarantee exactly-once", "transactional");
 
         assertEquals(Cli.OK, run.code(), run.text());
-        assertTrue(run.text().contains("3 passed, 0 failed"), run.text());
+        assertTrue(run.text().contains("2 passed, 0 failed"), run.text());
         assertEquals(
                 1,
                 run.text()

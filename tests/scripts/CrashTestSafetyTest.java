@@ -34,7 +34,7 @@ class CrashTestSafetyTest {
 
     private List<String> arguments(String steps, List<String> options, String... traits) throws Exception {
         Path scenario = Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps);
-        List<String> all = new ArrayList<>(List.of("--scenario", scenario.toString(), "--input", "in"));
+        List<String> all = new ArrayList<>(List.of("--scenario", scenario.toString(), "--input", "in", "--rate", "20"));
         all.addAll(options);
         all.addAll(List.of("--", "DB_PASSWORD=made-up-secret"));
         all.addAll(ChildArchive.java());

@@ -95,14 +95,7 @@ class CrashTestServicesTest {
                 .exits(Cli.ANOMALY);
 
         assertTrue(run.verdict().has("stall"), run.text());
-    }
-
-    @Test
-    @Tag("nightly")
-    void losingTheRestOfABatchFails() throws Exception {
-        CrashTestOutcome run = run("feed tombstone", topicAnd(), "drops-batch").exits(Cli.ANOMALY);
-
-        assertTrue(run.text().contains("only one record was bad"), run.text());
+        assertTrue(run.text().contains("longer than --max-stall allows"), run.text());
     }
 
     @Test

@@ -78,8 +78,8 @@ class CrashTestSurroundingsTest {
         assertTrue(run.text().contains("Kafka: write to out  IN ONE OUTPUT ONLY"), run.text());
     }
 
+    @Tag("soak") // CrashTestContainerTest runs the same service in a container.
     @Test
-    @Tag("nightly")
     void aResponseBeforeTheWriteLosesTheRequestAtItsCrashPoint() throws Exception {
         CrashTestOutcome run =
                 request("crash app at each call", List.of(), "responds-first").exits(Cli.ANOMALY);

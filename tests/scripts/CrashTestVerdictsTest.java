@@ -23,11 +23,13 @@ import support.CrashTestOutcome;
 import support.SampleApp;
 import support.TestCluster;
 
-/** Runs crash-test on applications of different kinds, each with a short scenario on one node. */
+/**
+ * Runs crash-test on applications of different kinds, each with a short scenario on one node. These tests cover what a
+ * run observes and does. CrashTestSimulationTest and JudgementTest cover how it waits and judges.
+ */
 @Tag("apps")
 @Tag("nightly")
 class CrashTestVerdictsTest {
-    private static final String BEFORE_COMMIT = "Crash before a commit";
     private static final List<String> TOPIC = List.of("--output", "out");
 
     @TempDir
@@ -42,6 +44,7 @@ class CrashTestVerdictsTest {
         Path scenario =
                 Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
         List<String> all = new ArrayList<>(List.of("--scenario", scenario.toString(), "--input", "in"));
+        all.addAll(List.of("--rate", "20"));
         all.addAll(options);
         all.add("--");
         all.addAll(ChildArchive.java());
@@ -60,43 +63,26 @@ class CrashTestVerdictsTest {
         return all;
     }
 
-    @Test
-    void duplicatesFailOnlyExactlyOnce() throws Exception {
-        CrashTestOutcome run = run("crash app before commit", topicAnd("--guarantee exactly-once"), "new-protocol")
-                .exits(Cli.ANOMALY);
-
-        assertEquals(0, run.verdict().whole("lost"));
-        assertEquals(run.verdict().whole("duplicated"), run.fault(BEFORE_COMMIT).whole("duplicated"));
-        assertTrue(run.text().contains("so Kafka delivered them again"), run.text());
-    }
-
     /** The application also fails unless the coordinators exist before it starts. */
     @Test
-    void aTransactionalApplicationPassesExactlyOnce() throws Exception {
+    void aTransactionalApplicationThatDropsTheKeysPassesExactlyOnce() throws Exception {
         String steps = "crash app with writes held for 1s;crash app before commit;crash app after commit;pause app;"
                 + "drop commit after it is written once";
 
-        run(steps, topicAnd("--guarantee exactly-once"), "transactional needs-coordinators")
+        CrashTestOutcome run = run(
+                        steps, topicAnd("--guarantee exactly-once"), "transactional needs-coordinators rekey")
                 .exits(Cli.OK);
 
+        assertTrue(run.text().contains("the records were identified by the IDs in their values"), run.text());
         List<Map<String, Object>> events = TestCluster.events(Files.readAllLines(out().resolve("events.jsonl")));
         assertEquals("EndTxn", TestCluster.ofType(events, "wire-fault").get(0).get("request"));
     }
 
+    /** The application also waits for its first input before it subscribes, as Spark does. */
     @Test
     void outputInNewPartitionsAndAfterTheCommitIsFound() throws Exception {
-        run("drop commit after it is written once", TOPIC, "adds-partitions delays-output")
+        run("drop commit after it is written once", TOPIC, "fetches-lazily adds-partitions delays-output")
                 .exits(Cli.OK);
-    }
-
-    @Test
-    void lateOutputIsNotCalledLostWhenALaterFaultEndsTheRun() throws Exception {
-        String steps = "drop commit after it is written once;crash app";
-        CrashTestOutcome run = run(steps, topicAnd("--timeout 8s"), "delays-output stalls-after-restart")
-                .exits(Cli.ANOMALY);
-
-        assertEquals(0, run.verdict().whole("lost"));
-        assertTrue(run.lastLine().matches("FAIL: .* is stuck at offset \\d+ of in-\\d \\(ID \\d+\\)\\."), run.text());
     }
 
     @Test
@@ -105,7 +91,7 @@ class CrashTestVerdictsTest {
         CrashTestOutcome run = run(
                         "crash app with writes held;crash app after commit",
                         options,
-                        "sink commits-first announces-start")
+                        "sink commits-first announces-start new-protocol")
                 .exits(Cli.ANOMALY);
 
         long rows = Files.readAllLines(out().resolve("state-1/rows")).size();
@@ -120,40 +106,23 @@ class CrashTestVerdictsTest {
     void aFilterWithRepeatedKeysIsComparedWithAReferenceRun() throws Exception {
         Path file = Files.write(
                 directory.resolve("input.txt"),
-                IntStream.range(0, 900)
+                IntStream.range(0, 200)
                         .mapToObj(number -> "k" + number % 7 + ":<v" + number)
                         .toList());
         CrashTestOutcome run = run(
-                        "stop app;crash app with writes held for 1s",
-                        topicAnd("--input-file " + file),
-                        "filter commits-first")
+                        "crash app with writes held for 1s", topicAnd("--input-file " + file), "filter commits-first")
                 .exits(Cli.ANOMALY);
 
         assertEquals("records", run.verdict().text("compare"));
-        assertEquals(900, run.verdict().whole("input"));
+        assertEquals(200, run.verdict().whole("input"));
         assertTrue(run.fault("Crash with unacknowledged writes for 1 s").whole("lost") > 0, run.text());
         assertEquals(0, run.fault("No fault").whole("lost"));
         assertTrue(run.report().contains("&lt;v") && !run.report().contains("<v"));
     }
 
-    @Test
-    void aCountThatRepeatsRecordsEndsWithAWrongValue() throws Exception {
-        CrashTestOutcome run = run(
-                        "crash app before commit;drop commit after it is written once",
-                        topicAnd("--compare final-values"),
-                        "count")
-                .exits(Cli.ANOMALY);
-
-        assertEquals(1, run.fault(BEFORE_COMMIT).whole("wrong"));
-        assertEquals(0, run.verdict().objects("faults").get(2).whole("wrong"));
-        assertTrue(run.text().contains(" instead of " + run.verdict().whole("input")), run.text());
-    }
-
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-        crash app | --rate 200 | filter | add --compare records
-        crash app | --rate 200 | count | Add --compare final-values.
-        crash app | --compare records | random | Two runs without faults produced different output
+        crash app | --output-delay 1s | filter | add --compare records
         crash app | --output-command false | plain | The output command failed with exit code 1
         delay fetch by 1ms;crash app;await caught-up | --timeout 5s | stalls-after-restart | A fault was still active
         drop produce topic other once | --timeout 5s | plain | never fired
@@ -165,26 +134,18 @@ class CrashTestVerdictsTest {
     }
 
     @Test
-    void aCrashLoopEndsTheRunAndShowsTheEscapedOutput() throws Exception {
-        CrashTestOutcome run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.ANOMALY);
+    void aCrashLoopOnOnePartitionEndsTheRunAndShowsTheEscapedOutput() throws Exception {
+        CrashTestOutcome run =
+                run("crash app", topicAnd("--timeout 5s"), "poisoned-partition").exits(Cli.ANOMALY);
 
-        assertTrue(run.lastLine().contains("crash loop at offset"), run.text());
+        assertTrue(run.lastLine().matches("FAIL: .* crash loop at offset \\d+ of in-\\d .*"), run.text());
         assertTrue(run.text().contains("poisoned \\u001b[31m<b>"), run.text());
         assertTrue(run.report().contains("[31m&lt;b&gt;"));
     }
 
     @Test
-    void aCrashLoopOnOnePartitionEndsTheRun() throws Exception {
-        CrashTestOutcome run = run("crash app", topicAnd("--timeout 5s --rate 20"), "poisoned-partition")
-                .exits(Cli.ANOMALY);
-
-        assertTrue(run.lastLine().matches("FAIL: .* at offset \\d+ of in-\\d .*"), run.text());
-    }
-
-    @Test
     void exitsDuringAFaultWithACountAreNotACrashLoop() throws Exception {
-        run("refuse produce with INVALID_RECORD 8 times", topicAnd("--rate 20"), "plain")
-                .exits(Cli.OK);
+        run("refuse produce with INVALID_RECORD 8 times", TOPIC, "plain").exits(Cli.OK);
     }
 
     @Test
@@ -196,15 +157,7 @@ class CrashTestVerdictsTest {
         assertEquals("needed a restart", run.verdict().objects("faults").get(1).text("note"));
     }
 
-    @Test
-    void aDeadConsumerFailsWithMaxStall() throws Exception {
-        CrashTestOutcome run = run(
-                        "refuse produce with INVALID_RECORD once", topicAnd("--max-stall 5s"), "outlives-consumer")
-                .exits(Cli.ANOMALY);
-
-        assertTrue(run.text().contains("longer than --max-stall allows"), run.text());
-    }
-
+    @Tag("soak") // CrashTestSimulationTest covers this verdict, and PowerOffTest covers the fault.
     @Test
     void aPowerCutIsBlamedOnKafka() throws Exception {
         CrashTestOutcome run =
@@ -239,15 +192,8 @@ class CrashTestVerdictsTest {
     }
 
     @Test
-    void anApplicationThatPollsEndOffsetsAndDropsTheKeysPasses() throws Exception {
-        CrashTestOutcome run = run("crash app", TOPIC, "fetches-lazily rekey").exits(Cli.OK);
-
-        assertTrue(run.text().contains("the records were identified by the IDs in their values"), run.text());
-    }
-
-    @Test
     void theDefaultScenarioIsolatesTheLeaderOfAnApplicationWithOneAck() throws Exception {
-        List<String> all = arguments("", topicAnd("--rate 50"), "one-ack");
+        List<String> all = arguments("", TOPIC, "one-ack");
         CrashTestOutcome run =
                 CrashTestOutcome.run(out(), all.subList(2, all.size())).exits(Cli.ANOMALY);
 

@@ -30,8 +30,6 @@ class DockerLabTest {
                         args,
                         "--records",
                         "2000",
-                        "--rate",
-                        "50",
                         "--wait-duration",
                         "1s",
                         "--out",

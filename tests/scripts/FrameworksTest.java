@@ -10,13 +10,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import scripts.lib.checks.history.Entry;
+import scripts.lib.checks.history.History;
+import scripts.lib.checks.history.HistoryFile;
 import scripts.lib.core.cli.Cli;
 import support.CrashTestOutcome;
 import support.Examples;
@@ -43,9 +48,14 @@ class FrameworksTest {
         return new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/frameworks.md", program));
     }
 
+    /** A low rate needs much less CPU time, and the faults hit the same moments. */
+    private CrashTestOutcome run(List<String> arguments, Map<String, String> variables) throws Exception {
+        arguments.addAll(0, List.of("--rate", "20"));
+        return CrashTestOutcome.run(directory.resolve("run"), arguments, variables);
+    }
+
     private CrashTestOutcome assertPasses(List<String> arguments, Map<String, String> variables) throws Exception {
-        CrashTestOutcome run = CrashTestOutcome.run(directory.resolve("run"), arguments, variables)
-                .exits(Cli.OK);
+        CrashTestOutcome run = run(arguments, variables).exits(Cli.OK);
         assertEquals("pass", run.fault("Crash before a commit").text("result"));
         return run;
     }
@@ -79,9 +89,18 @@ class FrameworksTest {
         assertPasses(withOneCrash(documented("kafkajs-invoicer.js")), Map.of());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void protobufWithConfluentsSerializers(boolean hasBug) throws Exception {
+    @Test
+    void aLossIsFoundWithConfluentsProtobufSerializers() throws Exception {
+        runProtobufExample(true);
+    }
+
+    @Test
+    @Tag("soak") // This repeats the previous test without the bug.
+    void theCorrectProtobufExamplePasses() throws Exception {
+        runProtobufExample(false);
+    }
+
+    private void runProtobufExample(boolean hasBug) throws Exception {
         assumeTrue(
                 Files.exists(Repository.ROOT.resolve("examples/frameworks/schemas/node_modules")),
                 "npm couldn't install Confluent's serializers");
@@ -92,8 +111,7 @@ class FrameworksTest {
         arguments.addAll(
                 List.of("--", "node", "examples/frameworks/schemas/protobuf-invoicer.js", hasBug ? "--bug" : ""));
 
-        CrashTestOutcome run =
-                CrashTestOutcome.run(directory.resolve("run"), arguments).exits(hasBug ? Cli.ANOMALY : Cli.OK);
+        CrashTestOutcome run = run(arguments, Map.of()).exits(hasBug ? Cli.ANOMALY : Cli.OK);
 
         List<String> dropped = Files.readAllLines(run.out().resolve("app-1.log")).stream()
                 .filter(line -> line.startsWith("Dropped "))
@@ -137,20 +155,6 @@ class FrameworksTest {
     }
 
     @Test
-    void pythonWithPostgres() throws Exception {
-        Examples.assumePythonModule("confluent_kafka");
-        Examples.assumePythonModule("psycopg2");
-
-        try (Postgres database = new Postgres()) {
-            Map<String, String> variables = new HashMap<>(database.environment());
-            variables.putAll(SYSTEM_PYTHON);
-            CrashTestOutcome run = assertPasses(withOneCrash(documented("postgres_sink.py")), variables);
-
-            assertEquals(run.verdict().whole("input"), Long.parseLong(database.query("SELECT count(*) FROM orders")));
-        }
-    }
-
-    @Test
     void aPostgresSinkPassesEveryFault() throws Exception {
         Examples.assumePythonModule("confluent_kafka");
         Examples.assumePythonModule("psycopg2");
@@ -166,7 +170,25 @@ class FrameworksTest {
 
             assertEquals("pass", run.fault("Tombstone").text("result"));
             assertTrue(run.text().contains("db: INSERT INTO orders"), run.text());
+
+            Set<String> missing = validInputIds(HistoryFile.read(run.out()));
+            assertFalse(missing.isEmpty());
+            database.query("SELECT id FROM orders").lines().forEach(missing::remove);
+            assertEquals(Set.of(), missing);
         }
+    }
+
+    private static Set<String> validInputIds(History history) {
+        List<Integer> bad = history.all(Entry.BadRecord.class).stream()
+                .map(Entry.BadRecord::input)
+                .toList();
+        Set<String> ids = new HashSet<>();
+        for (Entry.Input input : history.all(Entry.Input.class)) {
+            if (input.outcome() == Entry.Outcome.ACKNOWLEDGED && !bad.contains(input.index())) {
+                ids.add(input.id());
+            }
+        }
+        return ids;
     }
 
     private CrashTestOutcome runOutboxExample(Postgres database, String scenario, String... switches) throws Exception {
@@ -176,7 +198,7 @@ class FrameworksTest {
         arguments.set(arguments.indexOf("crash-points"), scenario);
         arguments.remove("--dual-write");
         arguments.addAll(List.of(switches));
-        return CrashTestOutcome.run(directory.resolve("run"), arguments, database.environment());
+        return run(arguments, database.environment());
     }
 
     @Test

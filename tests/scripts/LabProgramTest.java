@@ -123,7 +123,7 @@ class LabProgramTest {
         Path junit = directory.resolve("junit.xml");
         String[] options = {"--scenario", scenario.toString(), "--junit", junit.toString()};
 
-        TestCluster.run(Lab::run, labArgs(producerCommand("--rate 100", uniqueArgs), options))
+        TestCluster.run(Lab::run, labArgs(producerCommand("--rate 20", uniqueArgs), options))
                 .exits(Cli.OK);
 
         assertTrue(Files.readString(junit).contains(" failures=\"0\" errors=\"0\""), Files.readString(junit));
@@ -153,11 +153,11 @@ class LabProgramTest {
                 List.of("pass", 0), List.of(verdict().get("verdict"), verdict().get("duplicates")));
     }
 
-    @Tag("nightly")
+    @Tag("soak") // ReadmeTest runs this scenario with acks=1, and ExploreTest isolates a node with acks=all.
     @Test
     void isolatedLeaderLosesNoRecordsWithAcksAll() throws Exception {
         TestCluster.down();
-        String[] args = labArgs(producerCommand("--rate 100"), "--scenario", "isolated-leader");
+        String[] args = labArgs(producerCommand("--rate 20"), "--scenario", "isolated-leader");
 
         TestCluster.Run run = TestCluster.run(Lab::run, args).exits(Cli.OK);
 
@@ -180,7 +180,7 @@ class LabProgramTest {
                 "kill coordinator:lab as dead\nawait caught-up\nstart dead\nawait in-sync\n");
         String consumerCommand = scriptCommand("scripts.ResilientConsumer", "--group {group}");
         String[] args = {"--consumer-command", consumerCommand, "--records", "1000", "--scenario", scenario.toString()};
-        String[] extraArgs = {"--rate", "100", "--out", "" + directory.resolve("run"), "--data-dir", TestCluster.DATA};
+        String[] extraArgs = {"--out", "" + directory.resolve("run"), "--data-dir", TestCluster.DATA};
 
         TestCluster.run(Lab::run, TestCluster.with(args, extraArgs)).exits(Cli.OK);
 
@@ -237,7 +237,7 @@ class LabProgramTest {
         String awaitFault = "until grep -q '\"type\":\"fault\"' '" + directory.resolve("run/events.jsonl")
                 + "'; do sleep 0.2; done";
         String command =
-                producerCommand("--rate 100") + " & " + awaitFault + "; kill $!; wait; exit " + TIMEOUT_EXIT_CODE;
+                producerCommand("--rate 20") + " & " + awaitFault + "; kill $!; wait; exit " + TIMEOUT_EXIT_CODE;
 
         TestCluster.Run run = TestCluster.run(Lab::run, labArgs(command, "--scenario", scenario.toString()));
 
@@ -265,7 +265,7 @@ class LabProgramTest {
     void ctrlCStopsUserProgram() throws Exception {
         TestCluster.healthy();
         String uniqueArgs = "--count 999999992";
-        TestCluster.Child lab = TestCluster.child(Lab.class, labArgs(producerCommand("--rate 100", uniqueArgs)));
+        TestCluster.Child lab = TestCluster.child(Lab.class, labArgs(producerCommand("--rate 20", uniqueArgs)));
         Path events = directory.resolve("run/events.jsonl");
         TestCluster.await(
                 "the first acknowledged record",
@@ -283,7 +283,7 @@ class LabProgramTest {
         TestCluster.Run run = TestCluster.run(
                 FailoverMatrix::run,
                 "--producer-command",
-                producerCommand("--rate 100"),
+                producerCommand("--rate 20"),
                 "--fault",
                 "kill-leader",
                 "--fault-duration",

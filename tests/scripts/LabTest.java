@@ -27,8 +27,6 @@ public class LabTest {
         "fast",
         "--records",
         "2000",
-        "--rate",
-        "50",
         "--wait-duration",
         "1s",
         "--out",
@@ -156,7 +154,10 @@ public class LabTest {
         assertTrue(said.contains("Stop them with `./jbang cluster down --data-dir " + data + "`."), said);
         String[] again = args.clone();
         again[List.of(args).indexOf("--out") + 1] = out + "next";
-        TestCluster.Run next = TestCluster.run(Lab::run, again).exits(0);
+        Path shortScenario = Files.writeString(TestCluster.HOME.resolve("short.txt"), "wait 100ms\n");
+        TestCluster.Run next = TestCluster.run(
+                        Lab::run, TestCluster.with(again, "--scenario", shortScenario.toString()))
+                .exits(0);
         assertTrue(next.out().contains(" left over from an earlier run (" + out + ")."), next.out());
         nothingIsLeft();
     }

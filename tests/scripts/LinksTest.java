@@ -215,6 +215,7 @@ class LinksTest {
      * Brokers forward DescribeQuorum requests to the isolated controller and wait 30 seconds for it. On a busy machine,
      * the response may arrive too late.
      */
+    @Tag("nightly")
     @Test
     void isolatedControllerIsNotReportedAsALostQuorum() throws Exception {
         TestCluster.await(

@@ -75,7 +75,7 @@ class MacOsImitationTest {
 
     @Test
     void classicLabPassesAndNamesTheMachine() throws Exception {
-        String output = runLab(Cli.OK);
+        String output = runLab(Cli.OK, "--wait-duration", "1s");
 
         assertTrue(output.lines().anyMatch(line -> line.startsWith("PASS: ")), output);
         assertEquals(0, verdict().get("lost"));
@@ -86,7 +86,7 @@ class MacOsImitationTest {
     @Test
     void isolatedLeaderLosesRecordsWithAcks1() throws Exception {
         String java = mac.javaCommand().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
-        String program = java + " scripts.ResilientProducer --topic {topic} -b {bootstrap} --rate 100 --acks 1";
+        String program = java + " scripts.ResilientProducer --topic {topic} -b {bootstrap} --rate 20 --acks 1";
 
         String output = runLab(Cli.ANOMALY, "--scenario", "isolated-leader", "--producer-command", program);
 

@@ -6,10 +6,13 @@ import java.nio.file.*;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import scripts.KillNode;
@@ -75,8 +78,32 @@ public class ChildArchive {
         if (Files.exists(made)) Files.move(made, FILE, StandardCopyOption.REPLACE_EXISTING);
     }
 
+    /** Loads the classes in the JAR that contains the given class, without initializing them. */
+    private static void loadClassesBeside(Class<?> member) throws Exception {
+        Path jar = Path.of(
+                member.getProtectionDomain().getCodeSource().getLocation().toURI());
+        try (JarFile file = new JarFile(jar.toFile())) {
+            for (JarEntry entry : Collections.list(file.entries())) {
+                if (entry.getName().endsWith(".class")) {
+                    tryLoad(entry.getName().replaceFirst("\\.class$", "").replace('/', '.'));
+                }
+            }
+        }
+    }
+
+    private static void tryLoad(String className) {
+        try {
+            Class.forName(className, false, ChildArchive.class.getClassLoader());
+        } catch (ClassNotFoundException | LinkageError e) {
+            // The class needs an optional library, so no test uses it.
+        }
+    }
+
     /** Loads the classes that most scripts need. */
     public static void main(String... args) throws Exception {
+        loadClassesBeside(Lab.class);
+        loadClassesBeside(Admin.class);
+
         PrintWriter nowhere = new PrintWriter(java.io.Writer.nullWriter());
         List<TestCluster.Script> scripts = List.of(
                 KillNode::run, PerfTest::run, WatchIsr::run, ResilientProducer::run, ResilientConsumer::run, Lab::run);

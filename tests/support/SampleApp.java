@@ -59,11 +59,12 @@ public final class SampleApp {
         consumer = new KafkaConsumer<>(reading, new StringDeserializer(), new StringDeserializer());
 
         Map<String, Object> writing = new HashMap<>(shared);
+        writing.put("linger.ms", 0);
         if (traits.contains("transactional")) {
             writing.put("transactional.id", "sample-" + ProcessHandle.current().pid());
         }
         if (traits.contains("one-ack")) {
-            writing.putAll(Map.of("acks", "1", "linger.ms", 0));
+            writing.put("acks", "1");
         }
         producer = new KafkaProducer<>(writing, new StringSerializer(), new StringSerializer());
         prices = traits.contains("joins") ? Optional.of(new SamplePrices(shared)) : Optional.empty();
@@ -139,10 +140,6 @@ public final class SampleApp {
         while (true) {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
             prices.ifPresent(SamplePrices::poll);
-            if (isRestart && traits.contains("dies-after-restart") && !records.isEmpty()) {
-                System.out.println("poisoned \u001b[31m<b>");
-                return;
-            }
             if (isRestart
                     && traits.contains("poisoned-partition")
                     && records.partitions().contains(FIRST_INPUT)) {
@@ -150,6 +147,7 @@ public final class SampleApp {
                 records.partitions().forEach(partition -> others.put(partition, records.records(partition)));
                 others.remove(FIRST_INPUT);
                 process(new ConsumerRecords<>(others, Map.of()));
+                System.out.println("poisoned \u001b[31m<b>");
                 return;
             }
             if (isRestart && traits.contains("stalls-after-restart")) {
@@ -228,15 +226,7 @@ public final class SampleApp {
         }
     }
 
-    private ProducerRecord<String, String> outputFor(ConsumerRecord<String, String> input) throws IOException {
-        if (traits.contains("count")) {
-            append("counted", "x");
-            return new ProducerRecord<>("out", "total", "" + Files.size(state.resolve("counted")) / 2);
-        }
-        if (traits.contains("random")) {
-            return new ProducerRecord<>("out", input.key(), "" + System.nanoTime());
-        }
-
+    private ProducerRecord<String, String> outputFor(ConsumerRecord<String, String> input) {
         var output = new ProducerRecord<>("out", traits.contains("rekey") ? null : input.key(), input.value());
         input.headers().forEach(output.headers()::add);
         return output;

@@ -113,6 +113,7 @@ public class TestLane {
         // Even the tests that compute end before the optimizing compiler would pay, and the brokers need the cores.
         command.addAll(ChildArchive.java());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.add("-Dorg.slf4j.simpleLogger.defaultLogLevel=off");
         command.addAll(List.of("AllTests", TestOptions.LANE + lane));
         command.addAll(args);
 

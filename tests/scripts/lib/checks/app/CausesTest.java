@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -94,5 +95,10 @@ class CausesTest {
                 losingD().add(new Entry.Write(1, "out-dlt", 0, -1, Entry.WriteState.ACKNOWLEDGED, List.of(3)));
 
         assertCause(history, "ID d to out-dlt, and not to its output");
+    }
+
+    @Test
+    void aBadRecordExplainsTheLossOfTheRestOfItsBatch() {
+        assertCause(losingD().add(new Entry.BadRecord(2, Optional.empty())), "only one record was bad");
     }
 }

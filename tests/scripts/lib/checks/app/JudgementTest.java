@@ -371,6 +371,7 @@ class JudgementTest {
 
         Event verdict = run.apply(1).against(run.apply(2), run.apply(3)).judge();
 
+        assertSays(verdict, "text", "INCOMPLETE: Two runs without faults produced different output");
         assertSays(verdict, "text", "the field 'meta.time' was 2 in one and 3 in the other");
         assertSays(verdict, "text", "--ignore-field meta.time");
     }

@@ -142,4 +142,11 @@ class InputIdsTest {
         assertEquals(7, input.sourceOfLine(words[0].toUpperCase(Locale.ROOT), RecordId.KEY));
         assertEquals(List.of("1970-01-01T00:00:01.000Z", "1000"), List.of(words[1], words[2]));
     }
+
+    @Test
+    void suggestsFinalValuesForAnAggregation() {
+        List<AppRecord> totals = List.of(record("total", "1"), record("total", "2"));
+
+        assertTrue(OutputAdvice.suggest(listed("a", "b"), totals).endsWith("Add --compare final-values."));
+    }
 }

@@ -1,6 +1,7 @@
 package scripts.lib.experiments.drain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -65,6 +66,24 @@ class CrashTestSimulationTest {
         assertEquals(Set.of("fail", "incomplete", "pass"), verdicts);
     }
 
+    @Test
+    void maxStallFailsAStallOnlyOnceNoFaultExcusesIt() throws Exception {
+        Run run = new Run(0);
+        run.runWithoutFault();
+        run.startPeriod();
+        run.app.suffer(Defect.STALLS, 1);
+        StallWatch watch = new StallWatch(run.app, Duration.ofSeconds(20));
+
+        run.watch(watch, Duration.ofMinutes(1), true);
+        run.watch(watch, Duration.ofSeconds(19), false);
+        assertThrows(Stalled.class, () -> run.watch(watch, Duration.ofSeconds(10), false));
+
+        run.end(Entry.Ending.ABORTED);
+        Event verdict = run.judge();
+        assertEquals("fail", verdict.text("verdict"));
+        assertTrue(verdict.toString().contains("longer than --max-stall allows"), verdict.toString());
+    }
+
     private static Event judgeFromFile(List<Entry> entries, Path directory) throws IOException {
         try (HistoryFile file = new HistoryFile(directory)) {
             entries.forEach(file);
@@ -117,7 +136,7 @@ class CrashTestSimulationTest {
             drain = new AppDrain(app);
         }
 
-        void perform() throws Exception {
+        void runWithoutFault() throws Exception {
             app.record(new Entry.PeriodStart("No fault", Instant.EPOCH));
             app.feedMore(20);
             drain.drain();
@@ -126,6 +145,10 @@ class CrashTestSimulationTest {
             new AppWaits(app).watchFor(app.usualDelay.get());
             endPeriod(app, drain);
             rows.add(new Row(Defect.NONE, 0, 0));
+        }
+
+        void perform() throws Exception {
+            runWithoutFault();
 
             try {
                 for (int faults = 1 + random.nextInt(3); faults > 0; faults--) {
@@ -139,11 +162,28 @@ class CrashTestSimulationTest {
                 hasStalled = true;
             }
 
-            Entry.Ending ending = hasStalled ? Entry.Ending.ABORTED : Entry.Ending.COMPLETE;
-            app.record(new Entry.End(ending, app.inputs.count(), Optional.empty(), List.of()));
+            end(hasStalled ? Entry.Ending.ABORTED : Entry.Ending.COMPLETE);
             while (!hasStalled && ReferenceCheck.needsReference(history())) {
                 references.add(runReference());
             }
+        }
+
+        void end(Entry.Ending ending) {
+            app.record(new Entry.End(ending, app.inputs.count(), Optional.empty(), List.of()));
+        }
+
+        void watch(StallWatch watch, Duration time, boolean isExcused) throws Exception {
+            new AppWaits(app).within(time, () -> {
+                watch.poll(isExcused);
+                return false;
+            });
+        }
+
+        void startPeriod() {
+            String title = "Fault " + rows.size();
+            app.record(new Entry.PeriodStart(title, Instant.EPOCH));
+            app.record(new Entry.Fault(title, title, "kill", Entry.FaultTarget.CLUSTER, rows.size()));
+            app.record(new Entry.Injected(Instant.EPOCH));
         }
 
         private void injectFault() throws Exception {
@@ -153,10 +193,7 @@ class CrashTestSimulationTest {
                 defect = random.nextBoolean() ? Defect.REPEATS : Defect.COMMITS_EARLY;
             }
 
-            String title = "Fault " + rows.size();
-            app.record(new Entry.PeriodStart(title, Instant.EPOCH));
-            app.record(new Entry.Fault(title, title, "kill", Entry.FaultTarget.CLUSTER, rows.size()));
-            app.record(new Entry.Injected(Instant.EPOCH));
+            startPeriod();
             app.isKafkaHealthy = defect != Defect.STALLS || random.nextBoolean();
 
             int lostBefore = app.lost.size();

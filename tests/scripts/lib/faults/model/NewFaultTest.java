@@ -66,6 +66,7 @@ class NewFaultTest {
         }
     }
 
+    @Tag("nightly")
     @Test
     @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
     void aNodeWhoseProcessANewFaultEndsIsStartedAgain() throws Exception {

@@ -46,7 +46,8 @@ class CrashTestExploreTest {
     }
 
     /**
-     * This sink doesn't write to Kafka. The seed's first schedule only rejects a write, and its second one also stops the application.
+     * This sink doesn't write to Kafka. The seed's first schedule only rejects a write, and its second one also
+     * stops the application.
      */
     @Test
     void neitherASkippedFaultNorAScheduleWithoutFaultsIsCounted() throws Exception {
@@ -57,7 +58,10 @@ class CrashTestExploreTest {
         assertTrue(run.text().contains("Faults covered: stop-app (1).\n"), run.text());
     }
 
-    /** Records or offsets that an earlier schedule left in the cluster would make a later one fail. The seed crashes the application, and then kills a node. */
+    /**
+     * Records or offsets that an earlier schedule left in the cluster would make a later one fail. The seed crashes the
+     * application, and then kills a node.
+     */
     @Test
     void aCorrectApplicationPassesSeveralSchedulesOnOneCluster() throws Exception {
         CrashTestOutcome run = explore("--seed 1992 --schedules 2 --guarantee exactly-once", "transactional");

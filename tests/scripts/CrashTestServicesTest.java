@@ -95,7 +95,6 @@ class CrashTestServicesTest {
                 .exits(Cli.ANOMALY);
 
         assertTrue(run.verdict().has("stall"), run.text());
-        assertTrue(run.text().contains("longer than --max-stall allows"), run.text());
     }
 
     @Test

@@ -44,7 +44,9 @@ class CrashTestVerdictsTest {
         Path scenario =
                 Files.writeString(directory.resolve("scenario.txt"), "set nodes 1\n" + steps.replace(';', '\n'));
         List<String> all = new ArrayList<>(List.of("--scenario", scenario.toString(), "--input", "in"));
-        all.addAll(List.of("--rate", "20"));
+        if (!options.contains("--rate")) {
+            all.addAll(List.of("--rate", "20"));
+        }
         all.addAll(options);
         all.add("--");
         all.addAll(ChildArchive.java());
@@ -134,13 +136,20 @@ class CrashTestVerdictsTest {
     }
 
     @Test
-    void aCrashLoopOnOnePartitionEndsTheRunAndShowsTheEscapedOutput() throws Exception {
+    void aCrashLoopEndsTheRunAndShowsTheEscapedOutput() throws Exception {
+        CrashTestOutcome run = run("crash app", TOPIC, "dies-after-restart").exits(Cli.ANOMALY);
+
+        assertTrue(run.lastLine().contains("crash loop at offset"), run.text());
+        assertTrue(run.text().contains("poisoned \\u001b[31m<b>"), run.text());
+        assertTrue(run.report().contains("[31m&lt;b&gt;"));
+    }
+
+    @Test
+    void aCrashLoopOnOnePartitionEndsTheRun() throws Exception {
         CrashTestOutcome run =
                 run("crash app", topicAnd("--timeout 5s"), "poisoned-partition").exits(Cli.ANOMALY);
 
-        assertTrue(run.lastLine().matches("FAIL: .* crash loop at offset \\d+ of in-\\d .*"), run.text());
-        assertTrue(run.text().contains("poisoned \\u001b[31m<b>"), run.text());
-        assertTrue(run.report().contains("[31m&lt;b&gt;"));
+        assertTrue(run.lastLine().matches("FAIL: .* at offset \\d+ of in-\\d .*"), run.text());
     }
 
     @Test
@@ -157,7 +166,16 @@ class CrashTestVerdictsTest {
         assertEquals("needed a restart", run.verdict().objects("faults").get(1).text("note"));
     }
 
-    @Tag("soak") // CrashTestSimulationTest covers this verdict, and PowerOffTest covers the fault.
+    /** Without --max-stall, the consumer would be restarted after 12 seconds. */
+    @Test
+    void aDeadConsumerFailsWithMaxStall() throws Exception {
+        CrashTestOutcome run = run(
+                        "refuse produce with INVALID_RECORD once", topicAnd("--max-stall 15s"), "outlives-consumer")
+                .exits(Cli.ANOMALY);
+
+        assertTrue(run.text().contains("longer than --max-stall allows"), run.text());
+    }
+
     @Test
     void aPowerCutIsBlamedOnKafka() throws Exception {
         CrashTestOutcome run =
@@ -180,9 +198,10 @@ class CrashTestVerdictsTest {
         assertTrue(run.text().contains("auto.offset.reset=latest"), run.text());
     }
 
+    /** At a low rate, the application would rarely be busy. */
     @Test
     void aRecordThatIsMarkedBeforeItIsStoredIsLostWhileBusy() throws Exception {
-        List<String> options = List.of("--output-command", "cat {state}/rows");
+        List<String> options = List.of("--output-command", "cat {state}/rows", "--rate", "200");
         CrashTestOutcome run =
                 run("crash app while busy", options, "sink marks-first").exits(Cli.ANOMALY);
 

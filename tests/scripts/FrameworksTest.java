@@ -32,8 +32,8 @@ import support.TestCluster;
 import toolkit.DocumentsTest;
 
 /**
- * Runs the documented command for each framework. The correct applications must pass.
- * The soak tests repeat a long scenario with further frameworks.
+ * Runs the documented command for each framework, at a low rate. The correct applications must pass. The soak tests
+ * repeat these runs with longer scenarios and further variants.
  */
 @Tag("apps")
 @Tag("nightly")
@@ -48,7 +48,7 @@ class FrameworksTest {
         return new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/frameworks.md", program));
     }
 
-    /** A low rate needs much less CPU time, and the faults hit the same moments. */
+    /** A low rate needs much less CPU time. These tests don't look for races, which it could hide. */
     private CrashTestOutcome run(List<String> arguments, Map<String, String> variables) throws Exception {
         arguments.addAll(0, List.of("--rate", "20"));
         return CrashTestOutcome.run(directory.resolve("run"), arguments, variables);

@@ -195,7 +195,6 @@ class HealthTest {
         Files.writeString(broker2Config, Files.readString(broker2Config).replaceFirst(pattern, replacement));
     }
 
-    @Tag("nightly")
     @Test
     @Order(5)
     void distinguishesWrongAdvertisedAddressFromDeadBroker() throws Exception {

@@ -153,7 +153,7 @@ class LabProgramTest {
                 List.of("pass", 0), List.of(verdict().get("verdict"), verdict().get("duplicates")));
     }
 
-    @Tag("soak") // ReadmeTest runs this scenario with acks=1, and ExploreTest isolates a node with acks=all.
+    @Tag("nightly")
     @Test
     void isolatedLeaderLosesNoRecordsWithAcksAll() throws Exception {
         TestCluster.down();

@@ -45,6 +45,8 @@ public class ChildArchive {
         List<String> command = new ArrayList<>(List.of(ClassArchive.java()));
         command.addAll(Jvm.LIGHTWEIGHT_OPTIONS);
         command.addAll(List.of(archive, "-Xlog:disable", "-Xlog:all=error,cds*=off:stderr"));
+        // By default, every JVM moves the archive to a random address, which takes longer the larger it is.
+        command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0"));
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));
         return command;
     }

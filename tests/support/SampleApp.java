@@ -140,6 +140,10 @@ public final class SampleApp {
         while (true) {
             ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
             prices.ifPresent(SamplePrices::poll);
+            if (isRestart && traits.contains("dies-after-restart") && !records.isEmpty()) {
+                System.out.println("poisoned \u001b[31m<b>");
+                return;
+            }
             if (isRestart
                     && traits.contains("poisoned-partition")
                     && records.partitions().contains(FIRST_INPUT)) {
@@ -147,7 +151,6 @@ public final class SampleApp {
                 records.partitions().forEach(partition -> others.put(partition, records.records(partition)));
                 others.remove(FIRST_INPUT);
                 process(new ConsumerRecords<>(others, Map.of()));
-                System.out.println("poisoned \u001b[31m<b>");
                 return;
             }
             if (isRestart && traits.contains("stalls-after-restart")) {

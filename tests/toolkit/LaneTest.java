@@ -25,8 +25,11 @@ class LaneTest {
                 String text = Files.readString(file);
                 boolean onTheCluster = text.contains("TestCluster.healthy(")
                         || text.contains("TestCluster.down(")
+                        || text.contains("CrashTestOutcome.")
                         || text.contains("extends DeliveryFixture");
-                boolean onDocker = file.getFileName().toString().contains("Docker") || text.contains("TestEngine.up(");
+                boolean onDocker = file.getFileName().toString().contains("Docker")
+                        || text.contains("TestEngine.up(")
+                        || text.contains("@Tag(\"docker\")");
                 if (onTheCluster
                         && !onDocker
                         && TestTier.Tags.CLUSTER.stream().noneMatch(tag -> text.contains("@Tag(\"" + tag + "\")")))

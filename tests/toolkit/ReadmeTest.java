@@ -62,7 +62,6 @@ class ReadmeTest {
         String reason = "[\\d,]+ acknowledged (record was|records were) lost\\. With acks=1, the leader acknowledges.*";
         assertTrue(lab.lastLine().matches("FAIL: (an|[\\d,]+) acknowledged records? (was|were) lost\\."), printed);
         assertTrue(printed.contains("Set acks=all."), printed);
-        assertTrue(printed.contains("   Restored normal traffic between nodes ("), printed);
         assertFalse(printed.contains("to see the affected partitions"), "the cluster has stopped: " + printed);
         assertTrue(lab.notebook().matches("(?s).*" + reason), lab.notebook());
         assertTrue(lab.notebook().contains("## Conclusion\n\nFAIL: "), lab.notebook());

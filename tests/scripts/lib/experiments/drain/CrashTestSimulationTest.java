@@ -251,6 +251,10 @@ class CrashTestSimulationTest {
                         records.id(app.position),
                         verdict.object("stall").orElseThrow().text("id"));
             }
+            if (isStallProved && !hasAnomaly) {
+                String place = " at offset \\d+ of in-\\d \\(ID " + records.id(app.position) + "\\)";
+                assertTrue(verdict.text("text").matches("FAIL: .* is stuck" + place + "\\..*"), verdict.toString());
+            }
             if (isCompared) {
                 assertEquals(app.lost.size() + lostByKafka, verdict.whole("lost"));
                 assertEquals(app.duplicates, verdict.whole("duplicated"));

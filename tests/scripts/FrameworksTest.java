@@ -14,6 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -178,17 +180,15 @@ class FrameworksTest {
         }
     }
 
+    /** Leaves out the bad records, and the ones that crash-test skipped together with them. */
     private static Set<String> validInputIds(History history) {
-        List<Integer> bad = history.all(Entry.BadRecord.class).stream()
-                .map(Entry.BadRecord::input)
-                .toList();
-        Set<String> ids = new HashSet<>();
-        for (Entry.Input input : history.all(Entry.Input.class)) {
-            if (input.outcome() == Entry.Outcome.ACKNOWLEDGED && !bad.contains(input.index())) {
-                ids.add(input.id());
-            }
-        }
-        return ids;
+        Set<Integer> excused = new HashSet<>();
+        history.all(Entry.BadRecord.class).forEach(bad -> excused.add(bad.input()));
+        history.all(Entry.Unblocked.class).forEach(unblocked -> excused.addAll(unblocked.skipped()));
+        return IntStream.range(0, history.inputs.count())
+                .filter(index -> history.inputs.isAcknowledged(index) && !excused.contains(index))
+                .mapToObj(history.inputs::id)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private CrashTestOutcome runOutboxExample(Postgres database, String scenario, String... switches) throws Exception {

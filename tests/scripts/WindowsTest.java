@@ -60,8 +60,7 @@ class WindowsTest {
 
     @Test
     void classicLabPassesFromTheCatalogAndCleansUp() throws Exception {
-        String output = wine.runWithJBang(
-                Cli.OK, "lab", "--records", "1000", "--rate", "5", "--wait-duration", "1s", "--out", "classic");
+        String output = wine.runWithJBang(Cli.OK, "lab", "--records", "2000", "--out", "classic");
 
         assertTrue(output.lines().anyMatch(line -> line.startsWith("PASS: ")), output);
         assertTrue(output.contains("(TerminateProcess)"), output);

@@ -9,8 +9,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -49,8 +51,17 @@ import scripts.lib.experiments.scenario.TypedOptions;
 public final class CrashTestOptions {
     private static final int MAX_RATE = 100_000;
 
-    /** Fewer partitions than in the lab mean fewer tasks and state stores on a small machine. */
-    private static final String DEFAULT_PARTITIONS = "4";
+    /**
+     * The cluster shares a small machine with its only application. Fewer partitions than in the lab mean fewer tasks
+     * and state stores, and the other settings save the brokers' CPU time.
+     */
+    private static final Map<String, String> BROKER_DEFAULTS = Map.of(
+            "num.partitions", "4",
+            "offsets.topic.num.partitions", "1",
+            "transaction.state.log.num.partitions", "1",
+            "num.network.threads", "1",
+            "num.io.threads", "2",
+            "metadata.max.idle.interval.ms", "0");
 
     /** These options select the faults or the result files of one particular run. */
     private static final Set<String> NOT_REPEATED =
@@ -297,7 +308,7 @@ public final class CrashTestOptions {
 
     public BrokerProperties effectiveBrokerProperties() {
         BrokerProperties effective = new BrokerProperties();
-        effective.values.put("num.partitions", DEFAULT_PARTITIONS);
+        effective.values.putAll(new TreeMap<>(BROKER_DEFAULTS));
         effective.values.putAll(brokerProperties.values);
         return effective;
     }

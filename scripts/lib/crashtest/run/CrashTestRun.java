@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import picocli.CommandLine.ParseResult;
 import scripts.KillNode;
 import scripts.lib.cluster.embedded.NodesFolder;
@@ -209,6 +210,12 @@ public final class CrashTestRun extends RecordedRun {
             @Override
             public boolean isFaultActive() {
                 return rig.activeFaults().isAnyActive() || rig.faults().isAnyActive();
+            }
+
+            @Override
+            public boolean isNodeDown() {
+                return Stream.ofNullable(rig.watch().latest())
+                        .anyMatch(snapshot -> snapshot.nodes().containsValue("refuses"));
             }
 
             @Override

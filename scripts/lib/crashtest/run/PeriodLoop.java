@@ -51,6 +51,9 @@ final class PeriodLoop implements StepListener, Reading, Writing {
         /** Returns true while a fault lasts that the engine tracks. This must be thread-safe. */
         boolean isFaultActive();
 
+        /** Returns true if a node doesn't answer, as when it has only just been restarted. This must be thread-safe. */
+        boolean isNodeDown();
+
         /** Is called at each fault. The cluster needs close watching only if the fault hits it. */
         void watchCluster(boolean isClosely);
 
@@ -98,6 +101,7 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
         Families.ALL.forEach(family -> injectors.put(family, family.join(stage)));
         state.excuses.excuseWhile(this::isLastingFaultActive);
+        state.excuses.excuseWhile(surroundings::isNodeDown);
         pacing.throttle.idleWhile(this::isIdle);
         stallLimitSuspension = state.excuses.suspendLimit();
     }

@@ -60,9 +60,12 @@ public final class KafkaFaults implements Family {
         return steps;
     }
 
-    /** A killed node stays down until the controller has fenced it, which moves its leaders and coordinators. */
+    /**
+     * The node restarts at once, but can't register before its old session has expired. By then, its leaders and
+     * coordinators have moved.
+     */
     private static Step failOver(String target) {
-        return Step.of("kill " + target, "await out-of-isr", "start all", "await caught-up", "await in-sync");
+        return Step.of("kill " + target, "start all", "await caught-up", "await in-sync");
     }
 
     @Override

@@ -143,6 +143,15 @@ class SimulatedFaultsTest {
         assertTrue(waited.toSeconds() >= 20 && waited.toSeconds() < 25, waited.toString());
     }
 
+    @ParameterizedTest
+    @CsvSource({"crash app, FAIL", "kill 1;start all;crash app, PASS"})
+    void maxStallDoesNotCountWhileANodeIsStillStarting(String steps, String verdict) throws Exception {
+        design.startupMs = 9_000;
+        design.maxStall = Optional.of(Duration.ofSeconds(5));
+
+        assertSays(Simulation.of(design, steps).verdict(), "text", verdict);
+    }
+
     @Test
     void faultsShareARowOnlyWhileTheFirstOneLasts() throws Exception {
         design.hasDatabase = true;

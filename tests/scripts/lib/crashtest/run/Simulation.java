@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -47,6 +48,9 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     private final RunPlan plan;
     private final List<ActiveFault> lasting = new ArrayList<>();
     private final PeriodLoop loop;
+
+    private boolean isNodeKilled;
+    private OptionalLong restartedAtNanos = OptionalLong.empty();
 
     /** @param steps may kill nodes, which the application doesn't notice, but have no other faults on the cluster */
     Simulation(Design design, List<Step> steps) throws Exception {
@@ -95,6 +99,9 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
             }
         } else if (action.keyword().equals("await") && action.target().equals("out-of-isr")) {
             watchFor(FAILOVER_TIME);
+        } else if (action.keyword().equals("start")) {
+            isNodeKilled = false;
+            restartedAtNanos = OptionalLong.of(app.state().clock.nanoTime());
         } else if (action.keyword().equals("wait")) {
             watchFor(action.duration());
         } else if (!action.isHeading()) {
@@ -106,7 +113,8 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     private void inject(ScenarioAction action) throws Exception {
         fedAtFaults.add(app.feeder().count());
         if (action.keyword().equals("kill")) {
-            record(Injection.onClient().lastingAs(ActiveFault.of(() -> true, () -> {})));
+            isNodeKilled = true;
+            record(Injection.onClient().lastingAs(ActiveFault.of(() -> isNodeKilled, () -> {})));
         } else {
             action.fault().orElseThrow().perform(this, action.request());
         }
@@ -197,6 +205,12 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     @Override
     public boolean isFaultActive() {
         return lasting.stream().anyMatch(ActiveFault::isActive);
+    }
+
+    @Override
+    public boolean isNodeDown() {
+        return restartedAtNanos.stream()
+                .anyMatch(start -> app.state().clock.since(start).compareTo(FAILOVER_TIME) < 0);
     }
 
     @Override

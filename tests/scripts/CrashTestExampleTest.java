@@ -28,7 +28,7 @@ import support.CrashTestOutcome;
 import support.Repository;
 import support.TestCluster;
 
-/** Runs the example of "Test your application" through the default scenario, with and without its bug. */
+/** Runs the example of "Test your application", with and without its bug. */
 @Tag("apps")
 class CrashTestExampleTest {
     private static final String JBANG = Repository.ROOT.resolve("jbang").toString();
@@ -48,7 +48,9 @@ class CrashTestExampleTest {
 
     @Test
     void findsTheBugAndCountsWhatTheTopicsShow() throws Exception {
-        CrashTestOutcome run = run(List.of("--keep", "--rate", "50"), "--bug");
+        Path scenario = Files.writeString(
+                directory.resolve("scenario.txt"), "set nodes 1\npause app\ncrash app with writes held\n");
+        CrashTestOutcome run = run(List.of("--scenario", scenario.toString(), "--keep", "--rate", "50"), "--bug");
         Matcher kept = Pattern.compile("still running at (\\S+)\\. .* --data-dir (\\S+)")
                 .matcher(run.text());
         assertTrue(kept.find(), run.text());
@@ -78,13 +80,15 @@ class CrashTestExampleTest {
         assertTrue(run.text().contains("before Kafka had acknowledged the output for offset"), run.text());
         assertTrue(
                 run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
-        assertEquals("crash app with writes held\n", Files.readString(run.out().resolve("failure.txt")));
+        assertEquals(
+                "set nodes 1\ncrash app with writes held\n",
+                Files.readString(run.out().resolve("failure.txt")));
         assertTrue(run.report().contains(run.verdict().list("firstLost").get(0).toString()));
         assertReportFollowsTheHistory(run);
     }
 
     @Test
-    void passesTheCorrectVersionThroughEveryFault() throws Exception {
+    void passesTheCorrectVersionThroughTheDefaultScenario() throws Exception {
         Path junit = directory.resolve("junit.xml");
         CrashTestOutcome run =
                 run(List.of("--instances", "2", "--junit", junit.toString())).exits(Cli.OK);

@@ -151,7 +151,7 @@ class CrashTestVerdictsTest {
         crash app | --output-delay 1s | filter | add --compare records
         crash app | --output-command false | plain | The output command failed with exit code 1
         delay fetch by 1ms;crash app;await caught-up | --timeout 5s | stalls-after-restart | A fault was still active
-        drop produce topic other once | --timeout 5s | plain | never fired
+
         """)
     void missingEvidenceIsIncomplete(String steps, String options, String traits, String reason) throws Exception {
         CrashTestOutcome run = run(steps, topicAnd(options), traits).exits(Cli.INCOMPLETE);

@@ -40,6 +40,7 @@ class KnownFailuresTest {
         TestCluster.cluster(dataDir, "delete", "--force").exits(Cli.OK);
     }
 
+    @Tag("nightly")
     @Test
     void lastReplicaStandingLosesRecordsUntilKip966() throws Exception {
         String verdict =

@@ -276,6 +276,7 @@ class LabProgramTest {
         assertFalse(TestCluster.isRunning(uniqueArgs));
     }
 
+    @Tag("nightly")
     @Test
     void failoverMatrixMeasuresUserProducerAfterLeaderKill() throws Exception {
         TestCluster.healthy();

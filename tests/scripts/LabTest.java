@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import scripts.lib.analysis.report.DashboardTest;
 import scripts.lib.analysis.report.ReportTest;
 import scripts.lib.cluster.embedded.LocalNode;
@@ -96,6 +97,7 @@ public class LabTest {
         assertEquals(List.of(), alarms, alarms.size() + " of " + runs);
     }
 
+    @Tag("nightly")
     @Test
     @Order(2)
     void ctrlCInTheMiddleLeavesNoProcessAndANotebook() throws Exception {

@@ -63,7 +63,6 @@ class PublishedBugsTest {
 
     @Test
     void theStallOfSpringsAsynchronousListenerFailsTheRun() throws Exception {
-        TestCluster.down();
         List<String> arguments = DocumentsTest.crashTestArguments("docs/results/new-bugs.md", "SpringAsync.java");
 
         CrashTestOutcome run =
@@ -73,7 +72,6 @@ class PublishedBugsTest {
     }
 
     private CrashTestOutcome run(Examples.PublishedBug bug, String version) throws Exception {
-        TestCluster.down();
         List<String> arguments =
                 new ArrayList<>(DocumentsTest.crashTestArguments("docs/results/published-bugs.md", bug.script()));
         arguments.set(arguments.indexOf("-Dversion=" + bug.affected()), "-Dversion=" + version);

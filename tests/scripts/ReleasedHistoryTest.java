@@ -3,11 +3,13 @@ package scripts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.jr.ob.JSON;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +23,7 @@ import scripts.lib.crashtest.report.ResultBuilder;
 import scripts.lib.crashtest.report.ResultJson;
 import scripts.lib.crashtest.run.Families;
 import support.Repository;
+import support.TestCluster;
 
 /** Reads the histories and the option files that earlier releases of crash-test wrote or accepted. */
 class ReleasedHistoryTest {
@@ -41,6 +44,29 @@ class ReleasedHistoryTest {
             Map<String, Object> actual = new HashMap<>(JSON.std.mapFrom(written.get(line)));
             actual.keySet().retainAll(expected.keySet());
             assertEquals(expected, actual);
+        }
+    }
+
+    @Test
+    void aServedReportKnowsEveryEventOfARun() throws Exception {
+        String run = RELEASE.resolve("crash-test-ids").toString();
+        TestCluster.Child server = TestCluster.child(Report.class, "--serve", "--port", "0", run);
+
+        TestCluster.await(
+                "the page", () -> !server.process().isAlive() || server.text().contains("is running"));
+
+        try {
+            URI address = URI.create(server.text()
+                    .lines()
+                    .filter(line -> line.startsWith("http"))
+                    .findFirst()
+                    .orElseThrow());
+            Event data = new Event(JSON.std.mapFrom(
+                    new GZIPInputStream(address.resolve("data").toURL().openStream())));
+
+            assertEquals(Map.of(), data.objects("runs").get(0).value("undrawn"));
+        } finally {
+            server.interrupt();
         }
     }
 

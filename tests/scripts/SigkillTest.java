@@ -10,6 +10,7 @@ import java.util.concurrent.*;
 import java.util.stream.*;
 import org.apache.kafka.clients.admin.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import scripts.lib.cluster.embedded.NodeSpec;
 import scripts.lib.core.cli.Cli;
 import support.TestCluster;
@@ -285,6 +286,7 @@ class SigkillTest {
         TestCluster.awaitInSync();
     }
 
+    @Tag("nightly")
     @Test
     @Order(4)
     void whoOnlyLooksOrLoadsLeavesNothing() throws Exception {

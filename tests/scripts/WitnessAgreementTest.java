@@ -35,6 +35,7 @@ class WitnessAgreementTest {
     @TempDir
     Path directory;
 
+    @Tag("nightly")
     @Test
     void bothLedgersAgreeWithAndWithoutALeaderKill() throws Exception {
         compareLedgers(2, 2);

@@ -7,18 +7,22 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Order;
+import org.junit.platform.engine.Filter;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.discovery.ClassNameFilter;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
@@ -39,6 +43,8 @@ public final class TestExecution implements TestExecutionListener {
 
     private static final int MAX_STACK_TRACE_LINES = 120;
 
+    private static List<TestDescriptor> discoveredMethods;
+
     private final Consumer<TestOutcome> outcomes;
     private final Map<String, Long> startNanos = new HashMap<>();
     private TestPlan plan;
@@ -57,42 +63,72 @@ public final class TestExecution implements TestExecutionListener {
 
     /** Returns the unique IDs of the selected test methods. A parameterized method counts once. */
     public static Set<String> findMethods(TestOptions options) {
-        return methods(request(options)).stream()
-                .map(TestIdentifier::getUniqueId)
+        Predicate<String> isSelectedClass = classFilter(options).toPredicate();
+        Predicate<TestDescriptor> isSelected =
+                Filter.composeFilters(testFilters(options)).toPredicate();
+        return allMethods().stream()
+                .filter(test -> isSelectedClass.test(topLevelClassOf(test)))
+                .filter(isSelected)
+                .map(test -> test.getUniqueId().toString())
                 .collect(Collectors.toSet());
     }
 
     /** Returns every compiled test method, whatever its tags and the name of its class. */
     public static List<TestIdentifier> findAllMethods() {
-        return methods(unfilteredRequest().build());
+        return allMethods().stream().map(TestIdentifier::from).toList();
     }
 
-    private static List<TestIdentifier> methods(LauncherDiscoveryRequest request) {
-        TestPlan plan = LauncherFactory.create().discover(request);
-        return plan.getRoots().stream()
-                .flatMap(root -> plan.getDescendants(root).stream())
-                .filter(test -> test.getSource().orElse(null) instanceof MethodSource)
-                .toList();
+    /** The discovery takes seconds, so it runs only once. Only a filter gets to see JUnit's descriptors. */
+    private static synchronized List<TestDescriptor> allMethods() {
+        if (discoveredMethods == null) {
+            List<TestDescriptor> methods = new ArrayList<>();
+            PostDiscoveryFilter collector = test -> {
+                if (test.getSource().orElse(null) instanceof MethodSource) {
+                    methods.add(test);
+                }
+                return FilterResult.included("");
+            };
+            LauncherFactory.create()
+                    .discover(unfilteredRequest().filters(collector).build());
+            discoveredMethods = methods;
+        }
+        return discoveredMethods;
+    }
+
+    private static String topLevelClassOf(TestDescriptor method) {
+        return ((MethodSource) method.getSource().orElseThrow()).getClassName().split("\\$")[0];
     }
 
     private static LauncherDiscoveryRequest request(TestOptions options) {
-        String[] classNames = options.names().isEmpty()
-                ? new String[] {".*Test"}
-                : options.names().stream().map(TestExecution::classNamePattern).toArray(String[]::new);
-        PostDiscoveryFilter onlyRetried = test -> FilterResult.includedIf(isAmong(test, options.only()));
+        return unfilteredRequest()
+                .filters(classFilter(options))
+                .filters(testFilters(options).toArray(PostDiscoveryFilter[]::new))
+                .build();
+    }
 
-        LauncherDiscoveryRequestBuilder request = unfilteredRequest()
-                .filters(includeClassNamePatterns(classNames))
-                .filters(TagFilter.includeTags(options.tier().tagExpression()), onlyRetried);
-        options.excludedTags().forEach(tag -> request.filters(TagFilter.excludeTags(tag)));
+    private static ClassNameFilter classFilter(TestOptions options) {
+        return includeClassNamePatterns(
+                options.names().isEmpty()
+                        ? new String[] {".*Test"}
+                        : options.names().stream()
+                                .map(TestExecution::classNamePattern)
+                                .toArray(String[]::new));
+    }
+
+    private static List<PostDiscoveryFilter> testFilters(TestOptions options) {
+        List<PostDiscoveryFilter> filters = new ArrayList<>();
+        filters.add(TagFilter.includeTags(options.tier().tagExpression()));
+        filters.add(test -> FilterResult.includedIf(isAmong(test, options.only())));
+        options.excludedTags().forEach(tag -> filters.add(TagFilter.excludeTags(tag)));
+
         if (options.lane() != null) {
             String[] tagsAndHalf = options.lane().split(HALF);
-            request.filters(TagFilter.includeTags(tagsAndHalf[0]));
+            filters.add(TagFilter.includeTags(tagsAndHalf[0]));
             if (tagsAndHalf.length > 1) {
-                request.filters(inHalf(Integer.parseInt(tagsAndHalf[1])));
+                filters.add(inHalf(Integer.parseInt(tagsAndHalf[1])));
             }
         }
-        return request.build();
+        return filters;
     }
 
     private static LauncherDiscoveryRequestBuilder unfilteredRequest() {

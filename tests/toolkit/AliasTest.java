@@ -9,6 +9,7 @@ import java.util.*;
 import java.util.jar.*;
 import java.util.stream.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import scripts.Cluster;
@@ -58,6 +59,7 @@ class AliasTest {
                 List.copyOf(run));
     }
 
+    @Tag("nightly")
     @ParameterizedTest(name = "{0}")
     @MethodSource("toolkit.CommandTable#rows")
     @Order(2)

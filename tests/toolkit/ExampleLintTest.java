@@ -70,6 +70,23 @@ class ExampleLintTest {
         assertEquals("", findings.toString(StandardCharsets.UTF_8));
     }
 
+    /** ApacheTools has libraries of its own, and only starts their tools. */
+    @Test
+    void theBenchmarksCompile(@TempDir Path classes) throws Exception {
+        List<String> arguments = new ArrayList<>(
+                List.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", classes.toString()));
+        try (Stream<Path> files = Files.list(Repository.ROOT.resolve("bench"))) {
+            files.map(Path::toString)
+                    .filter(file -> file.endsWith(".java") && !file.endsWith("ApacheTools.java"))
+                    .forEach(arguments::add);
+        }
+        ByteArrayOutputStream findings = new ByteArrayOutputStream();
+
+        ToolProvider.getSystemJavaCompiler().run(null, findings, findings, arguments.toArray(String[]::new));
+
+        assertEquals("", findings.toString(StandardCharsets.UTF_8));
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {

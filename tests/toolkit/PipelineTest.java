@@ -7,6 +7,7 @@ import java.nio.file.*;
 import java.util.*;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import scripts.lib.cluster.embedded.NodeSpec;
 import support.Repository;
 import support.TestCluster;
@@ -77,6 +78,7 @@ class PipelineTest {
         assertEquals("24 of 24\n", run.out(), run.toString());
     }
 
+    @Tag("nightly")
     @Test
     @Order(3)
     void theProducerEndsWhenItsReaderDoes() throws Exception {

@@ -9,6 +9,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import java.util.regex.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import scripts.CreateTopic;
 import scripts.KillNode;
 import scripts.ResilientConsumer;
@@ -170,6 +171,7 @@ class OutagesClusterTest {
         });
     }
 
+    @Tag("nightly")
     @Test
     @Order(2)
     void killsOfTheController() throws Exception {

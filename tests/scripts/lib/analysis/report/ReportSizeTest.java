@@ -6,6 +6,7 @@ import java.io.*;
 import java.nio.file.*;
 import java.util.*;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that report sums up millions of events in bounded memory, and says what it sums up. */
@@ -48,6 +49,7 @@ class ReportSizeTest {
                 0.05);
     }
 
+    @Tag("nightly")
     @Test
     void aDayOfChangesIsSummedUp() throws Exception {
         String[] kinds = {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.*;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Checks ten million records of two producers in 256 MB of heap, in a JVM of its own. The ledger is generated line by
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.*;
 public class ScaleTest {
     private static final int RECORDS = 10_000_000;
 
+    @Tag("nightly")
     @Test
     void tenMillionRecordsIn256MegabytesAndEveryPlantedAnomalyIsFound() throws Exception {
         Process child = new ProcessBuilder(

@@ -50,6 +50,7 @@ final class Design {
     Compare compare = Compare.IDS;
     Guarantee guarantee = Guarantee.AT_LEAST_ONCE;
     Optional<Duration> maxStall = Optional.empty();
+    Duration allowedOutputDelay = Duration.ofSeconds(6);
     InputThrottle.Rate rate = new InputThrottle.Rate(20, false);
 
     boolean hasDatabase;
@@ -96,7 +97,7 @@ final class Design {
                         false),
                 new InputPlan(records, List.of(topic), Optional.empty(), List.of()),
                 1,
-                new RunPlan.Limits(Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, Duration.ofSeconds(6)),
+                new RunPlan.Limits(Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay),
                 new RunPlan.Servers(hasDatabase ? List.of("db") : List.of(), false, Optional.empty(), false),
                 Secrets.in(List.of(), Map.of()));
     }

@@ -230,6 +230,22 @@ class SimulatedFaultsTest {
     }
 
     @Test
+    void aFaultThatHitsNoRequestIsIncomplete() throws Exception {
+        Event verdict = Simulation.of(design, "drop produce topic other once").verdict();
+
+        assertSays(verdict, "text", "INCOMPLETE");
+        assertSays(verdict, "text", "never fired");
+    }
+
+    @Test
+    void theOutputDelayMayExceedTheTimeout() throws Exception {
+        design.outputDelayMs = 200_000;
+        design.allowedOutputDelay = Duration.ofSeconds(220);
+
+        assertSays(Simulation.of(design, "pause app").verdict(), "text", "PASS");
+    }
+
+    @Test
     void aFaultThatCannotApplyIsSkipped() throws Exception {
         design.isSink = true;
         design.commitIntervalMs = -1;

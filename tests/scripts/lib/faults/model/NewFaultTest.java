@@ -28,6 +28,7 @@ class NewFaultTest {
         await writes
         """;
 
+    @Tag("nightly")
     @Test
     @SuppressWarnings("try") // The resource only limits how long the catalog has the fault.
     void aNewFaultAppearsInEveryViewOfTheRun() throws Exception {

@@ -60,8 +60,7 @@ public final class CrashTestOptions {
             "offsets.topic.num.partitions", "1",
             "transaction.state.log.num.partitions", "1",
             "num.network.threads", "1",
-            "num.io.threads", "2",
-            "metadata.max.idle.interval.ms", "0");
+            "num.io.threads", "2");
 
     /** These options select the faults or the result files of one particular run. */
     private static final Set<String> NOT_REPEATED =

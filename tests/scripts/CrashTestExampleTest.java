@@ -80,9 +80,7 @@ class CrashTestExampleTest {
         assertTrue(run.text().contains("before Kafka had acknowledged the output for offset"), run.text());
         assertTrue(
                 run.lastLine().matches("FAIL: [\\d,]+ of [\\d,]+ input records never reached invoices\\."), run.text());
-        assertEquals(
-                "set nodes 1\ncrash app with writes held\n",
-                Files.readString(run.out().resolve("failure.txt")));
+        assertEquals(Files.readString(scenario), Files.readString(run.out().resolve("failure.txt")));
         assertTrue(run.report().contains(run.verdict().list("firstLost").get(0).toString()));
         assertReportFollowsTheHistory(run);
     }

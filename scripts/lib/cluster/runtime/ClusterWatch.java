@@ -174,6 +174,13 @@ public class ClusterWatch {
         return met.get();
     }
 
+    /** Lets the poll pass that may already be running. It can show a node that has just been killed as healthy. */
+    public void skipRunningPoll(String condition) throws Exception {
+        if (isrs != null) {
+            await(condition, any -> true);
+        }
+    }
+
     /** Without a background watch, the cluster is polled only during a wait, so that no measurement is disturbed. */
     private WatchIsr.Snapshot pollUntil(Predicate<WatchIsr.Snapshot> condition) throws Exception {
         // After a power cut of all nodes, none of them accepts connections yet.

@@ -215,7 +215,8 @@ public final class CrashTestRun extends RecordedRun {
             @Override
             public boolean isNodeDown() {
                 return Stream.ofNullable(rig.watch().latest())
-                        .anyMatch(snapshot -> snapshot.nodes().containsValue("refuses"));
+                        .flatMap(snapshot -> snapshot.nodes().values().stream())
+                        .anyMatch(state -> !state.equals("answers"));
             }
 
             @Override

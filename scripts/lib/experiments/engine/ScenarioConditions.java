@@ -100,6 +100,7 @@ final class ScenarioConditions {
     }
 
     private void awaitInSync(LabJournal.Since since) throws Exception {
+        watch.skipRunningPoll("in-sync");
         var total = watch.awaitInSync().total();
         journal.waited(since, "seen.in-sync", total.inSync(), total.replicas(), total.online(), total.partitions());
     }

@@ -62,10 +62,10 @@ public final class KafkaFaults implements Family {
 
     /**
      * The node restarts at once, but can't register before its old session has expired. By then, its leaders and
-     * coordinators have moved.
+     * coordinators have moved. Only progress after that shows that the application has survived the failover.
      */
     private static Step failOver(String target) {
-        return Step.of("kill " + target, "start all", "await caught-up", "await in-sync");
+        return Step.of("kill " + target, "start all", "await in-sync", "await caught-up");
     }
 
     @Override

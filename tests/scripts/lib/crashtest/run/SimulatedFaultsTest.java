@@ -22,6 +22,7 @@ import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.run.Design.Bug;
+import scripts.lib.experiments.engine.LabJournal;
 import support.Inputs;
 
 /** Checks that each family of faults finds the bug that it is aimed at, and lets a correct application pass. */
@@ -227,6 +228,28 @@ class SimulatedFaultsTest {
 
         assertEquals(all - 1, steps.size());
         assertTrue(steps.stream().anyMatch(step -> step.actions().contains("crash app while busy")));
+    }
+
+    @Test
+    void aFailureInABuiltInScenarioIsRepeatedWithItsStepAlone() {
+        List<Step> steps =
+                List.of(Step.of("stop app"), Step.of("crash app", "wait 1s").titled("Crash"), Step.of("pause app"));
+
+        CrashScenario scenario = CrashScenario.of(BuiltInScenario.DEFAULT, steps, LabJournal.messages("en"));
+
+        assertEquals("step Crash\ncrash app\nwait 1s\n", scenario.repeating(4));
+    }
+
+    /** One accepted request before the failover has ended wouldn't show that the application survives it. */
+    @Test
+    void theApplicationMustCatchUpAfterAKilledNodeHasRejoined() {
+        List<String> endings = BuiltInScenario.DEFAULT.possibleSteps(design.toPlan()).stream()
+                .map(step -> String.join(";", step.actions()))
+                .filter(actions -> actions.startsWith("kill "))
+                .map(actions -> actions.substring(actions.indexOf("await")))
+                .toList();
+
+        assertEquals(Collections.nCopies(2, "await in-sync;await caught-up"), endings);
     }
 
     @Test

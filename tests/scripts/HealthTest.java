@@ -32,6 +32,7 @@ import support.TestCluster;
  * order.
  */
 @Tag("shapes")
+@Tag("nightly")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HealthTest {
     private static final Path DOCUMENTATION = Repository.ROOT.resolve("docs/guides/external-clusters.md");

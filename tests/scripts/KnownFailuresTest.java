@@ -54,6 +54,7 @@ class KnownFailuresTest {
         assertFalse(verdict.contains("Set acks=all") || verdict.contains("unclean.leader.election"), verdict);
     }
 
+    @Tag("nightly")
     @Test
     void lateAbortLosesACommittedWriteUntilKip890() throws Exception {
         assertFailsAndIsFixed("late-abort", "--kafka 3.9.1", "", "1 committed transaction lost records");

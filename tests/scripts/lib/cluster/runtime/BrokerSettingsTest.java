@@ -50,6 +50,7 @@ class BrokerSettingsTest {
         }
     }
 
+    @Tag("nightly")
     @Test
     void anOrdinaryClusterReplicatesWithKafkasDefaults() throws Exception {
         TestCluster.healthy();

@@ -93,6 +93,12 @@ final class CoverageCheck implements HistoryCheck {
             notes.add("crash-test ended the sessions and transactions of dead or paused instances early. In production,"
                     + " recovery takes longer than shown here. Use --timeouts default to wait for Kafka's timeouts.");
         }
+        if (history.header.shortTimeouts()
+                && history.all(Entry.Fault.class).stream()
+                        .anyMatch(fault -> fault.target() == Entry.FaultTarget.CLUSTER)) {
+            notes.add(
+                    "The brokers had short timeouts, so Kafka replaced a failed node sooner than it does by default.");
+        }
         return notes;
     }
 }

@@ -87,6 +87,9 @@ final class PeriodLoop implements StepListener, Reading, Writing {
     private boolean isOnlyKafkaAwaited;
     private boolean hasCaughtUp;
 
+    /** Finding a node can take a second, so a fault on the cluster is recorded only once it has hit. */
+    private boolean isClusterFaultPending;
+
     /** @param scenario has the most faults that the run can get */
     PeriodLoop(RunningApp app, CrashScenario scenario, InputThrottle.Rate rate, Surroundings surroundings) {
         this.app = app;
@@ -219,7 +222,8 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
         hasHitApp |= hitsApp;
         hasCaughtUp = false;
-        if (!action.affectsApp()) {
+        isClusterFaultPending = isClusterHit;
+        if (!action.affectsApp() && !isClusterHit) {
             app.record(new Entry.Injected(state.clock.now()));
         }
         if (hitsApp) {
@@ -241,6 +245,10 @@ final class PeriodLoop implements StepListener, Reading, Writing {
 
     @Override
     public void onFault(Injection injection) {
+        if (isClusterFaultPending) {
+            isClusterFaultPending = false;
+            app.record(new Entry.Injected(state.clock.now()));
+        }
         injectors.values().forEach(Injector::onInjected);
         stallLimitSuspension.close();
         waitingSinceNanos = isOnlyKafkaAwaited ? OptionalLong.of(state.clock.nanoTime()) : OptionalLong.empty();

@@ -68,6 +68,7 @@ final class Design {
 
     long outputDelayMs;
     long startupMs = 500;
+    Duration timeToFindNode = Duration.ZERO;
 
     /** Kafka has lost this many output records at the end. */
     int lostByKafka;

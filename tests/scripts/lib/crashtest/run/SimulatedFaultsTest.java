@@ -1,9 +1,11 @@
 package scripts.lib.crashtest.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -250,6 +252,18 @@ class SimulatedFaultsTest {
                 .toList();
 
         assertEquals(Collections.nCopies(2, "await in-sync;await caught-up"), endings);
+    }
+
+    @Test
+    void aNodeFaultIsMarkedWhenItHits() throws Exception {
+        design.timeToFindNode = Duration.ofSeconds(2);
+
+        Event verdict = Simulation.of(design, "kill 1;start all").verdict();
+
+        Event row = verdict.objects("faults").get(1);
+        Instant hit = Instant.parse(row.list("at").get(0).toString());
+        assertFalse(hit.isBefore(Instant.parse(row.text("from")).plus(design.timeToFindNode)), row.toString());
+        assertSays(verdict, "notes", "The brokers had short timeouts");
     }
 
     @Test

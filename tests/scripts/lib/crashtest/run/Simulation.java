@@ -113,6 +113,7 @@ final class Simulation implements FaultSite, PeriodLoop.Surroundings {
     private void inject(ScenarioAction action) throws Exception {
         fedAtFaults.add(app.feeder().count());
         if (action.keyword().equals("kill")) {
+            watchFor(design.timeToFindNode);
             isNodeKilled = true;
             record(Injection.onClient().lastingAs(ActiveFault.of(() -> isNodeKilled, () -> {})));
         } else {

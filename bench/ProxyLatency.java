@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.FutureTask;
 import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.crashtest.calls.Dependency;
+import scripts.lib.crashtest.calls.Treatment;
 
 /** Measures the round trip of a small call to a local server, directly and through the proxy of --dependency. */
 final class ProxyLatency {
@@ -27,17 +28,17 @@ final class ProxyLatency {
                         "cache",
                         ProxyAccess.LOOPBACK,
                         (InetSocketAddress) server.getLocalSocketAddress(),
-                        call -> true)) {
+                        call -> Treatment.Plain.FORWARD)) {
             Thread echo = new Thread(new FutureTask<>(() -> echo(server)));
             echo.setDaemon(true);
             echo.start();
-            medianMicros(proxy.proxyPort());
+            medianMicros(proxy.proxyPort(1));
 
             List<Double> added = new ArrayList<>();
             List<Double> ratios = new ArrayList<>();
             for (int round = 0; round < rounds; round++) {
                 double direct = medianMicros(server.getLocalPort());
-                double proxied = medianMicros(proxy.proxyPort());
+                double proxied = medianMicros(proxy.proxyPort(1));
                 added.add(proxied - direct);
                 ratios.add(proxied / direct);
             }

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /** Measures how long the built-in scenarios of crash-test take for a Python sink that writes to PostgreSQL. */
 final class ScenarioTimes {
-    private static final List<String> SCENARIOS = List.of("none", "crash-points", "all");
+    private static final List<String> SCENARIOS = List.of("none", "calls", "all");
 
     private final Commands commands;
 

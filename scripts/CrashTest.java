@@ -68,6 +68,12 @@ public class CrashTest implements Callable<Integer> {
             description = "The seed that selects the schedules for --explore (default: a random seed).")
     Long seed;
 
+    @HelpLayout.Group("Random fault schedules")
+    @Option(
+            names = "--with-calls",
+            description = "Add the faults at each call to the schedules of --seed. Without --seed, they are included.")
+    boolean includesCalls;
+
     @HelpLayout.Group("Cluster options")
     @Option(names = "--keep", description = "Leave the cluster running, so that you can inspect the topics.")
     boolean keep;
@@ -123,11 +129,13 @@ public class CrashTest implements Callable<Integer> {
         }
 
         explore.validate(common.spec.commandLine().getParseResult(), "--seed");
+        explore.validate(common.spec.commandLine().getParseResult(), "--with-calls");
         junit.requireUsable();
         if (explore.isRequested()) {
             var setup =
                     new Exploration.Setup(explore, Optional.ofNullable(seed), out, NodesFolder.defaultDataDir(), "en");
-            return new Exploration(setup, junit, new CrashTrials(CrashTest::runTrial, common, options)).run();
+            var trials = new CrashTrials(CrashTest::runTrial, common, options, includesCalls || seed == null);
+            return new Exploration(setup, junit, trials).run();
         }
         return runOnce(Optional.empty());
     }

@@ -52,6 +52,7 @@
 //SOURCES ../lib/cluster/network/LinkRules.java
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
+//SOURCES ../lib/cluster/network/Tap.java
 //SOURCES ../lib/core/cli/Cli.java
 //SOURCES ../lib/core/cli/Endpoint.java
 //SOURCES ../lib/core/cli/EventRecords.java

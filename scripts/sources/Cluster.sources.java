@@ -47,6 +47,7 @@
 //SOURCES ../lib/cluster/network/LinkRules.java
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
+//SOURCES ../lib/cluster/network/Tap.java
 //SOURCES ../lib/core/cli/Await.java
 //SOURCES ../lib/core/cli/ByteSize.java
 //SOURCES ../lib/core/cli/Cli.java

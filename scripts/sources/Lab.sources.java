@@ -286,6 +286,7 @@
 //SOURCES ../lib/cluster/network/LinkState.java
 //SOURCES ../lib/cluster/network/NodePort.java
 //SOURCES ../lib/cluster/network/ProxyAccess.java
+//SOURCES ../lib/cluster/network/Tap.java
 //SOURCES ../lib/cluster/probe/Probe.java
 //SOURCES ../lib/cluster/probe/ProbeAnswer.java
 //SOURCES ../lib/cluster/probe/ProbeClients.java

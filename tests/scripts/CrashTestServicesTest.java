@@ -44,7 +44,7 @@ class CrashTestServicesTest {
     }
 
     @Test
-    void anIgnoredOutageLosesRecordsAndACrashBeforeTheCommitRepeatsOne() throws Exception {
+    void ignoredErrorsLoseRecordsAndACrashBeforeTheCommitRepeatsOne() throws Exception {
         Path rows = Files.createFile(directory.resolve("rows"));
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/orders/", request -> {
@@ -61,17 +61,22 @@ class CrashTestServicesTest {
                     "api=127.0.0.1:" + server.getAddress().getPort(),
                     "--output-command",
                     "cat " + rows);
-            CrashTestOutcome run = run("crash app at each call;down api for 1s", options, "calls-server")
+            CrashTestOutcome run = run(
+                            "crash app at each call;inject error at call 1;down api for 1s", options, "calls-server")
                     .exits(Cli.ANOMALY);
 
             run.assertLostExactlyTheDroppedRecords(Files.readAllLines(rows));
             assertEquals(
                     run.verdict().whole("input")
-                            - run.fault("Outage of api for 1 s").whole("lost"),
+                            - run.fault("Outage of api for 1 s").whole("lost")
+                            - 1,
                     Set.copyOf(Files.readAllLines(rows)).size());
-            assertTrue(
-                    run.text().matches("(?s).*api: GET /orders/\\* +stored once\nKafka: commit +stored twice.*"),
-                    run.text());
+            assertEquals(
+                    List.of("api: GET /orders/* once", "Kafka: commit duplicated"),
+                    run.verdict().objects("crashPoints").stream()
+                            .map(point -> point.text("target") + ": " + point.text("call") + " " + point.text("result"))
+                            .toList());
+            assertTrue(run.text().contains("A temporary error at call 1 (api: GET /orders/*) loses"), run.text());
         } finally {
             server.stop(0);
         }
@@ -108,6 +113,18 @@ class CrashTestServicesTest {
         assertEquals(1, run.verdict().whole("lost"));
         assertTrue(run.text().contains("Kafka: write to out  LOST"), run.text());
         assertTrue(run.text().contains("Kafka: commit        stored once"), run.text());
+    }
+
+    @Test
+    @Tag("nightly")
+    void aTransactionalApplicationPassesEveryFaultAtItsCallsToKafka() throws Exception {
+        List<String> options = topicAnd("--guarantee", "exactly-once", "--instances", "2", "--keys", "3");
+
+        CrashTestOutcome run =
+                run("inject every fault at each call", options, "transactional").exits(Cli.OK);
+
+        assertTrue(run.text().matches("(?s).*Kafka: write to out( +ok){6} +\\(\\d\\)\n.*"), run.text());
+        assertTrue(run.text().matches("(?s).*Kafka: commit( +ok){3} .*"), run.text());
     }
 
     @Test

@@ -107,6 +107,9 @@ class CrashTestUsageTest {
         hang db | needs 'for' here
         drop db response | as in 'drop NAME responses'
         feed garbage | 'feed tombstone'
+        inject eror at call 1 | Did you mean 'error'?
+        inject error at call 0 | 'at' must be followed by 'each call'
+        inject error at db: COMMIT | 'db' is neither Kafka nor a dependency
         crash app at every call | as in 'crash app at each call'
         kill 4 | has no node 4
         drop join topic in | only with produce, fetch and commit

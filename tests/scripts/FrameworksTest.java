@@ -197,7 +197,7 @@ class FrameworksTest {
         List<String> arguments = new ArrayList<>(
                 DocumentsTest.crashTestArguments("docs/guides/test-your-application.md", "SpringBootOutbox.java"));
         arguments.replaceAll(word -> word.replace("localhost:5432", database.address()));
-        arguments.set(arguments.indexOf("crash-points"), scenario);
+        arguments.set(arguments.indexOf("calls"), scenario);
         arguments.remove("--dual-write");
         arguments.addAll(List.of(switches));
         return run(arguments, database.environment());

@@ -2,12 +2,10 @@ package support;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +14,6 @@ import java.sql.Driver;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import java.util.ServiceLoader;
@@ -25,7 +22,7 @@ import scripts.lib.core.os.OwnFiles;
 /** A MariaDB server from Debian's package on a loopback port, with the database "shop" and a general log. */
 public final class MariaDb implements AutoCloseable {
     private static final Path PROGRAM = Path.of("/usr/sbin/mariadbd");
-    private static final List<String> DRIVERS =
+    static final List<String> DRIVERS =
             List.of("org.mariadb.jdbc:mariadb-java-client:3.5.1", "com.mysql:mysql-connector-j:9.1.0");
 
     private final URLClassLoader drivers;
@@ -35,7 +32,7 @@ public final class MariaDb implements AutoCloseable {
 
     public MariaDb() throws Exception {
         assumeTrue(Files.isExecutable(PROGRAM), "Debian's package mariadb-server isn't installed");
-        drivers = new URLClassLoader(driverJars().toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        drivers = MavenJars.load(DRIVERS);
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
@@ -61,19 +58,6 @@ public final class MariaDb implements AutoCloseable {
                 .redirectOutput(log.toFile())
                 .start();
         TestCluster.await("MariaDB", () -> Files.readString(log).contains("ready for connections"));
-    }
-
-    /** Downloads the drivers if necessary. They aren't on the class path, because only the nightly tier needs them. */
-    static List<URL> driverJars() throws IOException, InterruptedException {
-        List<URL> jars = new ArrayList<>();
-        for (String driver : DRIVERS) {
-            String classPath =
-                    Examples.run("./jbang", "info", "classpath", driver).strip();
-            for (String jar : classPath.split(File.pathSeparator)) {
-                jars.add(Path.of(jar).toUri().toURL());
-            }
-        }
-        return jars;
     }
 
     public InetSocketAddress address() {

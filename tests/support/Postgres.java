@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +13,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import scripts.lib.core.os.OwnFiles;
 
 /**
  * A PostgreSQL server from Debian's package, which listens on a socket in a temporary directory and on a loopback port.
  */
 public final class Postgres implements AutoCloseable {
+    static final List<String> CLIENT = List.of("org.postgresql:postgresql:42.7.8", "com.zaxxer:HikariCP:5.1.0");
+
     private static final Path VERSIONS = Path.of("/usr/lib/postgresql");
     private static final String USER = "postgres";
 
@@ -70,6 +74,21 @@ public final class Postgres implements AutoCloseable {
 
     public String address() {
         return "127.0.0.1:" + port;
+    }
+
+    public InetSocketAddress socketAddress() {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    /** Returns a HikariCP pool with one connection of pgjdbc. The caller must close it. */
+    public static DataSource pool(int localPort, String options) throws Exception {
+        Class<?> type = MavenJars.load(CLIENT).loadClass("com.zaxxer.hikari.HikariDataSource");
+        Object pool = type.getConstructor().newInstance();
+        String url = "jdbc:postgresql://127.0.0.1:" + localPort + "/postgres?user=postgres&sslmode=disable&" + options;
+        type.getMethod("setJdbcUrl", String.class).invoke(pool, url);
+        type.getMethod("setDriverClassName", String.class).invoke(pool, "org.postgresql.Driver");
+        type.getMethod("setMaximumPoolSize", int.class).invoke(pool, 1);
+        return (DataSource) pool;
     }
 
     public String query(String sql) throws IOException, InterruptedException {

@@ -75,8 +75,9 @@ public final class TestDownloads {
             if (testIds.stream().anyMatch(id -> id.contains("wireMock"))) {
                 Examples.run("./jbang", WIREMOCK, "--version");
             }
-            if (includesClass(testIds, "MariaDbCallsTest")) {
-                MariaDb.driverJars();
+            if (includesClass(testIds, "MariaDbCallsTest") || includesClass(testIds, "ServerErrorsTest")) {
+                MavenJars.load(MariaDb.DRIVERS).close();
+                MavenJars.load(Postgres.CLIENT).close();
             }
             if (includesClass(testIds, "TestSuiteExamplesTest")) {
                 Examples.download("test-suites");

@@ -6,7 +6,7 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /** Copies bytes in one direction of a forwarded connection, optionally with a delay. It never blocks. */
 final class Flow {
@@ -22,15 +22,15 @@ final class Flow {
 
     private final SocketChannel source;
     private final SocketChannel sink;
-    private final Predicate<ByteBuffer> mayPass;
+    private final Function<ByteBuffer, Tap.Action> tap;
     private final Deque<Chunk> queue = new ArrayDeque<>();
     private int queuedBytes;
     private boolean sourceEnded;
     private boolean finished;
 
-    /** @param mayPass sees all bytes before they are forwarded, and returns false to break the connection instead */
-    Flow(SocketChannel source, SocketChannel sink, Predicate<ByteBuffer> mayPass) {
-        this.mayPass = mayPass;
+    /** @param tap sees all bytes before they are forwarded */
+    Flow(SocketChannel source, SocketChannel sink, Function<ByteBuffer, Tap.Action> tap) {
+        this.tap = tap;
         this.source = source;
         this.sink = sink;
     }
@@ -60,8 +60,12 @@ final class Flow {
         ByteBuffer bytes = READ_BUFFER.get().clear();
         sourceEnded = source.read(bytes) < 0;
         bytes.flip();
-        if (bytes.hasRemaining() && !mayPass.test(bytes.asReadOnlyBuffer())) {
+        Tap.Action action = bytes.hasRemaining() ? tap.apply(bytes.asReadOnlyBuffer()) : Tap.Action.FORWARD;
+        if (action == Tap.Action.RESET) {
             throw new IOException("a fault breaks the connection");
+        }
+        if (action == Tap.Action.WITHHOLD) {
+            return;
         }
 
         if (delayMs == 0 && queue.isEmpty()) {

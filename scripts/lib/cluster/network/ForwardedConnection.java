@@ -13,7 +13,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.Collection;
-import java.util.function.Predicate;
+import java.util.concurrent.Executor;
 
 /**
  * Forwards one TCP connection from a caller, which is a node or a client, to a node. While the link is cut, all traffic
@@ -34,17 +34,15 @@ final class ForwardedConnection implements Runnable {
     ForwardedConnection(
             SocketChannel caller, LinkState link, Selector selector, Collection<ForwardedConnection> delayedConnections)
             throws IOException {
-        this(caller, link, selector, delayedConnections, request -> true, response -> true);
+        this(caller, link, selector, delayedConnections, Tap.NONE);
     }
 
-    /** The predicates see the traffic in each direction, and return false to reset the connection. */
     ForwardedConnection(
             SocketChannel caller,
             LinkState link,
             Selector selector,
             Collection<ForwardedConnection> delayedConnections,
-            Predicate<ByteBuffer> onRequest,
-            Predicate<ByteBuffer> onResponse)
+            Tap tap)
             throws IOException {
         this.caller = caller;
         this.link = link;
@@ -53,8 +51,33 @@ final class ForwardedConnection implements Runnable {
         node = SocketChannel.open();
         callerKey = register(caller, selector);
         nodeKey = register(node, selector);
-        requests = new Flow(caller, node, onRequest);
-        responses = new Flow(node, caller, onResponse);
+        requests = new Flow(caller, node, tap::onRequest);
+        responses = new Flow(node, caller, tap::onResponse);
+    }
+
+    /** @param proxyThread runs tasks on the thread that forwards this connection */
+    Tap.Wire wire(Executor proxyThread) {
+        return new Tap.Wire() {
+            @Override
+            public void toServer(ByteBuffer bytes) {
+                requests.enqueue(bytes, link.delayMs());
+            }
+
+            @Override
+            public void toClient(ByteBuffer bytes) {
+                responses.enqueue(bytes, 0);
+            }
+
+            @Override
+            public void execute(Runnable task) {
+                proxyThread.execute(() -> {
+                    task.run();
+                    if (isOpen()) {
+                        run();
+                    }
+                });
+            }
+        };
     }
 
     private SelectionKey register(SocketChannel channel, Selector selector) throws IOException {

@@ -27,13 +27,18 @@ public final class LinkForwarder {
             "Flow",
             "Flow$Chunk",
             "ForwardedConnection",
+            "ForwardedConnection$1",
             "Link",
             "LinkForwarder",
             "LinkListener",
             "LinkRouting",
             "LinkRules",
             "LinkState",
-            "NodePort");
+            "NodePort",
+            "Tap",
+            "Tap$1",
+            "Tap$Action",
+            "Tap$Wire");
 
     private static final int POLL_INTERVAL_MS = 20;
     private static final int DELAY_RESOLUTION_MS = 1;

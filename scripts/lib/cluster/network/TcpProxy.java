@@ -24,20 +24,6 @@ import java.util.function.Supplier;
  * the {@link LinkForwarder}, and can likewise delay or discard their traffic. This class is thread-safe.
  */
 public final class TcpProxy implements Closeable {
-    /** Sees one connection's bytes on the proxy's thread. Each method returns false to reset the connection. */
-    public interface Tap {
-        /** Lets everything pass. */
-        Tap NONE = new Tap() {};
-
-        default boolean onRequest(ByteBuffer bytes) {
-            return true;
-        }
-
-        default boolean onResponse(ByteBuffer bytes) {
-            return true;
-        }
-    }
-
     private static final int ACCEPT_BACKLOG = 1024;
     private static final int POLL_INTERVAL_MS = 20;
     private static final int DELAY_RESOLUTION_MS = 1;
@@ -140,8 +126,8 @@ public final class TcpProxy implements Closeable {
                 Optional<Tap> tap =
                         access.admits().test(caller.socket().getInetAddress()) ? onConnect.get() : Optional.empty();
                 if (tap.isPresent()) {
-                    var connection = new ForwardedConnection(
-                            caller, state, selector, delayedConnections, tap.get()::onRequest, tap.get()::onResponse);
+                    var connection = new ForwardedConnection(caller, state, selector, delayedConnections, tap.get());
+                    tap.get().onOpen(connection.wire(this::submit));
                     connections.add(connection);
                     connection.connect(server, ByteBuffer.allocate(0));
                 } else {

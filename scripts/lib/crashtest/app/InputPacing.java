@@ -143,9 +143,9 @@ public final class InputPacing {
         reserve -= records;
     }
 
-    /** Returns true if another record can be fed without taking it from a later period. */
-    public boolean hasSpareRecords() {
-        return spareRecords() > 0;
+    /** Returns true if this many further records can be fed without taking any from a later period. */
+    public boolean hasSpareRecords(int count) {
+        return spareRecords() >= count;
     }
 
     private long spareRecords() {

@@ -20,6 +20,9 @@ public interface Instance {
     /** Returns true while the instance is wanted, but doesn't read its input yet. */
     boolean isStarting();
 
+    /** Returns how often the instance has joined or rejoined a consumer group. */
+    int joins();
+
     /** Returns the time since the instance's consumer last sent a request. */
     Duration silence();
 

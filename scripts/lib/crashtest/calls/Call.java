@@ -1,5 +1,6 @@
 package scripts.lib.crashtest.calls;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -7,18 +8,26 @@ import java.util.stream.Collectors;
 /**
  * A request that an application is about to make.
  *
+ * @param instance the number of the instance that makes the call
  * @param target the name of a dependency, or "Kafka"
  * @param label the first words of the request without its parameters, or nothing if the protocol is unknown
  * @param detail the words that tell calls with the same label apart, one per line, which must never be shown or stored
  * @param connection is the same object for all calls on one connection
  * @param content the first bytes as Latin-1 text, which must never be shown or stored
+ * @param inputs the input records whose output a write to Kafka contains
  */
-public record Call(String target, Optional<String> label, String detail, Object connection, String content) {
-    static final String IMPLICIT_COMMIT = "SET autocommit";
+public record Call(
+        int instance,
+        String target,
+        Optional<String> label,
+        String detail,
+        Object connection,
+        String content,
+        List<Integer> inputs) {
+    public static final String KAFKA = "Kafka";
+    public static final String BEGIN = "BEGIN";
 
-    public static Call toKafka(String label) {
-        return new Call("Kafka", Optional.of(label), "", Call.class, "");
-    }
+    static final String IMPLICIT_COMMIT = "SET autocommit";
 
     /** Returns the target and the label. Without a label, only the size can tell calls apart. */
     public String name() {
@@ -34,11 +43,15 @@ public record Call(String target, Optional<String> label, String detail, Object 
         return detail.lines().collect(Collectors.toSet());
     }
 
+    public boolean beginsTransaction() {
+        return label.equals(Optional.of(BEGIN));
+    }
+
     public boolean endsTransaction() {
         return label.filter(Call::endsTransaction).isPresent();
     }
 
-    static boolean endsTransaction(String label) {
+    public static boolean endsTransaction(String label) {
         return Set.of("COMMIT", "ROLLBACK", "EXEC", IMPLICIT_COMMIT).contains(label);
     }
 }

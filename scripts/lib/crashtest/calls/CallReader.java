@@ -1,8 +1,5 @@
 package scripts.lib.crashtest.calls;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -19,6 +16,7 @@ final class CallReader {
     /** A request may never get a response, so a later request begins a new call after this time. */
     private static final Duration MAX_PIPELINE_TIME = Duration.ofMillis(200);
 
+    private final int instance;
     private final String target;
     private final Protocol protocol = new ProtocolDetector();
     private final SortedSet<String> words = new TreeSet<>();
@@ -28,19 +26,19 @@ final class CallReader {
     private long callStartNanos;
     private Optional<Call> endedCall = Optional.empty();
 
-    CallReader(String target) {
+    CallReader(int instance, String target) {
+        this.instance = instance;
         this.target = target;
     }
 
     /** Returns the call that these bytes begin. */
-    Optional<Call> onRequest(ByteBuffer buffer) {
-        String bytes = decode(buffer);
+    Optional<Call> onRequest(String bytes) {
         List<Request> requests = protocol.onRequest(bytes);
 
         // A driver may send BEGIN together with the first statement, which says more.
         Optional<Request> main = requests.stream()
                 .filter(this::beginsCall)
-                .min(Comparator.comparing(request -> request.label().equals("BEGIN")));
+                .min(Comparator.comparing(request -> request.label().equals(Call.BEGIN)));
         if (main.isEmpty()) {
             addWords(requests);
             return Optional.empty();
@@ -55,9 +53,18 @@ final class CallReader {
         return Optional.of(currentCall(lacksBody ? "\n" + main.get().bodyBytes() : ""));
     }
 
+    /** Returns a way to give the latest call an error. The bytes are those that began it. */
+    Optional<Refusal> refuse(String bytes) {
+        return protocol.refuse(bytes);
+    }
+
     private boolean beginsCall(Request request) {
         return switch (request.role()) {
-            case PIPELINED -> !isInCall || System.nanoTime() - callStartNanos > MAX_PIPELINE_TIME.toNanos();
+            // pgjdbc sends its first statement directly after BEGIN, and that statement must not be hidden.
+            case PIPELINED ->
+                !isInCall
+                        || label.equals(Call.BEGIN)
+                        || System.nanoTime() - callStartNanos > MAX_PIPELINE_TIME.toNanos();
             case INDEPENDENT -> true;
             case BODY -> false;
         };
@@ -77,7 +84,10 @@ final class CallReader {
 
     private void addWords(List<Request> requests) {
         if (isInCall) {
-            requests.forEach(request -> words.addAll(request.words()));
+            // A statement must have the same words whether or not its BEGIN has arrived together with it.
+            requests.stream()
+                    .filter(request -> !request.label().equals(Call.BEGIN))
+                    .forEach(request -> words.addAll(request.words()));
             while (words.size() > MAX_WORDS) {
                 words.remove(words.last());
             }
@@ -85,8 +95,8 @@ final class CallReader {
     }
 
     /** Returns false if the server only asks for the rest of the call, or sends something unrelated. */
-    boolean onResponse(ByteBuffer buffer) {
-        boolean responds = protocol.onResponse(decode(buffer));
+    boolean onResponse(String bytes) {
+        boolean responds = protocol.onResponse(bytes);
         if (responds) {
             endCall();
         }
@@ -109,16 +119,11 @@ final class CallReader {
 
     private Call currentCall(String furtherDetail) {
         Optional<String> knownLabel = Optional.of(label).filter(text -> !text.isEmpty());
-        return new Call(target, knownLabel, String.join("\n", words) + furtherDetail, this, content);
+        return new Call(
+                instance, target, knownLabel, String.join("\n", words) + furtherDetail, this, content, List.of());
     }
 
     private static String shorten(String text) {
         return text.substring(0, Math.min(text.length(), MAX_CONTENT_BYTES));
-    }
-
-    private static String decode(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return new String(bytes, ISO_8859_1);
     }
 }

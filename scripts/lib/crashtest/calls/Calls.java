@@ -11,11 +11,11 @@ import scripts.lib.faults.wire.WireFaults;
  * Lets a fault see the application's calls, on the proxy's thread and before they take effect. This class is thread-
  * safe.
  */
-public final class Calls {
+public final class Calls implements Interceptor {
     public final WireFaults wireFaults;
 
     private final Map<String, Server> servers = new ConcurrentHashMap<>();
-    private final List<Predicate<Call>> gates = new CopyOnWriteArrayList<>();
+    private final List<Interceptor> interceptors = new CopyOnWriteArrayList<>();
     private final List<Predicate<KafkaCall>> kafkaGates = new CopyOnWriteArrayList<>();
 
     public Calls(WireFaults wireFaults) {
@@ -30,9 +30,8 @@ public final class Calls {
         return servers.get(name);
     }
 
-    /** @param gate sees each call to Kafka or to a dependency, and returns false to discard it */
-    public Hook intercept(Predicate<Call> gate) {
-        return Hook.add(gates, gate);
+    public Hook intercept(Interceptor interceptor) {
+        return Hook.add(interceptors, interceptor);
     }
 
     /** @param gate returns false to hold the request until its instance dies */
@@ -40,11 +39,24 @@ public final class Calls {
         return Hook.add(kafkaGates, gate);
     }
 
-    public boolean allow(Call call) {
-        return gates.stream().allMatch(gate -> gate.test(call));
+    /** The first interceptor that doesn't forward the call decides. */
+    @Override
+    public Treatment treat(Call call) {
+        for (Interceptor interceptor : interceptors) {
+            Treatment treatment = interceptor.treat(call);
+            if (treatment != Treatment.Plain.FORWARD) {
+                return treatment;
+            }
+        }
+        return Treatment.Plain.FORWARD;
     }
 
-    public boolean allow(KafkaCall call) {
-        return kafkaGates.stream().allMatch(gate -> gate.test(call)) && allow(Call.toKafka(call.label()));
+    public Treatment treat(KafkaCall call) {
+        return kafkaGates.stream().allMatch(gate -> gate.test(call)) ? treat(call.toCall()) : Treatment.Plain.DISCARD;
+    }
+
+    @Override
+    public void onResponse(Object connection, String bytes) {
+        interceptors.forEach(interceptor -> interceptor.onResponse(connection, bytes));
     }
 }

@@ -3,39 +3,52 @@ package scripts.lib.crashtest.calls;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import scripts.lib.cluster.network.ProxyAccess;
+import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
 
-/** A server that the application uses, behind a proxy that applies the active faults. This class is thread-safe. */
+/**
+ * A server that the application uses. Each instance reaches it through a proxy of its own, which applies the active
+ * faults. This class is thread-safe.
+ */
 public final class Dependency implements Server, Closeable {
     private final String name;
+    private final ProxyAccess access;
     private final InetSocketAddress server;
-    private final TcpProxy proxy;
+    private final Map<Integer, TcpProxy> proxiesByInstance = new ConcurrentHashMap<>();
     private final RecentCalls recentCalls = new RecentCalls();
 
-    private final Predicate<Call> mayProceed;
+    private final Interceptor interceptor;
     private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
     private volatile boolean isUsed;
     private volatile Optional<Long> lastCallAtNanos = Optional.empty();
 
-    /** @param mayProceed sees each call before the server does, and returns false to discard it */
-    public Dependency(String name, ProxyAccess access, InetSocketAddress server, Predicate<Call> mayProceed)
-            throws IOException {
+    public Dependency(String name, ProxyAccess access, InetSocketAddress server, Interceptor interceptor) {
         this.name = name;
+        this.access = access;
         this.server = server;
-        this.mayProceed = mayProceed;
-        proxy = new TcpProxy(access, server, this::onConnect);
+        this.interceptor = interceptor;
     }
 
-    public int proxyPort() {
-        return proxy.port();
+    /** Opens the instance's proxy when it is first needed. */
+    public synchronized int proxyPort(int instance) throws IOException {
+        if (!proxiesByInstance.containsKey(instance)) {
+            proxiesByInstance.put(instance, new TcpProxy(access, server, () -> onConnect(instance)));
+            update();
+        }
+        return proxiesByInstance.get(instance).port();
+    }
+
+    public boolean hasProxyOn(int port) {
+        return proxiesByInstance.values().stream().anyMatch(proxy -> proxy.port() == port);
     }
 
     @Override
@@ -55,7 +68,7 @@ public final class Dependency implements Server, Closeable {
 
     @Override
     public boolean isBusy(Duration time) {
-        return proxy.hasConnections()
+        return proxiesByInstance.values().stream().anyMatch(TcpProxy::hasConnections)
                 && lastCallAtNanos
                         .filter(at -> System.nanoTime() - at < time.toNanos())
                         .isPresent();
@@ -63,12 +76,12 @@ public final class Dependency implements Server, Closeable {
 
     @Override
     public boolean isDiscardingTraffic() {
-        return proxy.isDiscardingTraffic();
+        return proxiesByInstance.values().stream().anyMatch(TcpProxy::isDiscardingTraffic);
     }
 
     @Override
     public void resetConnections() {
-        proxy.resetConnections();
+        proxiesByInstance.values().forEach(TcpProxy::resetConnections);
     }
 
     @Override
@@ -91,43 +104,33 @@ public final class Dependency implements Server, Closeable {
                 .map(TrafficRule::delay)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
-        proxy.set(rules.stream().anyMatch(TrafficRule::discardsTraffic), delay);
+        boolean isCut = rules.stream().anyMatch(TrafficRule::discardsTraffic);
+        proxiesByInstance.values().forEach(proxy -> proxy.set(isCut, delay));
     }
 
-    private Optional<TcpProxy.Tap> onConnect() {
+    private Optional<Tap> onConnect(int instance) {
         isUsed = true;
         return rules.stream().allMatch(TrafficRule::acceptsConnection)
-                ? Optional.of(new Connection())
+                ? Optional.of(new DependencyConnection(new CallReader(instance, name), new Policy()))
                 : Optional.empty();
     }
 
-    private final class Connection implements TcpProxy.Tap {
-        private final CallReader calls = new CallReader(name);
-
+    private final class Policy implements DependencyConnection.Policy {
         @Override
-        public boolean onRequest(ByteBuffer bytes) {
-            Optional<Call> call = calls.onRequest(bytes);
-            if (call.isEmpty()) {
-                return true;
-            }
-
+        public Treatment treat(Call call) {
             lastCallAtNanos = Optional.of(System.nanoTime());
-            if (dropsResponse()) {
-                // The client hasn't waited for the previous response, which may never come.
-                return false;
-            }
-            return !appliesAny(rule -> !rule.forwards(call.get())) && mayProceed.test(call.get());
+            return appliesAny(rule -> !rule.forwards(call)) ? Treatment.Plain.DISCARD : interceptor.treat(call);
         }
 
         @Override
-        public boolean onResponse(ByteBuffer bytes) {
-            return !(calls.onResponse(bytes) && dropsResponse());
+        public void onResponse(Object connection, String bytes) {
+            interceptor.onResponse(connection, bytes);
         }
 
-        private boolean dropsResponse() {
-            Optional<Call> ended = calls.takeEndedCall();
-            ended.ifPresent(recentCalls::add);
-            return ended.isPresent() && appliesAny(rule -> rule.dropsResponse(ended.get()));
+        @Override
+        public boolean dropsResponse(Call call) {
+            recentCalls.add(call);
+            return appliesAny(rule -> rule.dropsResponse(call));
         }
 
         /** Every rule must see the call, because that starts its time. */
@@ -138,6 +141,6 @@ public final class Dependency implements Server, Closeable {
 
     @Override
     public void close() {
-        proxy.close();
+        proxiesByInstance.values().forEach(TcpProxy::close);
     }
 }

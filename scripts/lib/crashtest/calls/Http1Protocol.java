@@ -29,7 +29,7 @@ final class Http1Protocol extends Protocol {
     private Expected expected = Expected.HEAD;
     private HttpHead head = new HttpHead("", "", Map.of());
     private long missingBodyBytes;
-    private boolean awaitsResponse;
+    private int unansweredRequests;
     private boolean awaitsPermissionForBody;
 
     Http1Protocol(Supplier<Protocol> tunnelReader) {
@@ -57,6 +57,19 @@ final class Http1Protocol extends Protocol {
         return line.isPresent();
     }
 
+    @Override
+    boolean isBetweenRequests() {
+        return expected == Expected.HEAD && missingBodyBytes == 0;
+    }
+
+    /** In a pipeline, the proxy's own response could overtake those of the server. */
+    @Override
+    Optional<Refusal> planRefusal(String bytes) {
+        return unansweredRequests == 1
+                ? Optional.of(new HttpRefusal(!head.header("expect").isEmpty(), this::isBetweenRequests))
+                : Optional.empty();
+    }
+
     private boolean readHead(List<Request> found) {
         // Servers ignore empty lines between requests.
         if (fromClient.peek(1).equals("\r") || fromClient.peek(1).equals("\n")) {
@@ -79,7 +92,7 @@ final class Http1Protocol extends Protocol {
         boolean isChunked = !head.header("transfer-encoding").isEmpty();
         expected = isChunked ? Expected.CHUNK : Expected.HEAD;
         missingBodyBytes = isChunked ? 0 : head.bodyBytes();
-        awaitsResponse = true;
+        unansweredRequests++;
         awaitsPermissionForBody = !head.header("expect").isEmpty();
         found.add(head.toRequest(Request.Role.PIPELINED));
         return true;
@@ -103,7 +116,7 @@ final class Http1Protocol extends Protocol {
             missingBodyBytes = Long.parseLong(size.group(1), 16);
             if (missingBodyBytes == 0) {
                 expected = Expected.TRAILER;
-            } else if (!awaitsResponse) {
+            } else if (unansweredRequests == 0) {
                 // The client streams further messages after the response has begun.
                 found.add(head.toRequest(Request.Role.PIPELINED));
             }
@@ -120,7 +133,7 @@ final class Http1Protocol extends Protocol {
 
     @Override
     boolean readResponse() {
-        while (awaitsResponse) {
+        while (unansweredRequests > 0) {
             String bytes = fromServer.peek(StreamBuffer.MAX_WAITING_BYTES);
             Matcher status = (head.method().equals("CONNECT") ? TUNNEL_STATUS : INTERIM_STATUS).matcher(bytes);
             Matcher end = END_OF_HEAD.matcher(bytes);
@@ -134,7 +147,7 @@ final class Http1Protocol extends Protocol {
             } else if ((isInterim || status.hitEnd()) && bytes.length() < StreamBuffer.MAX_WAITING_BYTES) {
                 return false;
             } else {
-                awaitsResponse = false;
+                unansweredRequests = 0;
             }
         }
 

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.calls;
 
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -11,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  * @param inputs the input records whose output a write contains
  */
 public record KafkaCall(int instance, String label, List<TopicPartition> outputPartitions, List<Integer> inputs) {
-    private static final String COMMIT = "commit";
+    public static final String COMMIT = "commit";
 
     public static KafkaCall commit(int instance) {
         return new KafkaCall(instance, COMMIT, List.of(), List.of());
@@ -20,6 +21,10 @@ public record KafkaCall(int instance, String label, List<TopicPartition> outputP
     public static KafkaCall write(
             int instance, Collection<String> topics, List<TopicPartition> outputPartitions, List<Integer> inputs) {
         return new KafkaCall(instance, "write to " + String.join(", ", topics), outputPartitions, inputs);
+    }
+
+    Call toCall() {
+        return new Call(instance, Call.KAFKA, Optional.of(label), "", Call.KAFKA, "", inputs);
     }
 
     public boolean isCommit() {

@@ -15,6 +15,12 @@ final class MySqlProtocol extends Protocol {
     private static final int ZLIB_FLAG = 0x20;
     private static final int ZSTD_FLAG = 0x4000000;
 
+    /** If both sides set this flag, each query starts with the number of its attributes. */
+    private static final int ATTRIBUTES_FLAG = 0x8000000;
+
+    /** In the greeting, the upper half of the flags follows the server's version after this many bytes. */
+    private static final int UPPER_FLAGS_DISTANCE = 19;
+
     private static final char QUERY = 0x03;
     private static final char PREPARE = 0x16;
     private static final char EXECUTE = 0x17;
@@ -36,6 +42,7 @@ final class MySqlProtocol extends Protocol {
 
     private final Map<Long, List<Request>> preparedStatements = new HashMap<>();
     private Optional<List<Request>> statementWithoutId = Optional.empty();
+    private long sharedFlags;
     private boolean hasLoggedIn;
     private boolean awaitsResponse;
     private boolean isSendingFile;
@@ -63,6 +70,7 @@ final class MySqlProtocol extends Protocol {
 
     private void logIn(long flags) {
         hasLoggedIn = true;
+        sharedFlags &= flags;
         if ((flags & TLS_FLAG) != 0) {
             switchTo(new TlsProtocol());
         } else if ((flags & (ZLIB_FLAG | ZSTD_FLAG)) != 0) {
@@ -112,7 +120,28 @@ final class MySqlProtocol extends Protocol {
     }
 
     @Override
+    boolean isBetweenRequests() {
+        return !awaitsResponse && !isSendingFile;
+    }
+
+    @Override
+    Optional<Refusal> planRefusal(String bytes) {
+        String queryPrefix = QUERY + ((sharedFlags & ATTRIBUTES_FLAG) == 0 ? "" : "\0\1");
+        return MySqlRefusal.of(bytes, queryPrefix, body -> switch (body.charAt(0)) {
+            case QUERY -> readQuery(body.substring(1));
+            case EXECUTE, EXECUTE_BATCH ->
+                preparedStatements.getOrDefault(StreamBuffer.littleEndian(body, 1, Integer.BYTES), UNKNOWN);
+            default -> List.of();
+        });
+    }
+
+    @Override
     boolean readResponse() {
+        if (!hasLoggedIn) {
+            String greeting = fromServer.peek(StreamBuffer.MAX_WAITING_BYTES);
+            int position = greeting.indexOf('\0', HEADER_BYTES) + UPPER_FLAGS_DISTANCE;
+            sharedFlags = StreamBuffer.littleEndian(greeting, position, 2) << Short.SIZE;
+        }
         if (!awaitsResponse) {
             return super.readResponse();
         }

@@ -68,8 +68,12 @@ final class PostgresProtocol extends Protocol {
         return true;
     }
 
+    private static String[] fieldsOf(String message) {
+        return (message.substring(HEADER_BYTES) + "\0").split("\0", 3);
+    }
+
     private List<Request> read(String message) {
-        String[] fields = (message.substring(HEADER_BYTES) + "\0").split("\0", 3);
+        String[] fields = fieldsOf(message);
         return switch (message.charAt(0)) {
             case 'Q' -> SqlLabels.of(SqlDialect.POSTGRES, fields[0]);
             case 'P' -> {
@@ -113,6 +117,23 @@ final class PostgresProtocol extends Protocol {
         hasUnsyncedStatement = false;
         hasUnsyncedResponse = false;
         return isSeparate ? List.of(SYNC) : List.of();
+    }
+
+    @Override
+    Optional<Refusal> planRefusal(String bytes) {
+        // A pipeline may define the unnamed statement several times.
+        Map<String, List<Request>> statements = new HashMap<>(preparedStatements);
+        return PostgresRefusal.of(bytes, message -> {
+            String[] fields = fieldsOf(message);
+            return switch (message.charAt(0)) {
+                case 'Q' -> SqlLabels.of(SqlDialect.POSTGRES, fields[0]);
+                case 'B' -> statements.getOrDefault(fields[1], List.of(Request.UNKNOWN));
+                default -> {
+                    statements.put(fields[0], SqlLabels.of(SqlDialect.POSTGRES, fields[1]));
+                    yield List.of();
+                }
+            };
+        });
     }
 
     @Override

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.calls;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reads the traffic of one connection. A reader may pass over a client's message only if it knows that the message just
@@ -13,12 +14,32 @@ abstract class Protocol {
 
     private Protocol successor;
 
+    /** Is false if the server already had a part of a request before the client's latest bytes. */
+    private boolean beganBetweenRequests;
+
     /** Reads the client's next message or a part of it, and returns false if that needs more bytes. */
     abstract boolean readRequest(List<Request> found);
 
     /** Reads the server's bytes, and returns true if they respond to the latest call. */
     boolean readResponse() {
         return !fromServer.takeAll().isEmpty();
+    }
+
+    /** Returns false in the middle of a request that consists of several messages. */
+    boolean isBetweenRequests() {
+        return true;
+    }
+
+    /** Returns a way to give an error to the call that these bytes, which have just been read, begin. */
+    Optional<Refusal> planRefusal(String bytes) {
+        return Optional.empty();
+    }
+
+    final Optional<Refusal> refuse(String latestBytes) {
+        if (!beganBetweenRequests) {
+            return Optional.empty();
+        }
+        return successor == null ? planRefusal(latestBytes) : successor.refuse(latestBytes);
     }
 
     /** Hands the unread bytes and all later ones to another reader. */
@@ -28,6 +49,7 @@ abstract class Protocol {
 
     final List<Request> onRequest(String bytes) {
         List<Request> found = new ArrayList<>();
+        beganBetweenRequests = fromClient.isBetweenMessages() && (successor != null || isBetweenRequests());
         fromClient.add(bytes);
         boolean canContinue = true;
         while (canContinue && successor == null && fromClient.size() > 0) {

@@ -38,6 +38,16 @@ final class RedisProtocol extends Protocol {
         return line.isPresent();
     }
 
+    @Override
+    boolean isBetweenRequests() {
+        return missingArguments == 0;
+    }
+
+    @Override
+    Optional<Refusal> planRefusal(String bytes) {
+        return RedisRefusal.of(bytes, HOUSEKEEPING.asMatchPredicate());
+    }
+
     private void readLine(String line, List<Request> found) {
         if (missingArguments > 0 && STRING.matcher(line).matches()) {
             argumentLength = Long.parseLong(line.substring(1));

@@ -26,6 +26,11 @@ record Request(Role role, String label, Set<String> words, String text, long bod
         return new Request(Role.PIPELINED, label, words, "", 0);
     }
 
+    /** Concerns a SQL statement. */
+    boolean canMeetDeadlock() {
+        return !label.matches("BEGIN|ROLLBACK.*|SAVEPOINT|RELEASE|SET.*");
+    }
+
     static Request body(String bytes) {
         return new Request(Role.BODY, "", Words.in(bytes), "", 0);
     }

@@ -23,6 +23,11 @@ final class StreamBuffer {
         return bytes.length() - position;
     }
 
+    /** Returns true if no message has been left unfinished. */
+    boolean isBetweenMessages() {
+        return size() == 0 && bytesToSkip == 0;
+    }
+
     String peek(long maxBytes) {
         return bytes.substring(position, position + (int) Math.min(maxBytes, size()));
     }

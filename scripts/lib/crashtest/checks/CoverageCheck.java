@@ -33,9 +33,6 @@ final class CoverageCheck implements HistoryCheck {
         if (history.header.faultless()) {
             return List.of("Any fault. Remove --scenario none.");
         }
-        if (history.all(Entry.Crash.class).isEmpty()) {
-            untested.add("A crash of the application. Add 'crash app' to the scenario.");
-        }
         if (history.all(Entry.Instance.class).stream().allMatch(change -> change.instance() == 1)) {
             untested.add("Rebalances between instances. Add --instances 2.");
         }

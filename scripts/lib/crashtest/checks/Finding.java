@@ -21,6 +21,9 @@ public interface Finding {
     /** Explains a failure in a period, as far as the evidence proves it. */
     record Cause(int period, String text) implements Finding {}
 
+    /** A step that repeats a failure more precisely than the period's own step does. The first one counts. */
+    record RepeatStep(int period, String step) implements Finding {}
+
     record Note(String text) implements Finding {}
 
     /** A few words beside a period's row. */

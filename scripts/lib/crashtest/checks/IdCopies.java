@@ -151,6 +151,10 @@ public final class IdCopies {
                         .anyMatch(topic -> inTopic(topic, index) < reference.inTopic(topic, index));
     }
 
+    public boolean isDeadLettered(int index) {
+        return deadLettered.get(index);
+    }
+
     public boolean isAnywhere(int index) {
         return inTopics(index) + inSink(index) > 0;
     }

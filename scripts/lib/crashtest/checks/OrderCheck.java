@@ -2,6 +2,7 @@ package scripts.lib.crashtest.checks;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,17 @@ import scripts.lib.crashtest.history.OutputRoles;
 import scripts.lib.crashtest.input.TemplateInput;
 
 /** Checks the order of the output within each key. Repeating a run of records is allowed. */
-final class OrderCheck implements HistoryCheck {
+public final class OrderCheck implements HistoryCheck {
+    /**
+     * @param late the input records that first appeared after a later one of their key
+     * @param repeatedLast those that were repeated after a later one, which wasn't repeated in turn
+     */
+    public record Misplaced(Set<Integer> late, Set<Integer> repeatedLast) {}
+
+    public static Misplaced findMisplaced(History history) {
+        return history.header.keys().isEmpty() ? new Misplaced(Set.of(), Set.of()) : new Sequences(history).misplaced;
+    }
+
     @Override
     public List<Finding> check(History history) {
         if (history.header.keys().isEmpty()) {
@@ -39,6 +50,8 @@ final class OrderCheck implements HistoryCheck {
     }
 
     private static final class Sequences {
+        final Misplaced misplaced = new Misplaced(new HashSet<>(), new HashSet<>());
+
         private final History history;
         private final int keys;
         private final Map<Place, Sequence> sequences = new LinkedHashMap<>();
@@ -59,6 +72,7 @@ final class OrderCheck implements HistoryCheck {
             history.last(Entry.SinkOrder.class)
                     .ifPresent(order -> order.inputs()
                             .forEach(index -> add(Entry.Header.SINK, index, history.periodOfInput(index).number)));
+            sequences.values().forEach(this::noteOldEnding);
         }
 
         private void add(String name, int index, int period) {
@@ -81,11 +95,20 @@ final class OrderCheck implements HistoryCheck {
                 }
                 if (index < sequence.newest) {
                     periods.add(period);
+                    misplaced.late.add(index);
+                } else {
+                    noteOldEnding(sequence);
                 }
             }
             sequence.newest = Math.max(sequence.newest, index);
             sequence.last = index;
             sequence.lastPeriod = period;
+        }
+
+        private void noteOldEnding(Sequence sequence) {
+            if (sequence.last < sequence.newest) {
+                misplaced.repeatedLast.add(sequence.last);
+            }
         }
 
         private String id(int index) {

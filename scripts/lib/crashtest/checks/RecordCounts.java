@@ -15,13 +15,14 @@ final class RecordCounts {
     private final int periods;
     private final boolean isSettled;
 
-    RecordCounts(History history) {
+    /** @param ignoredInputs the input records whose output doesn't count */
+    RecordCounts(History history, Set<Integer> ignoredInputs) {
         periods = history.periods().size();
         isSettled = history.all(Entry.PeriodEnd.class).stream().allMatch(Entry.PeriodEnd::settled);
 
         // A rejected request may leave any output behind, and a reference run doesn't get it.
         TopicOutput.forEach(history, (record, period) -> {
-            if (!history.inputs.isRejected(record.input())) {
+            if (!history.inputs.isRejected(record.input()) && !ignoredInputs.contains(record.input())) {
                 add(
                         record.topic() + ": " + record.key() + " = "
                                 + record.value().orElse("(null)"),
@@ -30,7 +31,7 @@ final class RecordCounts {
             }
         });
         SinkOutput.forEach(history, (line, period) -> {
-            if (!history.inputs.isRejected(line.input())) {
+            if (!history.inputs.isRejected(line.input()) && !ignoredInputs.contains(line.input())) {
                 add(Entry.Header.SINK + ": " + line.text(), period, line.change());
             }
         });

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import scripts.lib.checks.verdict.Quantity;
@@ -59,8 +60,9 @@ public final class ReferenceCheck implements HistoryCheck {
             return List.of(LACKS_REFERENCE);
         }
 
-        RecordCounts actual = new RecordCounts(history);
-        RecordCounts reference = new RecordCounts(history.references.get(0));
+        Set<Integer> deadLetters = allowedDeadLetters(history);
+        RecordCounts actual = new RecordCounts(history, deadLetters);
+        RecordCounts reference = new RecordCounts(history.references.get(0), deadLetters);
         if (reference.size() == 0) {
             return noOutput();
         }
@@ -72,7 +74,7 @@ public final class ReferenceCheck implements HistoryCheck {
             }
 
             RecordCounts first = reference;
-            reference = new RecordCounts(history.references.get(1));
+            reference = new RecordCounts(history.references.get(1), deadLetters);
             if (!reference.compareWith(first, false).isEmpty()) {
                 return notDeterministic(
                         history,
@@ -94,6 +96,19 @@ public final class ReferenceCheck implements HistoryCheck {
                     "Whether a duplicate hides the loss of an equal record in the same row." + advice));
         }
         return findings;
+    }
+
+    private static Set<Integer> allowedDeadLetters(History history) {
+        if (history.exemptions.possibleDeadLetters().findAny().isEmpty()) {
+            return Set.of();
+        }
+
+        IdCopies copies = new IdCopies(history);
+        return history.exemptions
+                .possibleDeadLetters()
+                .filter(copies::isDeadLettered)
+                .boxed()
+                .collect(Collectors.toSet());
     }
 
     private static List<Finding> reportRecords(History history, Differences differences) {

@@ -1,11 +1,13 @@
 package scripts.lib.crashtest.faults;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import scripts.lib.core.events.Event;
 import scripts.lib.crashtest.app.RunPlan;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.report.Section;
 import scripts.lib.experiments.explore.FaultKind;
 import scripts.lib.experiments.scenario.ScenarioAction;
@@ -22,8 +24,11 @@ public interface Family {
         ALL
     }
 
-    /** @param canScale false if the application may not support a further instance */
-    record RandomScope(boolean writesToKafka, boolean canScale, List<String> dependencies) {}
+    /**
+     * @param canScale false if the application may not support a further instance
+     * @param includesCalls true to add the faults at each call, which changes the schedules of a seed
+     */
+    record RandomScope(boolean writesToKafka, boolean canScale, List<String> dependencies, boolean includesCalls) {}
 
     /** Returns the faults that a scenario can name. */
     List<? extends Fault> faults();
@@ -51,10 +56,18 @@ public interface Family {
         return Optional.empty();
     }
 
+    /** Returns further built-in scenarios by name. */
+    default Map<String, Step> singleStepScenarios() {
+        return Map.of();
+    }
+
     /** Throws {@link Cli.Exit} if the options leave nothing to do for the family's own scenario. */
     default void requireScenario(RunPlan plan) {}
 
     List<Step> steps(Scope scope, AppTraits app);
+
+    /** Returns a line for "Not tested" if a run with faults has left out this family, or an important part of it. */
+    Optional<String> describeUntested(History history);
 
     /** Returns the faults for --explore. Their order and their weights determine the schedules of a seed. */
     default List<FaultKind> randomFaults(RandomScope scope) {

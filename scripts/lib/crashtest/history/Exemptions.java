@@ -11,6 +11,7 @@ public final class Exemptions {
     private final BitSet unchecked = new BitSet();
     private final BitSet fedTwice = new BitSet();
     private final BitSet optional = new BitSet();
+    private final BitSet mayBeDeadLetters = new BitSet();
     private final BitSet explainedPeriods = new BitSet();
     private final Map<Integer, String> skipExplanations = new HashMap<>();
 
@@ -26,6 +27,11 @@ public final class Exemptions {
     /** The input record needn't reach the output. If it does, it is checked like any other. */
     public void allowLoss(int input) {
         optional.set(input);
+    }
+
+    /** The input record may go to a dead-letter topic, although a reference run handles it. */
+    public void allowDeadLetter(int input) {
+        mayBeDeadLetters.set(input);
     }
 
     /** The family's own check explains the losses of this period more precisely. */
@@ -56,6 +62,10 @@ public final class Exemptions {
 
     public boolean mayBeLost(int input) {
         return optional.get(input);
+    }
+
+    public IntStream possibleDeadLetters() {
+        return mayBeDeadLetters.stream();
     }
 
     public boolean areLossesExplained(int period) {

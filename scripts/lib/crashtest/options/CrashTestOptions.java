@@ -63,8 +63,16 @@ public final class CrashTestOptions {
             "num.io.threads", "2");
 
     /** These options select the faults or the result files of one particular run. */
-    private static final Set<String> NOT_REPEATED =
-            Set.of("--scenario", "--explore", "--schedules", "--seed", "--out", "--events", "--junit", "--json");
+    private static final Set<String> NOT_REPEATED = Set.of(
+            "--scenario",
+            "--explore",
+            "--schedules",
+            "--seed",
+            "--with-calls",
+            "--out",
+            "--events",
+            "--junit",
+            "--json");
 
     @Parameters(
             paramLabel = "COMMAND",
@@ -95,8 +103,9 @@ public final class CrashTestOptions {
     @Option(
             names = "--scenario",
             paramLabel = "FILE|NAME",
-            description = "Inject the faults in this file, or in a built-in scenario: dependencies, crash-points,"
-                    + " bad-records, all, or none, which only checks that the options fit the application.")
+            description =
+                    "Inject the faults in this file, or in a built-in scenario: calls, dependencies, crash-points,"
+                            + " bad-records, all, or none, which only checks that the options fit the application.")
     public String scenario;
 
     @HelpLayout.Group("Input options")

@@ -48,7 +48,10 @@ public final class CrashReport extends RunReport {
             List<List<String>> rows = section.table().stream()
                     .map(row -> row.stream().map(Cli::printable).toList())
                     .toList();
-            paragraphs.add(TextTable.of(rows, 2).stripTrailing());
+            paragraphs.add(TextTable.of(rows, rows.get(0).size()).stripTrailing());
+            if (!section.legend().isEmpty()) {
+                paragraphs.add(section.legend().stream().map(this::wrap).collect(Collectors.joining("\n")));
+            }
         }
         result.remarks().causes().forEach(cause -> paragraphs.add(wrap(cause)));
         ResultTexts.examples(result, SHOWN_EXAMPLES)

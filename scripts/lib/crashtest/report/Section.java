@@ -10,6 +10,9 @@ public interface Section extends Finding {
     /** Returns the headings and the rows for the terminal. */
     List<List<String>> table();
 
+    /** Returns the lines below the table. */
+    List<String> legend();
+
     List<Html> html();
 
     void addTo(EventFields json);

@@ -4,6 +4,8 @@ import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.crashtest.app.InputPacing;
 import scripts.lib.crashtest.app.RunPlan;
@@ -13,17 +15,24 @@ import scripts.lib.crashtest.faults.Step;
 import scripts.lib.faults.model.Typos;
 
 /** A scenario that --scenario accepts by name. Its steps depend on the application. */
-record BuiltInScenario(String name, List<Family> families, Family.Scope scope) {
-    static final BuiltInScenario DEFAULT = new BuiltInScenario("default", Families.ALL, Family.Scope.DEFAULT);
-    static final BuiltInScenario NONE = new BuiltInScenario("none", List.of(), Family.Scope.ALL);
+record BuiltInScenario(String name, Function<AppTraits, List<Step>> allSteps, Consumer<RunPlan> requirement) {
+    static final BuiltInScenario DEFAULT = ofAllFamilies("default", Family.Scope.DEFAULT);
+    static final BuiltInScenario NONE = new BuiltInScenario("none", app -> List.of(), plan -> {});
+
+    private static BuiltInScenario ofAllFamilies(String name, Family.Scope scope) {
+        return new BuiltInScenario(name, app -> Families.collect(family -> family.steps(scope, app)), plan -> {});
+    }
 
     private static List<BuiltInScenario> all() {
         List<BuiltInScenario> all = new ArrayList<>(List.of(DEFAULT));
         for (Family family : Families.ALL) {
             family.scenarioName()
-                    .ifPresent(name -> all.add(new BuiltInScenario(name, List.of(family), Family.Scope.ALL)));
+                    .ifPresent(name -> all.add(new BuiltInScenario(
+                            name, app -> family.steps(Family.Scope.ALL, app), family::requireScenario)));
+            family.singleStepScenarios()
+                    .forEach((name, step) -> all.add(new BuiltInScenario(name, app -> List.of(step), plan -> {})));
         }
-        all.add(new BuiltInScenario("all", Families.ALL, Family.Scope.ALL));
+        all.add(ofAllFamilies("all", Family.Scope.ALL));
         all.add(NONE);
         return all;
     }
@@ -53,16 +62,13 @@ record BuiltInScenario(String name, List<Family> families, Family.Scope scope) {
 
     /** Returns the most steps that the application can get, whatever its traffic turns out to be. */
     List<Step> possibleSteps(RunPlan plan) {
-        if (families.size() == 1) {
-            families.get(0).requireScenario(plan);
-        }
+        requirement.accept(plan);
         return steps(AppTraits.possible(plan));
     }
 
     /** Leaves out optional steps, starting with the last one, as long as an input file is too small for them. */
     List<Step> steps(AppTraits app) {
-        List<Step> steps = new ArrayList<>();
-        families.forEach(family -> steps.addAll(family.steps(scope, app)));
+        List<Step> steps = new ArrayList<>(allSteps.apply(app));
 
         int limit = app.plan().records().limit();
         for (int index = steps.size() - 1; index >= 0 && InputPacing.recordsFor(steps.size()) > limit; index--) {

@@ -168,10 +168,15 @@ final class CrashScenario {
     /**
      * Returns a scenario that repeats the fault on a line. In a built-in scenario, each paragraph is independent. In
      * the user's own, a fault may depend on any earlier step.
+     *
+     * @param preciseStep repeats only the part of the fault that failed
      */
-    String repeating(int lineNumber) {
+    String repeating(int lineNumber, Optional<String> preciseStep) {
         if (!isBuiltIn) {
             return text();
+        }
+        if (preciseStep.isPresent()) {
+            return preciseStep.get() + "\n";
         }
 
         int start = lines.subList(0, lineNumber).lastIndexOf("") + 1;

@@ -22,14 +22,26 @@ import scripts.lib.experiments.explore.Trials;
 /** The runs of {@code crash-test --explore}. */
 public final class CrashTrials extends Trials {
     private final CrashTestOptions options;
+    private final boolean includesCalls;
 
-    /** Throws {@link Cli.Exit} if the options are invalid. */
-    public CrashTrials(Runner crashTest, Cli.Common common, CrashTestOptions options) throws Exception {
+    /**
+     * Throws {@link Cli.Exit} if the options are invalid.
+     *
+     * @param includesCalls false to keep the schedules that a seed had in earlier releases
+     */
+    public CrashTrials(Runner crashTest, Cli.Common common, CrashTestOptions options, boolean includesCalls)
+            throws Exception {
         super(
                 crashTest,
                 common,
                 clusterFor(options),
-                new Texts("explore.app", "explore.app-result", "explore.app-summary", "explore.app-pass"));
+                new Texts(
+                        "explore.app",
+                        "explore.app-result",
+                        "explore.app-summary",
+                        "explore.app-pass",
+                        includesCalls ? "explore.app-seed-with-calls" : "explore.seed"));
+        this.includesCalls = includesCalls;
         this.options = options;
     }
 
@@ -49,7 +61,8 @@ public final class CrashTrials extends Trials {
                 Families.randomFaults(new Family.RandomScope(
                         !options.outputs.isEmpty(),
                         options.instances > 1 && options.instances < RunPlan.MAX_INSTANCES,
-                        options.services.toServers().dependencies())));
+                        options.services.toServers().dependencies(),
+                        includesCalls)));
     }
 
     @Override

@@ -10,6 +10,7 @@ import scripts.lib.core.cli.Invocation;
 import scripts.lib.core.os.OwnFiles;
 import scripts.lib.core.util.Secrets;
 import scripts.lib.crashtest.checks.Differences;
+import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.history.InputTable;
 import scripts.lib.crashtest.history.Period;
@@ -29,11 +30,19 @@ record FailureFiles(
                 .toList();
         judgement.differences().ifPresent(differences -> saveMissingRecords(failing, differences));
         return failing.stream()
-                .flatMap(period -> period.faults().stream())
+                .filter(Period::hasFault)
                 .findFirst()
-                .filter(fault -> tryWrite(FAILURE_FILE, scenario.repeating(fault.line())))
-                .map(fault -> Invocation.command(
+                .filter(period -> tryWrite(
+                        FAILURE_FILE, scenario.repeating(period.faults().get(0).line(), preciseStep(period))))
+                .map(period -> Invocation.command(
                         "crash-test", secrets.hide(options.argumentsWith(folder.file(FAILURE_FILE), common))));
+    }
+
+    private Optional<String> preciseStep(Period period) {
+        return judgement.all(Finding.RepeatStep.class).stream()
+                .filter(repeat -> repeat.period() == period.number)
+                .map(Finding.RepeatStep::step)
+                .findFirst();
     }
 
     private void saveMissingRecords(List<Period> failing, Differences differences) {

@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.checks.Judgement;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.badrecords.BadRecords;
-import scripts.lib.crashtest.faults.crashpoints.CrashPointFamily;
 import scripts.lib.crashtest.faults.dependencies.Dependencies;
 import scripts.lib.crashtest.faults.downtime.Downtimes;
+import scripts.lib.crashtest.faults.eachcall.CallFaults;
 import scripts.lib.crashtest.faults.kafka.KafkaFaults;
 import scripts.lib.crashtest.faults.process.ProcessFaults;
 import scripts.lib.crashtest.history.EntryCodec;
@@ -28,17 +30,17 @@ import scripts.lib.faults.model.FaultCatalog;
 public final class Families {
     /** This is the order of their steps in the built-in scenarios. */
     static final List<Family> ALL = List.of(
+            new CallFaults(),
             new ProcessFaults(),
             new KafkaFaults(),
             new Dependencies(),
-            new CrashPointFamily(),
             new BadRecords(),
             new Downtimes());
 
     public static final EntryCodec CODEC = new EntryCodec(collect(Family::entries));
 
     static final Judgement.FamilyChecks CHECKS = new Judgement.FamilyChecks(
-            collect(Family::preconditions), collect(Family::checks), collect(Family::remarks));
+            collect(Family::preconditions), collect(Family::checks), collect(Families::remarksOf));
 
     /** If no fault claims a line, the first one with its keyword parses it, so the lab's order comes first. */
     static final List<Fault> FAULTS = Stream.concat(
@@ -50,6 +52,14 @@ public final class Families {
 
     static <T> List<T> collect(Function<Family, List<? extends T>> part) {
         return ALL.stream().<T>flatMap(family -> part.apply(family).stream()).toList();
+    }
+
+    private static List<HistoryCheck> remarksOf(Family family) {
+        HistoryCheck coverage = history -> family.describeUntested(history).stream()
+                .filter(text -> !history.header.faultless())
+                .<Finding>map(Finding.Untested::new)
+                .toList();
+        return Stream.concat(family.remarks().stream(), Stream.of(coverage)).toList();
     }
 
     /** The action must be a fault. */

@@ -199,7 +199,7 @@ final class ExploreReport {
                     .collect(Collectors.joining(", "));
             print("explore.coverage", faults);
         }
-        print("explore.seed", seed);
+        print(texts.seed(), seed);
     }
 
     private void printFailure() {

@@ -34,7 +34,8 @@ public final class LabTrials extends Trials {
                         includesUnsafe ? "explore.unsafe" : "explore.safe",
                         "explore.result",
                         "explore.summary",
-                        "explore.pass"));
+                        "explore.pass",
+                        "explore.seed"));
         this.includesUnsafe = includesUnsafe;
 
         // These calls reject a misspelled program before the cluster starts.

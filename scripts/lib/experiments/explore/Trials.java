@@ -22,7 +22,7 @@ public abstract class Trials {
     }
 
     /** The keys of the messages that depend on the command. */
-    public record Texts(String opening, String result, String summary, String pass) {}
+    public record Texts(String opening, String result, String summary, String pass, String seed) {}
 
     protected final Cli.Common common;
     protected final ClusterOptions cluster;

@@ -89,10 +89,10 @@ final class AppInstance implements Instance {
         }
 
         var launch = new Launcher.Launch(
-                context.setup.placeholders(bootstrap(), number, state, context.services.proxyPlaceholders()),
+                context.setup.placeholders(bootstrap(), number, state, context.services.proxyPlaceholders(number)),
                 context.environment.variables(
                         bootstrap(),
-                        context.services.proxiedRegistryUrl(),
+                        context.services.proxiedRegistryUrl(number),
                         state,
                         context.isSinkASecondCluster.getAsBoolean()),
                 state,
@@ -158,6 +158,11 @@ final class AppInstance implements Instance {
     @Override
     public int number() {
         return number;
+    }
+
+    @Override
+    public int joins() {
+        return traffic.joins.get();
     }
 
     @Override

@@ -12,13 +12,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.cli.OperatingSystem;
 import scripts.lib.core.os.ProcessTree;
 import scripts.lib.core.os.Program;
 import scripts.lib.crashtest.app.AppWaits;
-import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.calls.Dependency;
 import scripts.lib.crashtest.calls.ServerAddress;
@@ -103,24 +101,24 @@ final class AppServices {
     }
 
     /** Waits for the servers, which the setup command or a companion may have started, and gives each a proxy. */
-    void startProxies(Calls calls, Predicate<Call> mayProceed, AppWaits waits) throws Exception {
+    void startProxies(Calls calls, AppWaits waits) throws Exception {
         boolean mayStartLate = setupProcesses.isPresent() || !companions.isEmpty();
         for (DeclaredDependency declared : setup.services().dependencies()) {
             if (mayStartLate) {
                 waits.within(setup.startupTimeout(), declared::isServed);
             }
-            addProxy(declared.name(), declared.reach(Cli.INCOMPLETE), mayProceed);
+            addProxy(declared.name(), declared.reach(Cli.INCOMPLETE), calls);
         }
 
         Optional<InetSocketAddress> server = registry.reach();
         if (server.isPresent()) {
-            addProxy(RegistrySetup.NAME, server.get(), mayProceed);
+            addProxy(RegistrySetup.NAME, server.get(), calls);
         }
         proxies.values().forEach(calls::add);
     }
 
-    private void addProxy(String name, InetSocketAddress server, Predicate<Call> mayProceed) throws IOException {
-        proxies.put(name, new Dependency(name, setup.launcher().access(), server, mayProceed));
+    private void addProxy(String name, InetSocketAddress server, Calls calls) {
+        proxies.put(name, new Dependency(name, setup.launcher().access(), server, calls));
     }
 
     /** Runs until it is interrupted. Throws {@link Cli.Exit} if a companion exits. */
@@ -132,22 +130,24 @@ final class AppServices {
     }
 
     boolean hasProxyOn(int port) {
-        return proxies.values().stream().anyMatch(proxy -> proxy.proxyPort() == port);
+        return proxies.values().stream().anyMatch(proxy -> proxy.hasProxyOn(port));
     }
 
-    private ServerAddress addressOf(Dependency proxy) {
-        return new ServerAddress(setup.launcher().access().host(), proxy.proxyPort());
+    private ServerAddress addressOf(Dependency dependency, int instance) throws IOException {
+        return new ServerAddress(setup.launcher().access().host(), dependency.proxyPort(instance));
     }
 
-    Optional<String> proxiedRegistryUrl() {
-        return registry.urlThrough(
-                Optional.ofNullable(proxies.get(RegistrySetup.NAME)).map(this::addressOf));
+    Optional<String> proxiedRegistryUrl(int instance) throws IOException {
+        Dependency proxied = proxies.get(RegistrySetup.NAME);
+        return registry.urlThrough(proxied == null ? Optional.empty() : Optional.of(addressOf(proxied, instance)));
     }
 
-    Map<String, String> proxyPlaceholders() {
+    Map<String, String> proxyPlaceholders(int instance) throws IOException {
         Map<String, String> values = new HashMap<>();
-        proxies.forEach((name, proxy) -> values.putAll(addressOf(proxy).toPlaceholders(name)));
-        proxiedRegistryUrl().ifPresent(url -> values.put(RegistrySetup.NAME, url));
+        for (Dependency dependency : proxies.values()) {
+            values.putAll(addressOf(dependency, instance).toPlaceholders(dependency.name()));
+        }
+        proxiedRegistryUrl(instance).ifPresent(url -> values.put(RegistrySetup.NAME, url));
         return values;
     }
 

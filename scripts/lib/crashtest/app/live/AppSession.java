@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -23,7 +22,7 @@ import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.app.RunningApp;
 import scripts.lib.crashtest.app.StallWatch;
 import scripts.lib.crashtest.calls.Calls;
-import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.crashtest.history.InputTable;
@@ -178,8 +177,8 @@ public final class AppSession {
         tasks.run(() -> guard.watch(instances.all(), services.companions));
         services.start(first.state);
         tasks.run(services::watchCompanions);
-        services.startProxies(
-                state.calls, call -> !instances.isCallerDead() && state.calls.allow(call), new AppWaits(app));
+        state.calls.intercept(instances::discardIfCallerDies);
+        services.startProxies(state.calls, new AppWaits(app));
         inputTopics.prepare(services.registry.codec);
         if (sink.isPresent()) {
             sink.get().requireUnused(instances.all());
@@ -195,8 +194,12 @@ public final class AppSession {
     }
 
     private AppInstance createInstance(int number) {
-        Predicate<KafkaCall> gate = call -> !instances.all().get(number - 1).diesMeanwhile() && state.calls.allow(call);
         WireFaults wireFaults = state.calls.wireFaults;
+        KafkaGate gate = new KafkaGate(
+                call -> instances.all().get(number - 1).diesMeanwhile()
+                        ? Treatment.Plain.DISCARD
+                        : state.calls.treat(call),
+                wireFaults);
         InstanceTraffic observer = new InstanceTraffic(
                 number, new TrafficContext(setup, traffic, wireFaults, offsets, output, history, gate));
         Upstream upstream = new Upstream(Cli.Common.nodes(connection.bootstrapServer), connection.client());

@@ -19,6 +19,7 @@ import scripts.lib.clients.witness.ResponseHandler;
 import scripts.lib.clients.witness.TrafficObserver;
 import scripts.lib.clients.witness.Upstream;
 import scripts.lib.clients.witness.WitnessProxy;
+import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
 import scripts.lib.core.cli.Await;
 import scripts.lib.core.cli.Cli;
@@ -71,7 +72,7 @@ final class Companion implements TrafficObserver {
     }
 
     private ServerAddress addProxy(InetSocketAddress server) throws IOException {
-        TcpProxy added = new TcpProxy(launcher.access(), server, () -> Optional.of(TcpProxy.Tap.NONE));
+        TcpProxy added = new TcpProxy(launcher.access(), server, () -> Optional.of(Tap.NONE));
         serverProxies.add(added);
         return new ServerAddress(launcher.access().host(), added.port());
     }

@@ -19,6 +19,7 @@ import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
+import org.apache.kafka.common.message.JoinGroupResponseData;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -28,6 +29,7 @@ import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.TxnOffsetCommitRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import scripts.lib.clients.witness.Client;
@@ -79,6 +81,10 @@ final class InstanceTraffic implements TrafficObserver {
     /** A JoinGroup request can take as long as the session timeout of another member. */
     final AtomicInteger pendingJoins = new AtomicInteger();
 
+    /** Counts the joins that the coordinator has answered. With KIP-848, each new member epoch counts. */
+    final AtomicInteger joins = new AtomicInteger();
+
+    private final AtomicInteger memberEpoch = new AtomicInteger();
     private final int instance;
     private final TrafficContext context;
     private final List<String> inputTopics;
@@ -259,6 +265,9 @@ final class InstanceTraffic implements TrafficObserver {
 
     /** With the protocol of KIP-848, a heartbeat also joins and leaves the group. */
     private ResponseHandler onHeartbeat(Client client, ConsumerGroupHeartbeatRequestData request) {
+        if (memberEpoch.getAndSet(request.memberEpoch()) != request.memberEpoch() && request.memberEpoch() > 0) {
+            joins.incrementAndGet();
+        }
         if (request.memberEpoch() == 0) {
             evictions.onJoin(request.rebalanceTimeoutMs());
         } else if (request.memberEpoch() < 0) {
@@ -303,7 +312,7 @@ final class InstanceTraffic implements TrafficObserver {
                     .forEach(entry -> committed.put(
                             partition(topic.name(), topic.topicId(), entry.partitionIndex()), entry.committedOffset()));
         }
-        return recordCommit(request.groupId(), committed) ? fireCommit() : null;
+        return recordCommit(request.groupId(), committed) ? fireCommit(ApiKeys.OFFSET_COMMIT) : null;
     }
 
     private ResponseHandler onTransactionalCommit(TxnOffsetCommitRequestData request) {
@@ -343,12 +352,14 @@ final class InstanceTraffic implements TrafficObserver {
 
     /** Offsets in a transaction take effect only when the transaction is committed. */
     private ResponseHandler onEndTransaction(EndTxnRequestData request) {
-        return transactionsWithOffsets.remove(request.transactionalId()) && request.committed() ? fireCommit() : null;
+        return transactionsWithOffsets.remove(request.transactionalId()) && request.committed()
+                ? fireCommit(ApiKeys.END_TXN)
+                : null;
     }
 
-    private ResponseHandler fireCommit() {
+    private ResponseHandler fireCommit(ApiKeys api) {
         productiveAtNanos = System.nanoTime();
-        if (!context.gate().test(KafkaCall.commit(instance))) {
+        if (!context.gate().admits(KafkaCall.commit(instance), api, true)) {
             return HOLD;
         }
 
@@ -381,6 +392,9 @@ final class InstanceTraffic implements TrafficObserver {
         return new ResponseHandler() {
             @Override
             public void onResponse(ApiMessage response) {
+                if (((JoinGroupResponseData) response).errorCode() == Errors.NONE.code()) {
+                    joins.incrementAndGet();
+                }
                 onNoResponse();
             }
 

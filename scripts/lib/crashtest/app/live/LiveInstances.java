@@ -10,6 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import scripts.lib.crashtest.app.Instance;
 import scripts.lib.crashtest.app.Instances;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.Treatment;
 
 /** The real instances of the application, each with its proxy and its supervisor. This class is thread-safe. */
 final class LiveInstances implements Instances {
@@ -74,10 +76,8 @@ final class LiveInstances implements Instances {
                 .toList();
     }
 
-    /** A dependency's proxy doesn't know which instance calls. If others are running, this only delays the call. */
-    boolean isCallerDead() {
-        List<AppInstance> running =
-                instances.stream().filter(AppInstance::isWanted).toList();
-        return running.stream().anyMatch(AppInstance::diesMeanwhile) && running.size() == 1;
+    /** Discards the calls of a container that an aimed crash has hit. */
+    Treatment discardIfCallerDies(Call call) {
+        return instances.get(call.instance() - 1).diesMeanwhile() ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
     }
 }

@@ -1,16 +1,10 @@
 package scripts.lib.crashtest.app.live;
 
-import java.util.function.Predicate;
-import scripts.lib.crashtest.calls.KafkaCall;
 import scripts.lib.crashtest.history.HistoryFile;
 import scripts.lib.crashtest.output.OutputRecorder;
 import scripts.lib.faults.wire.WireFaults;
 
-/**
- * What the observers of all instances' Kafka traffic share.
- *
- * @param gate sees each write and each commit, and returns false to hold it
- */
+/** What the observer of an instance's Kafka traffic needs. */
 record TrafficContext(
         AppSetup setup,
         AppTraffic traffic,
@@ -18,4 +12,4 @@ record TrafficContext(
         AppOffsets offsets,
         OutputRecorder output,
         HistoryFile history,
-        Predicate<KafkaCall> gate) {}
+        KafkaGate gate) {}

@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -67,7 +68,10 @@ final class WriteRecorder implements ResponseHandler {
                 .flatMap(partition -> inputsByPartition.get(partition).stream())
                 .toList();
         isHeld = !context.gate()
-                .test(KafkaCall.write(instance, topics, outputPartitions().toList(), inputs));
+                .admits(
+                        KafkaCall.write(instance, topics, outputPartitions().toList(), inputs),
+                        ApiKeys.PRODUCE,
+                        acks != 0);
     }
 
     private Stream<TopicPartition> outputPartitions() {

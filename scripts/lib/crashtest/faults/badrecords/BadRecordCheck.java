@@ -21,9 +21,7 @@ final class BadRecordCheck implements HistoryCheck {
     @Override
     public List<Finding> check(History history) {
         if (history.all(FedBadRecord.class).isEmpty()) {
-            return history.header.faultless()
-                    ? List.of()
-                    : List.of(new Finding.Untested("Malformed records. Add --scenario bad-records."));
+            return List.of();
         }
 
         Fates fates = new Fates(history);

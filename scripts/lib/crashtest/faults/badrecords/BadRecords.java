@@ -11,6 +11,7 @@ import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageFault;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
 import scripts.lib.crashtest.input.InputPlan;
 import scripts.lib.experiments.scenario.ScenarioAction;
 
@@ -29,6 +30,13 @@ public final class BadRecords implements Family {
     @Override
     public Optional<String> scenarioName() {
         return Optional.of("bad-records");
+    }
+
+    @Override
+    public Optional<String> describeUntested(History history) {
+        return history.all(FedBadRecord.class).isEmpty()
+                ? Optional.of("Malformed records. Add --scenario bad-records.")
+                : Optional.empty();
     }
 
     @Override

@@ -58,6 +58,16 @@ public final class Dependencies implements Family {
     }
 
     @Override
+    public Optional<String> describeUntested(History history) {
+        boolean hasRun = history.all(Entry.Fault.class).stream()
+                .anyMatch(fault -> fault.target() == Entry.FaultTarget.DEPENDENCY
+                        && fault.kind().equals("hang"));
+        return hasRun || history.all(DependencyUse.class).isEmpty()
+                ? Optional.empty()
+                : Optional.of("A dependency that hangs. Use --scenario dependencies.");
+    }
+
+    @Override
     public List<Step> steps(Scope scope, AppTraits app) {
         RunPlan.Servers servers = app.plan().servers();
         List<Step> steps = new ArrayList<>();

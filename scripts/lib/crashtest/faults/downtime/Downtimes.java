@@ -8,6 +8,8 @@ import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.StageFault;
 import scripts.lib.crashtest.faults.Step;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
 import scripts.lib.experiments.scenario.ScenarioAction;
 
 /** The steps "feed backlog" and "add partitions". */
@@ -20,6 +22,16 @@ public final class Downtimes implements Family {
     @Override
     public List<StageFault> faults() {
         return List.of(BACKLOG, PARTITIONS);
+    }
+
+    @Override
+    public Optional<String> describeUntested(History history) {
+        boolean hasRun = history.all(Entry.Fault.class).stream()
+                .anyMatch(fault ->
+                        fault.title().equals(BACKLOG.title) || fault.title().equals(PARTITIONS.title));
+        return hasRun || history.hasHttpInput()
+                ? Optional.empty()
+                : Optional.of("A backlog, and new partitions. Use --scenario all.");
     }
 
     @Override

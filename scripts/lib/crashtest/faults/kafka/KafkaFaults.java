@@ -2,12 +2,14 @@ package scripts.lib.crashtest.faults.kafka;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import scripts.lib.crashtest.faults.AppTraits;
 import scripts.lib.crashtest.faults.Family;
 import scripts.lib.crashtest.faults.Injector;
 import scripts.lib.crashtest.faults.Stage;
 import scripts.lib.crashtest.faults.Step;
 import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
 import scripts.lib.experiments.explore.FaultKind;
 import scripts.lib.experiments.scenario.ScenarioAction;
 import scripts.lib.faults.model.AppFault;
@@ -27,6 +29,13 @@ public final class KafkaFaults implements Family {
     @Override
     public Entry.FaultTarget targetOf(ScenarioAction action) {
         return action.isWireFault() ? Entry.FaultTarget.REQUESTS : Entry.FaultTarget.CLUSTER;
+    }
+
+    @Override
+    public Optional<String> describeUntested(History history) {
+        return history.all(Entry.Fault.class).stream().anyMatch(fault -> fault.target() == Entry.FaultTarget.CLUSTER)
+                ? Optional.empty()
+                : Optional.of("The failure of a Kafka node. The default scenario has that.");
     }
 
     @Override

@@ -2,6 +2,7 @@ package scripts.lib.crashtest.faults.process;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import scripts.lib.crashtest.checks.Finding;
 import scripts.lib.crashtest.checks.HistoryCheck;
 import scripts.lib.crashtest.faults.AppTraits;
@@ -21,6 +22,13 @@ public final class ProcessFaults implements Family {
     @Override
     public List<AppFault> faults() {
         return AppFault.ALL;
+    }
+
+    @Override
+    public Optional<String> describeUntested(History history) {
+        return history.all(Entry.Crash.class).isEmpty()
+                ? Optional.of("A crash of the application. Add 'crash app' to the scenario.")
+                : Optional.empty();
     }
 
     @Override

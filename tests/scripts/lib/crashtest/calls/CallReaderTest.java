@@ -20,20 +20,27 @@ import support.TestCluster;
 class CallReaderTest {
     private static final String POSTGRES_STARTUP = "\0\0\0\11\0\3\0\0\0";
 
-    private final CallReader reader = new CallReader("db");
-
-    private static ByteBuffer bytes(String text) {
-        return ByteBuffer.wrap(text.getBytes(ISO_8859_1));
-    }
+    private final CallReader reader = new CallReader(1, "db");
 
     /** Sends the pieces of one request, lets the server respond, and returns the labels of the calls. */
     private List<String> exchange(String... pieces) {
         List<String> labels = Stream.of(pieces)
-                .flatMap(piece -> reader.onRequest(bytes(piece)).stream())
+                .flatMap(piece -> reader.onRequest(piece).stream())
                 .map(call -> call.label().orElse("?"))
                 .toList();
-        reader.onResponse(bytes("\1\0\0\1\0\7\0\0\0"));
+        reader.onResponse("\1\0\0\1\0\7\0\0\0");
         return labels;
+    }
+
+    @Test
+    void aStatementThatFollowsAnUnansweredBeginIsACall() {
+        reader.onRequest("\0\0\0\10\0\3\0\0");
+        String insert = postgres('Q', "INSERT INTO orders VALUES (1)\0");
+        String kind = kindOf(postgres('Q', "BEGIN\0") + insert);
+
+        reader.onRequest(postgres('Q', "BEGIN\0"));
+
+        assertEquals(kind, kindOf(insert));
     }
 
     private static String postgres(char type, String body) {
@@ -57,13 +64,13 @@ class CallReaderTest {
     }
 
     private void logInToMySql(String flags) {
-        reader.onResponse(bytes(mysql(0, "\n10.11-MariaDB\0")));
+        reader.onResponse(mysql(0, "\n10.11-MariaDB\0"));
         assertEquals(List.of(), exchange(mysql(1, flags + "user\0secret").split("")));
     }
 
     private String kindOf(String request) {
-        String kind = reader.onRequest(bytes(request)).orElseThrow().kind();
-        reader.onResponse(bytes("+OK\r\n"));
+        String kind = reader.onRequest(request).orElseThrow().kind();
+        reader.onResponse("+OK\r\n");
         return kind;
     }
 
@@ -162,11 +169,11 @@ class CallReaderTest {
     @Test
     void anUploadedFileIsNotReadAsCommands() {
         logInToMySql("\0\0\0\0");
-        reader.onRequest(bytes(mysql(0, "\3LOAD DATA LOCAL INFILE 'f' INTO TABLE t")));
+        reader.onRequest(mysql(0, "\3LOAD DATA LOCAL INFILE 'f' INTO TABLE t"));
 
-        assertFalse(reader.onResponse(bytes(mysql(1, "\373f"))));
-        reader.onRequest(bytes(mysql(255, "row") + mysql(0, "\3secret") + mysql(1, "")));
-        assertTrue(reader.onResponse(bytes(mysql(2, "\0"))));
+        assertFalse(reader.onResponse(mysql(1, "\373f")));
+        reader.onRequest(mysql(255, "row") + mysql(0, "\3secret") + mysql(1, ""));
+        assertTrue(reader.onResponse(mysql(2, "\0")));
         assertEquals(
                 Set.of("LOAD DATA LOCAL INFILE ? INTO TABLE t"),
                 reader.takeEndedCall().orElseThrow().words());
@@ -182,7 +189,7 @@ class CallReaderTest {
 
     @Test
     void mySqlRemembersPreparedStatementsAndSkipsItsLogin() {
-        reader.onResponse(bytes(mysql(0, "\n10.11-MariaDB\0")));
+        reader.onResponse(mysql(0, "\n10.11-MariaDB\0"));
 
         assertEquals(List.of(), exchange(mysql(1, "\0\0\0\0user\0secret")));
         assertEquals(List.of("BEGIN"), exchange(mysql(0, "\3START TRANSACTION")));
@@ -232,10 +239,10 @@ class CallReaderTest {
 
     @Test
     void aRequestForTheBodyIsNotTheResponse() {
-        reader.onRequest(bytes("POST /charges HTTP/1.1\r\nExpect: 100-continue\r\n\r\n"));
+        reader.onRequest("POST /charges HTTP/1.1\r\nExpect: 100-continue\r\n\r\n");
 
-        assertFalse(reader.onResponse(bytes("HTTP/1.1 100 Continue\r\n\r\n")));
-        assertTrue(reader.onResponse(bytes("HTTP/1.1 200 OK\r\n\r\n")));
+        assertFalse(reader.onResponse("HTTP/1.1 100 Continue\r\n\r\n"));
+        assertTrue(reader.onResponse("HTTP/1.1 200 OK\r\n\r\n"));
     }
 
     @Test
@@ -244,10 +251,8 @@ class CallReaderTest {
         List<String> kinds = new ArrayList<>();
         for (String table : List.of("seen", "orders", "seen")) {
             exchange(postgres('Q', "INSERT INTO " + table + " VALUES (1)\0"));
-            kinds.add(reader.onRequest(bytes(postgres('Q', "COMMIT\0")))
-                    .orElseThrow()
-                    .kind());
-            reader.onResponse(bytes("C"));
+            kinds.add(reader.onRequest(postgres('Q', "COMMIT\0")).orElseThrow().kind());
+            reader.onResponse("C");
         }
 
         assertNotEquals(kinds.get(0), kinds.get(1));
@@ -256,9 +261,8 @@ class CallReaderTest {
 
     @Test
     void aProtocolWithoutResponsesHasMoreThanOneCall() throws Exception {
-        assertTrue(reader.onRequest(bytes("PUB a")).isPresent());
+        assertTrue(reader.onRequest("PUB a").isPresent());
 
-        TestCluster.await(
-                "a second call", () -> reader.onRequest(bytes("PUB b")).isPresent());
+        TestCluster.await("a second call", () -> reader.onRequest("PUB b").isPresent());
     }
 }

@@ -67,9 +67,9 @@ class Http2ClientTest {
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         try (Dependency api = new Dependency("api", ProxyAccess.LOOPBACK, address, call -> {
             labels.add(call.label().orElse("?"));
-            return !call.content().contains("blocked");
+            return call.content().contains("blocked") ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
         })) {
-            int proxy = api.proxyPort();
+            int proxy = api.proxyPort(1);
             List<String> expected = new ArrayList<>(List.of("GET /customers"));
             assertEquals(
                     HttpClient.Version.HTTP_2,

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -19,21 +18,17 @@ class HttpCallsTest {
     private static final String SETTINGS = frame(4, 0, 0, "");
     private static final String PING = frame(6, 0, 0, "12345678");
 
-    private final CallReader reader = new CallReader("api");
-
-    private static ByteBuffer bytes(String text) {
-        return ByteBuffer.wrap(text.getBytes(ISO_8859_1));
-    }
+    private final CallReader reader = new CallReader(1, "api");
 
     private List<String> send(String... pieces) {
         return Stream.of(pieces)
-                .flatMap(piece -> reader.onRequest(bytes(piece)).stream())
+                .flatMap(piece -> reader.onRequest(piece).stream())
                 .map(call -> call.label().orElse("?"))
                 .toList();
     }
 
     private boolean respond(String response) {
-        return reader.onResponse(bytes(response));
+        return reader.onResponse(response);
     }
 
     private List<String> exchange(String... pieces) {
@@ -146,7 +141,7 @@ class HttpCallsTest {
     }
 
     private String kindAtStart(String request, String rest) {
-        String kind = reader.onRequest(bytes(request)).orElseThrow().kind();
+        String kind = reader.onRequest(request).orElseThrow().kind();
         exchange(rest);
         return kind;
     }

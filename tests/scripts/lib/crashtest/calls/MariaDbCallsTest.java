@@ -59,7 +59,7 @@ class MariaDbCallsTest {
         server.execute("TRUNCATE mysql.general_log");
         proxy = new Dependency("db", ProxyAccess.LOOPBACK, server.address(), call -> {
             labels.add(call.label().orElse("?"));
-            return !blocksCalls;
+            return blocksCalls ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
         });
     }
 
@@ -78,9 +78,9 @@ class MariaDbCallsTest {
                 "mysql:rewriteBatchedStatements=true");
     }
 
-    private Connection connect(String driver) throws SQLException {
+    private Connection connect(String driver) throws Exception {
         String[] parts = driver.split(":");
-        return server.connect(parts[0], proxy.proxyPort(), parts[1]);
+        return server.connect(parts[0], proxy.proxyPort(1), parts[1]);
     }
 
     private static long rows() throws SQLException {

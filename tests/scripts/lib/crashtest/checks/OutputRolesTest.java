@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import scripts.lib.core.events.Event;
-import scripts.lib.crashtest.faults.crashpoints.TestedPoint;
+import scripts.lib.crashtest.faults.eachcall.TestedPoint;
 import scripts.lib.crashtest.history.Compare;
 import scripts.lib.crashtest.history.Entry;
 

@@ -31,6 +31,16 @@ final class Design {
         DROPS_BATCH,
         /** It exits at a record without a value. */
         STOPS_AT_BAD_RECORD,
+        /** It stores a record again whenever it repeats a call. */
+        REPEATS_BLINDLY,
+        /** It looks for an earlier copy before its call, instead of in it. */
+        CHECKS_BEFORE_CALL,
+        /** It drops a record whose call completes after that of a later one. */
+        SKIPS_OVERTAKEN,
+        /** At SIGTERM, it commits everything that it has fetched. */
+        COMMITS_AT_STOP,
+        /** If a rebalance comes while a call fails, it never reads that partition again. */
+        STAYS_PAUSED,
         STALLS_AFTER_RESTART,
         /** After a restart, it handles all partitions except the first. */
         STALLS_IN_ONE_PARTITION
@@ -53,11 +63,21 @@ final class Design {
     Duration allowedOutputDelay = Duration.ofSeconds(6);
     InputThrottle.Rate rate = new InputThrottle.Rate(20, false);
 
+    int instances = 1;
+
     boolean hasDatabase;
+
+    /** The database call itself stores the record, unless it is already there. */
+    boolean storesInDatabase;
+
+    /** It goes on with other records while a database call waits. */
+    boolean isConcurrent;
+
     boolean isSink;
     boolean sinkNeedsApp;
     boolean hasEqualRecords;
     boolean rejectsAll;
+    boolean deadLettersAfterErrors;
     boolean flushesOnlyWhenIdle;
     boolean hasAllLeaders = true;
 
@@ -97,7 +117,7 @@ final class Design {
                         Optional.empty(),
                         false),
                 new InputPlan(records, List.of(topic), Optional.empty(), List.of()),
-                1,
+                instances,
                 new RunPlan.Limits(Duration.ofSeconds(30), Duration.ofSeconds(60), maxStall, allowedOutputDelay),
                 new RunPlan.Servers(hasDatabase ? List.of("db") : List.of(), false, Optional.empty(), false),
                 Secrets.in(List.of(), Map.of()));

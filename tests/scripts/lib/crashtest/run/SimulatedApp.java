@@ -26,7 +26,7 @@ final class SimulatedApp implements RunningApp {
 
     private final Design design;
     private final SimulatedClock clock = new SimulatedClock();
-    private final SimulatedInstance instance;
+    private final SimulatedGroup group = new SimulatedGroup();
     private final RunState state;
     private final Optional<StallWatch> stallWatch;
     private long sinkReadAtMs;
@@ -35,7 +35,6 @@ final class SimulatedApp implements RunningApp {
         this.design = design;
         entries.add(plan.header());
         output = new SimulatedOutput(design, plan, entries::add);
-        instance = new SimulatedInstance(design, clock, entries::add);
 
         SimulatedKafka kafka = new SimulatedKafka(plan.records(), entries::add);
         var input = new RunState.InputSide(
@@ -43,12 +42,20 @@ final class SimulatedApp implements RunningApp {
                 kafka,
                 InputProgress.ofTopics(kafka.inputs, kafka::committedOffset, output.recorder));
         Calls calls = new Calls(new WireFaults(Connection.of("crash-test", TestCluster.quiet(), event -> {})));
-        state = new RunState(plan, clock, instance, kafka, calls, input);
-        instance.service = new SimulatedService(design, state, kafka, output, entries::add);
+        state = new RunState(plan, clock, group, kafka, calls, input);
+        kafka.hasGroup = design.storesInDatabase || design.instances > 1;
+        SimulatedDatabase database = new SimulatedDatabase(calls);
+        calls.add(database);
+        var surroundings = new SimulatedService.Surroundings(state, group, kafka, database, output, entries::add);
+        for (int number = 1; number <= design.instances; number++) {
+            SimulatedInstance instance = new SimulatedInstance(number, design, clock, entries::add);
+            instance.service = new SimulatedService(number, design, surroundings);
+            group.instances.add(instance);
+        }
         stallWatch = design.maxStall.map(limit -> new StallWatch(this, limit));
 
         clock.onEachTick(input.feeder()::tick);
-        clock.onEachTick(instance::tick);
+        clock.onEachTick(group::tick);
         clock.onEachTick(() -> input.progress().update(clock.nowMs()));
     }
 
@@ -59,7 +66,7 @@ final class SimulatedApp implements RunningApp {
 
     @Override
     public void start() {
-        instance.start();
+        group.instances.forEach(SimulatedInstance::start);
         clock.sleep(Duration.ofMillis(design.startupMs));
         if (design.shape == Design.Shape.RETRIES) {
             output.recorder.addReadTopic("later");
@@ -103,7 +110,7 @@ final class SimulatedApp implements RunningApp {
 
     @Override
     public void finish() {
-        instance.retire();
+        group.instances.forEach(SimulatedInstance::retire);
         output.readSink(true);
         output.reread();
         entries.add(new Entry.Reread(Map.of()));
@@ -116,7 +123,7 @@ final class SimulatedApp implements RunningApp {
     public void record(Entry entry) {
         entries.add(entry);
         output.period += entry instanceof Entry.PeriodStart ? 1 : 0;
-        instance.service.isRetrying |= entry instanceof Entry.Injected;
+        group.instances.forEach(instance -> instance.service.isRetrying |= entry instanceof Entry.Injected);
     }
 
     @Override

@@ -1,17 +1,23 @@
 package scripts.lib.crashtest.run;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import scripts.lib.crashtest.calls.Call;
 import scripts.lib.crashtest.calls.Calls;
 import scripts.lib.crashtest.calls.Hook;
 import scripts.lib.crashtest.calls.Server;
 import scripts.lib.crashtest.calls.TrafficRule;
+import scripts.lib.crashtest.calls.Treatment;
 
 /** A dependency that applies the rules of the real faults. */
 final class SimulatedDatabase implements Server {
+    /** The input records that the database knows. */
+    final BitSet marks = new BitSet();
+
     private final Calls calls;
     private final List<TrafficRule> rules = new CopyOnWriteArrayList<>();
     private boolean isUsed;
@@ -20,17 +26,34 @@ final class SimulatedDatabase implements Server {
         this.calls = calls;
     }
 
-    /** Returns false if the client gets an error. The call may have had its effect all the same. */
-    boolean call(String label, String content, Runnable effect) {
-        Call call = new Call(name(), Optional.of(label), "", this, content);
+    /** The result is false if the client gets an error. The call may have had its effect all the same. */
+    CompletableFuture<Boolean> call(int instance, String label, String content, Runnable effect) {
+        Call call = new Call(instance, name(), Optional.of(label), "", new Object(), content, List.of());
         isUsed = true;
-        if (!rules.stream().allMatch(rule -> rule.acceptsConnection() && rule.forwards(call) && !rule.discardsTraffic())
-                || !calls.allow(call)) {
-            return false;
+        boolean isForwarded = rules.stream()
+                .allMatch(rule -> rule.acceptsConnection() && rule.forwards(call) && !rule.discardsTraffic());
+        Treatment treatment = isForwarded ? calls.treat(call) : Treatment.Plain.DISCARD;
+        if (treatment == Treatment.Plain.DISCARD || treatment instanceof Treatment.Fail) {
+            calls.onResponse(call.connection(), "");
+            return CompletableFuture.completedFuture(false);
         }
 
-        effect.run();
-        return rules.stream().noneMatch(rule -> rule.dropsResponse(call));
+        return releaseOf(treatment).thenApply(released -> {
+            effect.run();
+            calls.onResponse(call.connection(), "");
+            return !losesResponse(treatment) && rules.stream().noneMatch(rule -> rule.dropsResponse(call));
+        });
+    }
+
+    static boolean losesResponse(Treatment treatment) {
+        if (treatment instanceof Treatment.LoseResponse lose) {
+            lose.onLoss().run();
+        }
+        return treatment instanceof Treatment.LoseResponse;
+    }
+
+    static CompletableFuture<Void> releaseOf(Treatment treatment) {
+        return treatment instanceof Treatment.Hold hold ? hold.release() : CompletableFuture.completedFuture(null);
     }
 
     @Override

@@ -239,7 +239,7 @@ class SimulatedFaultsTest {
 
         CrashScenario scenario = CrashScenario.of(BuiltInScenario.DEFAULT, steps, LabJournal.messages("en"));
 
-        assertEquals("step Crash\ncrash app\nwait 1s\n", scenario.repeating(4));
+        assertEquals("step Crash\ncrash app\nwait 1s\n", scenario.repeating(4, Optional.empty()));
     }
 
     /** One accepted request before the failover has ended wouldn't show that the application survives it. */

@@ -1,18 +1,18 @@
 package scripts.lib.crashtest.run;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicPartition;
 import scripts.lib.crashtest.app.Instance;
-import scripts.lib.crashtest.app.Instances;
 import scripts.lib.crashtest.history.Entry;
 
-/** The only instance of a simulated application. It restarts itself after an exit, as the supervisor would. */
-final class SimulatedInstance implements Instance, Instances {
+/** One instance of a simulated application. It restarts itself after an exit, as the supervisor would. */
+final class SimulatedInstance implements Instance {
     SimulatedService service;
+    int exits;
 
+    private final int number;
     private final Design design;
     private final SimulatedClock clock;
     private final Consumer<Entry> history;
@@ -20,9 +20,10 @@ final class SimulatedInstance implements Instance, Instances {
     private boolean isPaused;
     private boolean isWanted;
     private long readyAtMs;
-    private int exits;
+    private boolean isExpired;
 
-    SimulatedInstance(Design design, SimulatedClock clock, Consumer<Entry> history) {
+    SimulatedInstance(int number, Design design, SimulatedClock clock, Consumer<Entry> history) {
+        this.number = number;
         this.design = design;
         this.clock = clock;
         this.history = history;
@@ -40,12 +41,21 @@ final class SimulatedInstance implements Instance, Instances {
     }
 
     private void report(String change) {
-        history.accept(new Entry.Instance(1, change, Optional.empty(), clock.now()));
+        history.accept(new Entry.Instance(number, change, Optional.empty(), clock.now()));
     }
 
     @Override
     public int number() {
-        return 1;
+        return number;
+    }
+
+    boolean isMember() {
+        return isAlive && !isStarting() && !isExpired;
+    }
+
+    @Override
+    public int joins() {
+        return service.joins;
     }
 
     @Override
@@ -99,6 +109,7 @@ final class SimulatedInstance implements Instance, Instances {
 
     @Override
     public boolean stop() {
+        service.onSigterm();
         isAlive = false;
         report("stopped");
         return true;
@@ -119,6 +130,7 @@ final class SimulatedInstance implements Instance, Instances {
     @Override
     public void resume() {
         isPaused = false;
+        isExpired = false;
         report("resumed");
     }
 
@@ -127,6 +139,7 @@ final class SimulatedInstance implements Instance, Instances {
 
     @Override
     public boolean expireSessions() {
+        isExpired = true;
         return true;
     }
 
@@ -138,25 +151,5 @@ final class SimulatedInstance implements Instance, Instances {
     @Override
     public boolean awaitMomentBetweenCommits(double fraction, Duration timeout) {
         return false;
-    }
-
-    @Override
-    public List<SimulatedInstance> all() {
-        return List.of(this);
-    }
-
-    @Override
-    public void add() {
-        throw new UnsupportedOperationException("The simulation has one instance.");
-    }
-
-    @Override
-    public Instance busiest() {
-        return this;
-    }
-
-    @Override
-    public int exits() {
-        return exits;
     }
 }

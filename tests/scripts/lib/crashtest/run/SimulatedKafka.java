@@ -26,6 +26,7 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
     final InputTable inputs = new InputTable();
     final long[] committed = new long[PARTITIONS];
     final SortedSet<String> writtenTopics = new TreeSet<>();
+    boolean hasGroup;
     long fedAtMs;
     long writtenAtNanos = -1;
     long firstCommitMs = -1;
@@ -123,7 +124,7 @@ final class SimulatedKafka implements InputChannel, InputTopics, Traffic {
 
     @Override
     public boolean hasJoinedGroup() {
-        return false;
+        return hasGroup;
     }
 
     @Override

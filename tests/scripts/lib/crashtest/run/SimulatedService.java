@@ -3,16 +3,20 @@ package scripts.lib.crashtest.run;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.protocol.ApiKeys;
 import scripts.lib.crashtest.app.RunState;
 import scripts.lib.crashtest.calls.KafkaCall;
+import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.run.Design.Bug;
 import scripts.lib.crashtest.run.Design.Shape;
@@ -25,16 +29,33 @@ final class SimulatedService {
     private static final int MAX_BATCH = 10;
     private static final long IDLE_MS = 500;
 
+    /** What the instances share. */
+    record Surroundings(
+            RunState state,
+            SimulatedGroup group,
+            SimulatedKafka kafka,
+            SimulatedDatabase database,
+            SimulatedOutput output,
+            Consumer<Entry> history) {}
+
+    int joins;
+
     /** Is true once the records go through the retry topic. */
     boolean isRetrying;
 
+    private final int number;
     private final Design design;
+    private final SimulatedGroup group;
     private final RunState state;
     private final SimulatedKafka kafka;
     private final SimulatedOutput output;
     private final SimulatedDatabase database;
     private final Consumer<Entry> history;
-    private final BitSet marks = new BitSet();
+    private final BitSet marks;
+    private final BitSet pausedPartitions = new BitSet();
+
+    /** The calls that a concurrent application has left waiting. */
+    private final List<CompletableFuture<Boolean>> waitingCalls = new ArrayList<>();
 
     /** An operation returns false to be repeated later. */
     private final Deque<BooleanSupplier> work = new ArrayDeque<>();
@@ -42,19 +63,22 @@ final class SimulatedService {
     private long[] positions = new long[SimulatedKafka.PARTITIONS];
     private long[] finished = positions.clone();
     private int starts;
+    private int generation;
+    private OptionalInt failingInput = OptionalInt.empty();
     private boolean isBlocked;
     private boolean hasExited;
     private long committedAtMs;
 
-    SimulatedService(
-            Design design, RunState state, SimulatedKafka kafka, SimulatedOutput output, Consumer<Entry> history) {
+    SimulatedService(int number, Design design, Surroundings surroundings) {
+        this.number = number;
         this.design = design;
-        this.state = state;
-        this.kafka = kafka;
-        this.output = output;
-        this.history = history;
-        database = new SimulatedDatabase(state.calls);
-        state.calls.add(database);
+        state = surroundings.state;
+        group = surroundings.group;
+        kafka = surroundings.kafka;
+        database = surroundings.database;
+        output = surroundings.output;
+        history = surroundings.history;
+        marks = database.marks;
     }
 
     void start() {
@@ -62,6 +86,7 @@ final class SimulatedService {
         finished = design.commitIntervalMs < 0 ? finished : kafka.committed.clone();
         positions = finished.clone();
         work.clear();
+        failingInput = OptionalInt.empty();
         isBlocked = false;
         hasExited = false;
     }
@@ -70,7 +95,31 @@ final class SimulatedService {
         return hasExited;
     }
 
+    void onSigterm() {
+        if (design.bug == Bug.COMMITS_AT_STOP) {
+            storeOffsets(positions);
+        }
+    }
+
+    /** The unfinished records are fetched again, by whichever instance gets their partitions. */
+    private void rejoin() {
+        if (design.bug == Bug.STAYS_PAUSED) {
+            failingInput.ifPresent(input -> pausedPartitions.set(input % SimulatedKafka.PARTITIONS));
+        }
+        generation = group.generation();
+        joins++;
+        work.clear();
+        failingInput = OptionalInt.empty();
+        finished = kafka.committed.clone();
+        positions = finished.clone();
+    }
+
     void tick(long nowMs, BooleanSupplier isAlive) {
+        if (generation != group.generation()) {
+            rejoin();
+        }
+        waitingCalls.removeIf(CompletableFuture::isDone);
+
         boolean isWaiting = design.flushesOnlyWhenIdle && nowMs - kafka.fedAtMs < IDLE_MS;
         if (work.isEmpty() && !isWaiting && !(design.bug == Bug.STALLS_AFTER_RESTART && starts > 1)) {
             poll();
@@ -91,6 +140,9 @@ final class SimulatedService {
         List<Integer> batch = new ArrayList<>();
         int firstPartition = design.bug == Bug.STALLS_IN_ONE_PARTITION && starts > 1 ? 1 : 0;
         for (int partition = firstPartition; partition < positions.length; partition++) {
+            if (!group.isOwner(number, partition) || pausedPartitions.get(partition)) {
+                continue;
+            }
             for (int taken = 0; taken < MAX_BATCH && indexAt(partition) < kafka.inputs.count(); taken++) {
                 batch.add(indexAt(partition));
                 positions[partition]++;
@@ -135,11 +187,10 @@ final class SimulatedService {
 
         boolean[] isSkipped = {false};
         if (design.hasDatabase) {
-            work.add(() -> {
-                boolean isDone = database.call("INSERT", state.plan.records().id(index), () -> marks.set(index));
-                isSkipped[0] = !isDone && design.bug == Bug.IGNORES_ERRORS;
-                return isDone || isSkipped[0];
-            });
+            work.add(retrying(index, () -> insert(index), () -> isSkipped[0] = true));
+        }
+        if (design.storesInDatabase) {
+            return;
         }
         if (design.shape == Shape.RETRIES && isRetrying) {
             work.add(() -> {
@@ -147,33 +198,84 @@ final class SimulatedService {
                 return true;
             });
         }
-        work.add(() -> isSkipped[0] || write(design.rejectsAll ? "in.DLT" : "out", index));
+        BooleanSupplier write = retrying(index, () -> write(design.rejectsAll ? "in.DLT" : "out", index), () -> {});
+        work.add(() -> isSkipped[0] || write.getAsBoolean());
         if (design.shape == Shape.ALERTS && index % 3 == 0) {
-            work.add(() -> write("alerts", index));
+            work.add(retrying(index, () -> write("alerts", index), () -> {}));
         }
     }
 
-    private boolean write(String topic, int index) {
+    /** Returns an operation that makes a call, waits for its result, and repeats it after an error. */
+    private BooleanSupplier retrying(int index, Supplier<CompletableFuture<Boolean>> call, Runnable onGivingUp) {
+        Deque<CompletableFuture<Boolean>> current = new ArrayDeque<>();
+        return () -> {
+            if (current.isEmpty()) {
+                current.add(call.get());
+            }
+            if (!current.peek().isDone()) {
+                return design.isConcurrent && waitingCalls.add(current.peek());
+            }
+
+            boolean isDone = current.remove().join();
+            if (!isDone && design.bug == Bug.IGNORES_ERRORS) {
+                onGivingUp.run();
+                return true;
+            }
+            if (!isDone && design.deadLettersAfterErrors) {
+                onGivingUp.run();
+                store("in.DLT", index);
+                return true;
+            }
+            failingInput = isDone ? OptionalInt.empty() : OptionalInt.of(index);
+            return isDone;
+        };
+    }
+
+    private CompletableFuture<Boolean> insert(int index) {
+        boolean wasKnown = marks.get(index);
+        int newestBefore = marks.length();
+        return database.call(number, "INSERT", state.plan.records().id(index), () -> {
+            boolean isNew = switch (design.bug) {
+                case REPEATS_BLINDLY -> true;
+                case CHECKS_BEFORE_CALL -> !wasKnown;
+                case SKIPS_OVERTAKEN -> !marks.get(index) && marks.length() == newestBefore;
+                default -> !marks.get(index);
+            };
+            marks.set(index);
+            if (design.storesInDatabase && isNew) {
+                store("out", index);
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> write(String topic, int index) {
         if (design.isSink) {
             store(topic, index);
-            return true;
+            return CompletableFuture.completedFuture(true);
         }
 
         kafka.writtenTopics.add(topic);
         kafka.writtenAtNanos = state.clock.nanoTime();
-        if (!state.calls.allow(
-                KafkaCall.write(1, List.of(topic), List.of(new TopicPartition(topic, 0)), List.of(index)))) {
+        Treatment treatment = state.calls.treat(
+                KafkaCall.write(number, List.of(topic), List.of(new TopicPartition(topic, 0)), List.of(index)));
+        if (treatment == Treatment.Plain.DISCARD) {
             recordWrite(topic, index, Entry.WriteState.UNACKNOWLEDGED);
             isBlocked = design.bug != Bug.DOES_NOT_WAIT;
-            return true;
+            return CompletableFuture.completedFuture(true);
         }
-        if (isHit(ApiKeys.PRODUCE, topic)) {
+        if (treatment instanceof Treatment.Fail || isHit(ApiKeys.PRODUCE, topic)) {
             recordWrite(topic, index, Entry.WriteState.REJECTED);
-            return design.bug == Bug.IGNORES_ERRORS;
+            return CompletableFuture.completedFuture(false);
         }
 
-        store(topic, index);
-        return true;
+        return SimulatedDatabase.releaseOf(treatment).thenApply(released -> {
+            store(topic, index);
+            if (SimulatedDatabase.losesResponse(treatment)) {
+                // The producer repeats the write by itself, and isn't idempotent.
+                store(topic, index);
+            }
+            return true;
+        });
     }
 
     private void store(String topic, int index) {
@@ -183,24 +285,38 @@ final class SimulatedService {
 
     private void recordWrite(String topic, int index, Entry.WriteState result) {
         if (!design.isSink) {
-            history.accept(new Entry.Write(1, topic, 0, -1, result, List.of(index)));
+            history.accept(new Entry.Write(number, topic, 0, -1, result, List.of(index)));
         }
     }
 
     /** A lost response doesn't keep the commit from taking effect. */
     private boolean commit(long[] offsets) {
-        if (Arrays.equals(offsets, kafka.committed)) {
+        if (!waitingCalls.isEmpty() || ownPartitions().allMatch(own -> offsets[own] == kafka.committed[own])) {
             return true;
         }
 
-        isBlocked = !state.calls.allow(KafkaCall.commit(1));
-        if (!isBlocked) {
+        Treatment treatment = state.calls.treat(KafkaCall.commit(number));
+        isBlocked = treatment == Treatment.Plain.DISCARD;
+        if (treatment instanceof Treatment.Hold hold) {
+            // The group rejects this commit, because it has gone on without the instance.
+            isBlocked = true;
+            hold.release().thenRun(() -> isBlocked = false);
+        } else if (!isBlocked && !(treatment instanceof Treatment.Fail)) {
+            SimulatedDatabase.losesResponse(treatment);
             isHit(ApiKeys.OFFSET_COMMIT, SimulatedKafka.INPUT);
-            System.arraycopy(offsets, 0, kafka.committed, 0, offsets.length);
-            kafka.lastCommitMs = state.clock.now().toEpochMilli();
-            kafka.firstCommitMs = kafka.firstCommitMs < 0 ? kafka.lastCommitMs : kafka.firstCommitMs;
+            storeOffsets(offsets);
         }
         return true;
+    }
+
+    private IntStream ownPartitions() {
+        return IntStream.range(0, SimulatedKafka.PARTITIONS).filter(partition -> group.isOwner(number, partition));
+    }
+
+    private void storeOffsets(long[] offsets) {
+        ownPartitions().forEach(partition -> kafka.committed[partition] = offsets[partition]);
+        kafka.lastCommitMs = state.clock.now().toEpochMilli();
+        kafka.firstCommitMs = kafka.firstCommitMs < 0 ? kafka.lastCommitMs : kafka.firstCommitMs;
     }
 
     private boolean isHit(ApiKeys api, String topic) {

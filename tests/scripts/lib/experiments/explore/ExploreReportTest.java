@@ -32,7 +32,8 @@ class ExploreReportTest {
         StringWriter out = new StringWriter();
         Cli.Common common = Connection.of("lab", TestCluster.quiet(), event -> {}, List.of());
         common.out = new PrintWriter(out, true);
-        var texts = new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass");
+        var texts =
+                new Trials.Texts("explore.safe", "explore.result", "explore.summary", "explore.pass", "explore.seed");
         var report =
                 new ExploreReport(common, Messages.of("en", "explore-messages"), texts, new JUnitReport(), 1, version);
         var failure = new TrialResult(

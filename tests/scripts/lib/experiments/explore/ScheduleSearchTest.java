@@ -133,7 +133,7 @@ class ScheduleSearchTest {
 
     private static ScheduleGenerator forApplication(boolean writes, boolean canScale, List<String> dependencies) {
         return ScheduleGenerator.forApplication(
-                1, Timeouts.FAST, Families.randomFaults(new Family.RandomScope(writes, canScale, dependencies)));
+                1, Timeouts.FAST, Families.randomFaults(new Family.RandomScope(writes, canScale, dependencies, false)));
     }
 
     /** Release 7785764b gives these checksums for the text of its first 500 schedules. */

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import scripts.lib.cluster.network.ProxyAccess;
+import scripts.lib.cluster.network.Tap;
 import scripts.lib.cluster.network.TcpProxy;
 import scripts.lib.core.cli.Cli;
 import scripts.lib.core.os.LocalPorts;
@@ -55,11 +56,9 @@ class DockerRunTest {
 
         try (ServerSocket server = new ServerSocket(0, 1, loopback)) {
             var address = new InetSocketAddress(loopback, server.getLocalPort());
-            try (TcpProxy open = new TcpProxy(ProxyAccess.LOOPBACK, address, () -> Optional.of(TcpProxy.Tap.NONE));
+            try (TcpProxy open = new TcpProxy(ProxyAccess.LOOPBACK, address, () -> Optional.of(Tap.NONE));
                     TcpProxy closed = new TcpProxy(
-                            new ProxyAccess(loopback, "", bridge.admits()),
-                            address,
-                            () -> Optional.of(TcpProxy.Tap.NONE));
+                            new ProxyAccess(loopback, "", bridge.admits()), address, () -> Optional.of(Tap.NONE));
                     Socket outsider = new Socket()) {
                 assertTrue(LocalPorts.isServed(new InetSocketAddress(loopback, open.port())));
                 outsider.setSoTimeout(60_000);

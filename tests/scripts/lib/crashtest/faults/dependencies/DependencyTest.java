@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import scripts.lib.cluster.network.ProxyAccess;
 import scripts.lib.crashtest.calls.Dependency;
+import scripts.lib.crashtest.calls.Treatment;
 import scripts.lib.crashtest.history.RunClock;
 import support.TestCluster;
 
@@ -43,7 +44,10 @@ class DependencyTest {
         server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         var address = (InetSocketAddress) server.getLocalSocketAddress();
         dependency = new Dependency(
-                "db", ProxyAccess.LOOPBACK, address, call -> !call.content().startsWith("blocked"));
+                "db",
+                ProxyAccess.LOOPBACK,
+                address,
+                call -> call.content().startsWith("blocked") ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD);
         inBackground(() -> {
             while (true) {
                 Socket client = server.accept();
@@ -76,7 +80,7 @@ class DependencyTest {
     }
 
     private Socket connect() throws IOException {
-        Socket socket = new Socket(InetAddress.getLoopbackAddress(), dependency.proxyPort());
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), dependency.proxyPort(1));
         socket.setSoTimeout(60_000);
         return socket;
     }

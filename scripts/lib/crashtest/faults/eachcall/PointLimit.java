@@ -1,4 +1,4 @@
-package scripts.lib.crashtest.faults.crashpoints;
+package scripts.lib.crashtest.faults.eachcall;
 
 import scripts.lib.crashtest.history.Entry;
 import scripts.lib.crashtest.history.Op;

@@ -1,11 +1,11 @@
-package scripts.lib.crashtest.faults.crashpoints;
+package scripts.lib.crashtest.faults.eachcall;
 
 import java.util.List;
 import scripts.lib.analysis.report.Html;
 import scripts.lib.crashtest.report.Svg;
 
 /** Draws the calls for one record as a sequence diagram, with the result of a crash before each call. */
-final class CrashPointChart {
+final class SequenceChart {
     private static final int WIDTH = 960;
     private static final int APP_X = 200;
     private static final int FIRST_TARGET_X = 520;
@@ -22,7 +22,7 @@ final class CrashPointChart {
     private final List<String> targets;
     private final Html svg = Html.of("svg");
 
-    CrashPointChart(List<Point> points) {
+    SequenceChart(List<Point> points) {
         this.points = points;
         targets = points.stream().map(Point::target).distinct().toList();
     }

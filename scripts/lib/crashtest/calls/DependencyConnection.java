@@ -1,0 +1,129 @@
+package scripts.lib.crashtest.calls;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import scripts.lib.cluster.network.Tap;
+
+/** Follows one connection to a dependency, and treats each call as the faults demand. It runs on the proxy's thread. */
+final class DependencyConnection implements Tap {
+    /** Decides what happens to the calls. */
+    interface Policy extends Interceptor {
+        /** Sees a whole call after the server got it, and returns true to reset the connection. */
+        boolean dropsResponse(Call call);
+    }
+
+    private final CallReader calls;
+    private final Policy policy;
+    private Wire wire;
+
+    /** Is present while a call is held, and collects everything that the client sends. */
+    private Optional<StringBuilder> held = Optional.empty();
+
+    private Optional<Refusal> refusal = Optional.empty();
+    private Optional<Treatment.LoseResponse> loss = Optional.empty();
+
+    DependencyConnection(CallReader calls, Policy policy) {
+        this.calls = calls;
+        this.policy = policy;
+    }
+
+    @Override
+    public void onOpen(Wire newWire) {
+        wire = newWire;
+    }
+
+    @Override
+    public Action onRequest(ByteBuffer buffer) {
+        String bytes = decode(buffer);
+        Optional<Call> call = calls.onRequest(bytes);
+        if (held.isPresent()) {
+            held.get().append(bytes);
+            return Action.WITHHOLD;
+        }
+        if (refusal.isPresent()) {
+            return send(refusal.get().onRequest(bytes));
+        }
+        if (call.isEmpty()) {
+            return Action.FORWARD;
+        }
+
+        loss = Optional.empty();
+
+        // If the client hasn't waited for the previous response, that response may never come.
+        return dropsResponse() ? Action.RESET : apply(policy.treat(call.get()), bytes);
+    }
+
+    private Action apply(Treatment treatment, String bytes) {
+        if (treatment instanceof Treatment.Fail fail) {
+            refusal = calls.refuse(bytes);
+            return refusal.isPresent()
+                    ? send(refusal.get().start())
+                    : apply(fail.otherwise().get(), bytes);
+        }
+        if (treatment instanceof Treatment.Hold hold) {
+            held = Optional.of(new StringBuilder(bytes));
+            hold.release().thenRun(() -> wire.execute(this::release));
+            return Action.WITHHOLD;
+        }
+
+        if (treatment instanceof Treatment.LoseResponse lose) {
+            loss = Optional.of(lose);
+        }
+        return treatment == Treatment.Plain.DISCARD ? Action.RESET : Action.FORWARD;
+    }
+
+    private void release() {
+        wire.toServer(encode(held.orElseThrow().toString()));
+        held = Optional.empty();
+    }
+
+    @Override
+    public Action onResponse(ByteBuffer buffer) {
+        String bytes = decode(buffer);
+        if (refusal.isPresent()) {
+            return send(refusal.get().onResponse(bytes));
+        }
+        return mayDeliver(bytes) ? Action.FORWARD : Action.RESET;
+    }
+
+    /** The reader of the calls sees what the client sees. */
+    private Action send(Refusal.Output output) {
+        refusal = refusal.filter(active -> !active.isOver());
+        if (!output.toServer().isEmpty()) {
+            wire.toServer(encode(output.toServer()));
+        }
+        if (!output.toClient().isEmpty()) {
+            if (!mayDeliver(output.toClient())) {
+                return Action.RESET;
+            }
+            wire.toClient(encode(output.toClient()));
+        }
+        return Action.WITHHOLD;
+    }
+
+    private boolean mayDeliver(String response) {
+        if (!calls.onResponse(response)) {
+            return true;
+        }
+
+        policy.onResponse(calls, response);
+        loss.ifPresent(lose -> lose.onLoss().run());
+        return !dropsResponse() && loss.isEmpty();
+    }
+
+    private boolean dropsResponse() {
+        return calls.takeEndedCall().filter(policy::dropsResponse).isPresent();
+    }
+
+    private static String decode(ByteBuffer buffer) {
+        byte[] bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return new String(bytes, ISO_8859_1);
+    }
+
+    private static ByteBuffer encode(String bytes) {
+        return ByteBuffer.wrap(bytes.getBytes(ISO_8859_1));
+    }
+}

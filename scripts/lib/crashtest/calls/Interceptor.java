@@ -1,0 +1,14 @@
+package scripts.lib.crashtest.calls;
+
+/** Sees each call to Kafka or to a dependency before the server does. Several proxies' threads may call it at once. */
+public interface Interceptor {
+    Treatment treat(Call call);
+
+    /**
+     * Sees a dependency's response, possibly in several pieces.
+     *
+     * @param connection is that of the call
+     * @param bytes are Latin-1 text, and must never be shown or stored
+     */
+    default void onResponse(Object connection, String bytes) {}
+}

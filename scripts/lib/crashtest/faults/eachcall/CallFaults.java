@@ -1,0 +1,130 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import scripts.lib.core.events.Event;
+import scripts.lib.crashtest.app.RunPlan;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.faults.AppTraits;
+import scripts.lib.crashtest.faults.Family;
+import scripts.lib.crashtest.faults.Injector;
+import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.faults.StageFault;
+import scripts.lib.crashtest.faults.Step;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.report.Section;
+import scripts.lib.experiments.explore.FaultKind;
+import scripts.lib.experiments.scenario.ScenarioAction;
+import scripts.lib.faults.model.Fault;
+import scripts.lib.faults.model.Typos;
+
+/** The faults at the calls for one record. */
+public final class CallFaults implements Family {
+    private static final StageFault CRASH_POINTS = new StageFault(
+            "crash app at each call",
+            "Crash before each call",
+            line -> line.hasRemaining("at") || line.hasRemaining("each"),
+            stage -> new TableRun(stage, new Selection(List.of(CallFault.CRASH), Selection.EACH_CALL, true)).run());
+
+    @Override
+    public List<Fault> faults() {
+        return List.of(CallStep.INSTANCE, CRASH_POINTS);
+    }
+
+    @Override
+    public Optional<String> findError(ScenarioAction action, RunPlan plan) {
+        if (!action.fault().equals(Optional.of(CallStep.INSTANCE))) {
+            return Optional.empty();
+        }
+
+        List<String> targets = new ArrayList<>(plan.servers().faultTargets());
+        targets.add(Call.KAFKA);
+        String[] name = CallStep.selectionOf(action.request()).call().split(": ", 2);
+        return name.length == 1 || targets.contains(name[0])
+                ? Optional.empty()
+                : Optional.of("'" + name[0] + "' is neither Kafka nor a dependency." + Typos.suggest(name[0], targets));
+    }
+
+    @Override
+    public int reservedRecords() {
+        return TableRun.RESERVED_RECORDS;
+    }
+
+    @Override
+    public Optional<String> scenarioName() {
+        return Optional.of("calls");
+    }
+
+    @Override
+    public Map<String, Step> singleStepScenarios() {
+        return Map.of("crash-points", Step.of(CRASH_POINTS.step));
+    }
+
+    @Override
+    public List<Step> steps(Scope scope, AppTraits app) {
+        boolean hasOtherCalls = app.plan().input().isHttp()
+                || !app.plan().servers().dependencies().isEmpty();
+        return scope == Scope.ALL || hasOtherCalls ? List.of(Step.of(CallStep.WHOLE_TABLE)) : List.of();
+    }
+
+    @Override
+    public Optional<String> describeUntested(History history) {
+        return history.all(PlannedTable.class).stream().anyMatch(PlannedTable::whole)
+                ? Optional.empty()
+                : Optional.of("Every fault at each call. Use --scenario calls.");
+    }
+
+    @Override
+    public List<FaultKind> randomFaults(RandomScope scope) {
+        return Stream.of(CallFault.values())
+                .filter(fault -> scope.includesCalls())
+                .filter(fault -> scope.canScale() || !fault.movesPartitions())
+                .filter(fault -> !scope.dependencies().isEmpty() || fault != CallFault.OVERTAKEN)
+                .map(fault -> FaultKind.of(
+                        fault.word() + "-at-each-call",
+                        CallStep.INSTANCE,
+                        fault.word() + " at " + Selection.EACH_CALL,
+                        2))
+                .toList();
+    }
+
+    /** A single column that can't apply is skipped like any other fault. */
+    @Override
+    public Injector join(Stage stage) {
+        return new Injector() {
+            @Override
+            public Optional<String> whyInapplicable(ScenarioAction action, AppTraits app) {
+                if (!action.fault().equals(Optional.of(CallStep.INSTANCE))) {
+                    return Optional.empty();
+                }
+
+                List<Optional<Gap>> obstacles = CallStep.selectionOf(action.request()).faults().stream()
+                        .map(fault -> TableRun.findColumnObstacle(stage, fault))
+                        .toList();
+                return obstacles.contains(Optional.empty())
+                        ? Optional.empty()
+                        : obstacles.get(0).map(Gap::asClause);
+            }
+        };
+    }
+
+    @Override
+    public List<Class<? extends Entry>> entries() {
+        return List.of(PlannedTable.class, TestedPoint.class, TestedCell.class, PointLimit.class);
+    }
+
+    @Override
+    public List<HistoryCheck> checks() {
+        return List.of(new TableCheck());
+    }
+
+    @Override
+    public Optional<Section> readSection(Event verdict) {
+        return CallTable.read(verdict);
+    }
+}

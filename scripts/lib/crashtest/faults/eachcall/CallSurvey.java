@@ -1,0 +1,99 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import scripts.lib.crashtest.calls.Hook;
+import scripts.lib.crashtest.calls.Treatment;
+import scripts.lib.crashtest.faults.Stage;
+
+/** Observes which calls the application makes for one record. */
+final class CallSurvey {
+    /** The calls may vary from record to record, so several are observed. */
+    static final int PROBES = 3;
+
+    private static final Duration BACKGROUND_TIME = Duration.ofMillis(1_500);
+
+    private final Stage stage;
+    private final SingleRecords records;
+    private final Set<String> kindsWithPoints = new HashSet<>();
+    private final Set<Point> continuations = new HashSet<>();
+    private final Set<Point> ofPollers = new HashSet<>();
+    private List<Point> points = List.of();
+
+    CallSurvey(Stage stage, SingleRecords records) {
+        this.stage = stage;
+        this.records = records;
+    }
+
+    List<Point> run() throws Exception {
+        try (Hook listener = stage.calls().intercept(call -> {
+            records.background.add(call);
+            return Treatment.Plain.FORWARD;
+        })) {
+            stage.clock().watchFor(BACKGROUND_TIME);
+        }
+
+        for (int probe = 0; probe < PROBES && records.hasSpare(1); probe++) {
+            probe();
+        }
+        explainOmissions();
+        return points;
+    }
+
+    /** Returns true if the call directly follows another statement of its transaction. */
+    boolean continuesTransaction(Point point) {
+        return continuations.contains(point);
+    }
+
+    /** Returns true if the call comes after a poll has fetched the record. */
+    boolean belongsToPoller(Point point) {
+        return ofPollers.contains(point);
+    }
+
+    private void probe() throws Exception {
+        CallSequence sequence = records.nextSequence();
+        try (Hook observer = stage.calls().intercept(Trap.observing(sequence))) {
+            records.feedAndMeasure();
+        }
+
+        // This may feed further records, whose calls must not be taken for those of the probe.
+        records.settle();
+
+        points = CallSequence.merge(points, sequence.points());
+        sequence.matches().stream()
+                .dropWhile(match -> records.background.causeOf(match.call()).isEmpty())
+                .forEach(match -> ofPollers.add(match.point()));
+        continuations.addAll(sequence.continuations());
+        sequence.matches().forEach(match -> kindsWithPoints.add(match.call().kind()));
+    }
+
+    private void explainOmissions() {
+        List<String> ignored = records.background
+                .calls()
+                .filter(call -> !call.endsTransaction() && !call.beginsTransaction())
+                .filter(call -> !kindsWithPoints.contains(call.kind()))
+                .map(call -> stage.plan().secrets().hide("'" + call.name() + "'"))
+                .distinct()
+                .sorted()
+                .toList();
+        if (!ignored.isEmpty()) {
+            stage.note("These calls got no fault, because they also occur without input, and neither they nor their"
+                    + " responses contained the record's ID: " + String.join(", ", ignored) + ".");
+        }
+
+        for (String dependency : stage.plan().servers().dependencies()) {
+            List<Point> own = points.stream()
+                    .filter(point -> point.target().equals(dependency))
+                    .toList();
+            if (own.isEmpty()) {
+                stage.note("No call to " + dependency + " got a fault, because a single record caused none.");
+            } else if (own.stream().allMatch(point -> point.label().isEmpty())) {
+                stage.note("The calls to " + dependency
+                        + " are numbered, because they are encrypted or their protocol is unknown. To see"
+                        + " their names, turn off TLS for this test, as with PostgreSQL's sslmode=disable.");
+            }
+        }
+    }
+}

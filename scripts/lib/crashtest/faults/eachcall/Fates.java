@@ -1,0 +1,67 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.util.Optional;
+import scripts.lib.crashtest.checks.IdCopies;
+import scripts.lib.crashtest.checks.OrderCheck;
+import scripts.lib.crashtest.history.Compare;
+import scripts.lib.crashtest.history.History;
+
+/** Finds out what became of single records. */
+final class Fates {
+    private final History history;
+    private final IdCopies actual;
+    private final Optional<IdCopies> reference;
+    private final OrderCheck.Misplaced misplaced;
+
+    Fates(History history) {
+        this.history = history;
+        actual = new IdCopies(history);
+        reference = history.references.stream()
+                .findFirst()
+                .filter(run -> history.header.compare() == Compare.RECORDS && run.isComplete())
+                .map(IdCopies::new);
+        misplaced = OrderCheck.findMisplaced(history);
+    }
+
+    int copies(int input) {
+        int copies = actual.copies(input);
+        return history.header.compare() == Compare.IDS && copies > 0
+                ? 1 + actual.duplicatePeriods(input, 1).size()
+                : copies;
+    }
+
+    /** After a pause, a repeated record must not replace a newer one, even if a still newer one follows. */
+    Fate of(int input, CallFault fault) {
+        if (misplaced.late().contains(input)
+                || (fault == CallFault.PAUSE && misplaced.repeatedLast().contains(input))) {
+            return Fate.REORDERED;
+        }
+
+        if (fault.failsCall() && actual.isDeadLettered(input) && byCopies(input) != Fate.DUPLICATED) {
+            return Fate.DEAD_LETTER;
+        }
+
+        Fate fate = byCopies(input);
+        if (fate == Fate.LOST && actual.isPartial(input)) {
+            return history.inputs.isRejected(input) ? Fate.NOT_ACCEPTED : Fate.PARTIAL;
+        }
+
+        // A request that wasn't accepted may have no effect.
+        boolean isAbsent = fate == Fate.LOST || (fate == Fate.UNKNOWN && !actual.isAnywhere(input));
+        return isAbsent && history.hasHttpInput() && !history.inputs.isAcknowledged(input) ? Fate.NOT_ACCEPTED : fate;
+    }
+
+    private Fate byCopies(int input) {
+        int expected = history.header.compare() == Compare.IDS
+                ? 1
+                : reference.map(run -> run.copies(input)).orElse(0);
+        if (expected == 0) {
+            return Fate.UNKNOWN;
+        }
+        if (copies(input) < expected
+                || reference.filter(run -> actual.hasFewerThan(run, input)).isPresent()) {
+            return Fate.LOST;
+        }
+        return copies(input) == expected ? Fate.ONCE : Fate.DUPLICATED;
+    }
+}

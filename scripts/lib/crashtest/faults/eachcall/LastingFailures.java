@@ -1,0 +1,100 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.time.Duration;
+import java.util.Optional;
+import scripts.lib.crashtest.app.Instance;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.Hook;
+import scripts.lib.crashtest.calls.Treatment;
+import scripts.lib.crashtest.faults.Stage;
+
+/** The trials in which a call keeps failing while something else happens. */
+final class LastingFailures {
+    private LastingFailures() {}
+
+    private abstract static class Outage extends Trial {
+        private static final Treatment ERROR_OR_RESET = new Treatment.Fail(() -> Treatment.Plain.DISCARD);
+
+        volatile boolean hasRetried;
+        private volatile boolean isOver;
+
+        Outage(Stage stage, SingleRecords records) {
+            super(stage, records);
+        }
+
+        @Override
+        public Treatment onHit(Call call) {
+            return ERROR_OR_RESET;
+        }
+
+        @Override
+        public Treatment afterHit(Call hit, Call later) {
+            if (isOver || !later.kind().equals(hit.kind())) {
+                return Treatment.Plain.FORWARD;
+            }
+
+            hasRetried = true;
+            return ERROR_OR_RESET;
+        }
+
+        @Override
+        void release() {
+            isOver = true;
+        }
+    }
+
+    static final class Stop extends Outage {
+        private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
+
+        Stop(Stage stage, SingleRecords records) {
+            super(stage, records);
+        }
+
+        @Override
+        Optional<Gap> follow(Hit hit) throws Exception {
+            try (Hook excuse = clock.excuses().excuseWhile(() -> true)) {
+                clock.within(RETRY_WAIT, () -> hasRetried);
+                hit.caller().stop();
+            }
+
+            release();
+            hit.caller().shortenTimeouts(true);
+            hit.caller().start();
+            return Optional.empty();
+        }
+    }
+
+    /** Another instance leaves, so that the caller gets the partition of the failing record back. */
+    static final class Rebalance extends Outage {
+        Rebalance(Stage stage, SingleRecords records) {
+            super(stage, records);
+        }
+
+        @Override
+        Optional<Gap> follow(Hit hit) throws Exception {
+            Instance other = stage.instances().wanted().stream()
+                    .filter(instance -> instance.number() != hit.caller().number())
+                    .reduce((first, second) -> second)
+                    .orElseThrow();
+            int joins = hit.caller().joins();
+
+            try (Hook excuse = clock.excuses().excuseWhile(() -> true)) {
+                other.retire();
+                awaitRejoin(hit.caller(), joins);
+            }
+            return Optional.empty();
+        }
+
+        @Override
+        void recover(Hit hit) throws Exception {
+            records.settle();
+            records.feedEveryPartition();
+
+            int joins = hit.caller().joins();
+            stage.instances().add();
+            records.settle();
+            awaitRejoin(hit.caller(), joins);
+            records.feedEveryPartition();
+        }
+    }
+}

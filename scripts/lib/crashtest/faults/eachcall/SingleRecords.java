@@ -1,0 +1,146 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import scripts.lib.crashtest.app.AppTimeouts;
+import scripts.lib.crashtest.app.InputProgress;
+import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.faults.StageClock;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.input.InputRecords;
+
+/** Feeds records one at a time, and waits until the application is done with them. */
+final class SingleRecords {
+    static final Duration QUIET_TIME = Duration.ofMillis(150);
+
+    /** A nudge, and the one that a drain may add, take this many records. */
+    private static final int RECORDS_FOR_NUDGES = 48;
+
+    private static final Duration MIN_OUTPUT_WAIT = Duration.ofSeconds(1);
+    private static final Duration MIN_COMMIT_WAIT = Duration.ofSeconds(3);
+    private static final int MAX_KEY_DISTANCE = 256;
+
+    final Background background = new Background();
+
+    private final Stage stage;
+    private final StageClock clock;
+    private final InputProgress progress;
+    private final InputRecords records;
+
+    /** The longest time from feeding a record until its output appeared, without a fault. */
+    private Duration outputDelay = Duration.ZERO;
+
+    SingleRecords(Stage stage) {
+        this.stage = stage;
+        clock = stage.clock();
+        progress = stage.input().progress();
+        records = stage.plan().records();
+    }
+
+    boolean hasSpare(int count) {
+        return stage.input().pacing().hasSpareRecords(count);
+    }
+
+    /** Returns an empty sequence for the record that will be fed next. */
+    CallSequence nextSequence() {
+        int index = progress.fed();
+        return new CallSequence(background, records.id(index), call -> {
+            List<Integer> inputs = new ArrayList<>(call.inputs());
+            records.sourcesIn(call.content().getBytes(ISO_8859_1))
+                    .filter(input -> input <= index)
+                    .forEach(inputs::add);
+            return !inputs.isEmpty() && !inputs.contains(index);
+        });
+    }
+
+    /** Feeds a record without a fault, measures how long its output takes, and waits for its last call. */
+    void feedAndMeasure() throws Exception {
+        long startNanos = clock.time().nanoTime();
+        BooleanSupplier hasOutput = feed(1);
+        awaitOutput(stage.plan().limits().outputDelay(), hasOutput);
+        outputDelay = AppTimeouts.max(outputDelay, clock.time().since(startNanos));
+        awaitCommits();
+        clock.watchFor(QUIET_TIME);
+    }
+
+    /** Returns a test of whether any of these records has reached the output, as far as that has been read. */
+    BooleanSupplier feed(int count) {
+        int first = progress.fed();
+        long sizeBefore = progress.output.size();
+        stage.input().feeder().feedMore(count);
+        return () -> progress.output.tracksIds()
+                ? IntStream.range(first, first + count).anyMatch(progress.output::isSettled)
+                : progress.output.size() > sizeBefore;
+    }
+
+    /** Returns how many records follow this one, up to and including the next one with its key. */
+    OptionalInt distanceToSameKey(int index) {
+        byte[] key = records.get(index).key();
+        return IntStream.rangeClosed(1, MAX_KEY_DISTANCE)
+                .takeWhile(distance -> key != null && hasSpare(distance))
+                .filter(distance ->
+                        Arrays.equals(key, records.get(index + distance).key()))
+                .findFirst();
+    }
+
+    /** Returns how long a record's calls and its output may take. */
+    Duration handlingTime() {
+        return AppTimeouts.max(MIN_OUTPUT_WAIT, outputDelay.multipliedBy(2));
+    }
+
+    boolean awaitOutput(Duration timeout, BooleanSupplier condition) throws Exception {
+        return clock.within(timeout, () -> {
+            stage.input().readOutput();
+            return condition.getAsBoolean();
+        });
+    }
+
+    /** For an application that never commits, there is nothing to wait for. */
+    boolean isCommitted(int index) {
+        return !(progress.hasRequests || stage.traffic().commitsOffsets()) || progress.isCommitted(index);
+    }
+
+    /** Waits until every record is committed, because a later crash would otherwise repeat it. Throws at a stall. */
+    void settle() throws Exception {
+        if (!clock.within(clock.timeouts().patience(), () -> !stage.instances().isAnyStarting())) {
+            throw clock.giveUp(Entry.StallKind.NOT_STARTED);
+        }
+
+        // A drain feeds further records to a slow application, which a small file can't spare.
+        if (!hasSpare(RECORDS_FOR_NUDGES)) {
+            awaitOutput(clock.timeouts().patience(), () -> progress.handledPrefix() == progress.fed());
+        }
+        stage.input().drain();
+
+        // An application may skip a record or give up on a commit, and then commits only with a later record.
+        if (!awaitCommits() && !progress.hasRequests) {
+            feedEveryPartition();
+        }
+        clock.watchFor(QUIET_TIME);
+    }
+
+    /** Does nothing if an input file can't spare the records. */
+    void feedEveryPartition() throws Exception {
+        if (hasSpare(RECORDS_FOR_NUDGES)) {
+            stage.input().nudge();
+            stage.input().drain();
+            awaitCommits();
+        }
+    }
+
+    private boolean awaitCommits() throws Exception {
+        // The application may have exited because of an error.
+        clock.within(clock.timeouts().patience(), () -> !stage.instances().isAnyStarting());
+        return clock.within(
+                AppTimeouts.max(MIN_COMMIT_WAIT, clock.timeouts().commitDelay().multipliedBy(2)),
+                () -> IntStream.range(progress.committedPrefix(), progress.fed())
+                        .allMatch(this::isCommitted));
+    }
+}

@@ -1,0 +1,133 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import scripts.lib.checks.verdict.Quantity;
+import scripts.lib.core.util.Guarantee;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.checks.Finding;
+import scripts.lib.crashtest.checks.HistoryCheck;
+import scripts.lib.crashtest.faults.eachcall.CallTable.Row;
+import scripts.lib.crashtest.history.History;
+import scripts.lib.crashtest.history.Period;
+
+/** Says what became of the record in each cell. The general checks count it in the verdict. */
+final class TableCheck implements HistoryCheck {
+    @Override
+    public List<Finding> check(History history) {
+        List<Period> periods = history.periods().stream()
+                .filter(period -> !period.all(TestedPoint.class).isEmpty()
+                        || !period.all(TestedCell.class).isEmpty())
+                .toList();
+        if (periods.isEmpty()) {
+            return List.of();
+        }
+
+        Guarantee guarantee = history.header.guarantee();
+        Fates fates = new Fates(history);
+        List<Finding> findings = new ArrayList<>();
+        List<Row> allRows = new ArrayList<>();
+        for (Period period : periods) {
+            TableReader reader = new TableReader(history, fates, period);
+            List<Row> rows = reader.rows();
+            allRows.addAll(rows);
+            for (CallFault fault : CallFault.values()) {
+                Stream.of(Fate.values())
+                        .filter(fate -> fate.fails(guarantee))
+                        .flatMap(fate -> explain(rows, fault, fate).stream())
+                        .forEach(text -> findings.add(new Finding.Cause(period.number, text)));
+                rows.stream()
+                        .filter(row -> !row.call().equals(Call.BEGIN))
+                        .filter(row -> row.cell(fault)
+                                .filter(cell -> cell.fate().fails(guarantee))
+                                .isPresent())
+                        .forEach(row -> findings.add(
+                                new Finding.RepeatStep(period.number, CallStep.text(fault, reader.nameOf(row)))));
+            }
+            if (!having(rows, CallFault.PAUSE, Fate.REORDERED).isEmpty()) {
+                findings.add(new Finding.Failure(
+                        "A paused instance stored an old record after a newer one of the same key.",
+                        Set.of(period.number)));
+            }
+        }
+
+        findings.add(new CallTable(allRows, guarantee));
+        findings.addAll(describeCoverage(history, allRows));
+        return findings;
+    }
+
+    private static List<Row> having(List<Row> rows, CallFault fault, Fate fate) {
+        return rows.stream()
+                .filter(row ->
+                        row.cell(fault).filter(cell -> cell.fate() == fate).isPresent())
+                .toList();
+    }
+
+    private static Optional<String> explain(List<Row> rows, CallFault fault, Fate fate) {
+        List<Row> affected = having(rows, fault, fate);
+        if (affected.isEmpty()) {
+            return Optional.empty();
+        }
+
+        String subject = fault == CallFault.CRASH
+                ? "A crash " + describeSpan(rows, affected)
+                : fault.subject + " "
+                        + affected.stream().map(TableCheck::nameOf).collect(Collectors.joining(" or "));
+        return Optional.of(subject + " " + fate.effect + ".");
+    }
+
+    /** Describes the first consecutive crash points among the affected ones. */
+    private static String describeSpan(List<Row> rows, List<Row> affected) {
+        int first = rows.indexOf(affected.get(0));
+        int last = first;
+        while (last + 1 < rows.size() && affected.contains(rows.get(last + 1))) {
+            last++;
+        }
+        return first == 0
+                ? "before " + nameOf(rows.get(last))
+                : "between " + nameOf(rows.get(first - 1)) + " and " + nameOf(rows.get(last));
+    }
+
+    /** The number tells equal calls apart, such as the commits of two transactions. */
+    private static String nameOf(Row row) {
+        return "call " + row.number() + " (" + row.name() + ")";
+    }
+
+    private static List<Finding> describeCoverage(History history, List<Row> rows) {
+        List<Finding> findings = new ArrayList<>();
+        int unreached = having(rows, CallFault.CRASH, Fate.NOT_REACHED).size();
+        if (unreached > 0) {
+            findings.add(new Finding.Caveat(
+                    unreached + " of " + Quantity.of(rows.size(), "crash point") + " couldn't be reached."));
+        }
+        history.last(PointLimit.class)
+                .ifPresent(limit ->
+                        findings.add(new Finding.Note("The limit of crash points was reached, so only the first "
+                                + limit.tested() + " of " + limit.calls() + " calls were tested.")));
+
+        for (Gap gap : Gap.values()) {
+            List<CallFault> faults = rows.stream()
+                    .flatMap(row -> row.cells().stream())
+                    .filter(cell -> gap.isUntested && cell.gap().equals(Optional.of(gap)))
+                    .map(CallTable.Cell::fault)
+                    .sorted()
+                    .toList();
+            if (!faults.isEmpty()) {
+                findings.add(new Finding.Untested(Quantity.of(faults.size(), "cell") + " under "
+                        + faults.stream().distinct().map(CallFault::heading).collect(Collectors.joining(" and "))
+                        + ". " + gap.reason));
+            }
+        }
+        rows.stream()
+                .filter(row -> row.call().matches("[A-Z]+ /.*"))
+                .map(Row::target)
+                .distinct()
+                .forEach(target -> findings.add(new Finding.Untested("Errors inside a successful response from "
+                        + target + ", such as a rejected item of a bulk request. Their format differs for each API.")));
+        return findings;
+    }
+}

@@ -1,0 +1,228 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import scripts.lib.core.cli.OperatingSystem;
+import scripts.lib.crashtest.calls.Hook;
+import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.faults.StageClock;
+import scripts.lib.crashtest.history.Entry;
+
+/** Learns the calls for one record, and then tests the selected cells, with a new record for each. */
+final class TableRun {
+    private static final int MAX_POINTS = 20;
+
+    /** An input file must have the records for the crashes. The other columns get those that it can spare. */
+    static final int RESERVED_RECORDS = CallSurvey.PROBES + MAX_POINTS;
+
+    /** A call that a record doesn't cause gets further records. */
+    private static final int ATTEMPTS = 3;
+
+    private final Stage stage;
+    private final Selection selection;
+    private final SingleRecords records;
+    private final CallSurvey survey;
+    private final Set<Point> unreached = new HashSet<>();
+    private List<Point> points;
+    private boolean hasHit;
+
+    TableRun(Stage stage, Selection selection) {
+        this.stage = stage;
+        this.selection = selection;
+        records = new SingleRecords(stage);
+        survey = new CallSurvey(stage, records);
+    }
+
+    void run() throws Exception {
+        records.settle();
+        stage.input().pacing().releaseReserve(RESERVED_RECORDS);
+        points = survey.run().stream()
+                .filter(point -> selection.includesBegin() || !point.beginsTransaction())
+                .toList();
+
+        List<Point> selected = points.stream()
+                .filter(point -> selection.includes(numberOf(point), hide(point.name())))
+                .toList();
+        List<Point> tested = selected.subList(0, Math.min(selected.size(), MAX_POINTS));
+        stage.record(new PlannedTable(
+                tested.stream().map(point -> hide(point.name())).toList(),
+                tested.stream().map(this::numberOf).toList(),
+                selection.faults().stream().map(CallFault::word).toList(),
+                selection.isWholeTable()));
+        if (tested.size() < selected.size()) {
+            stage.record(new PointLimit(tested.size(), selected.size()));
+        }
+
+        boolean lacksRecords = points.isEmpty() && !records.hasSpare(1);
+        for (CallFault fault : selection.faults()) {
+            for (Point point : tested) {
+                Optional<Gap> obstacle = findObstacle(fault, point);
+                lacksRecords |= fault == selection.faults().get(0) && obstacle.equals(Optional.of(Gap.FEW_RECORDS));
+                if (obstacle.isPresent()) {
+                    record(fault, point, Optional.empty(), obstacle);
+                } else {
+                    test(fault, point);
+                }
+            }
+        }
+        if (lacksRecords) {
+            stage.record(new Entry.Missed("the input file had too few records"));
+        } else if (!hasHit) {
+            stage.record(new Entry.Missed(explainMiss(tested)));
+        }
+    }
+
+    private String explainMiss(List<Point> tested) {
+        if (tested.isEmpty() && !points.isEmpty()) {
+            return "the application's calls for one record are "
+                    + points.stream()
+                            .map(point -> hide("'" + point.name() + "'"))
+                            .collect(Collectors.joining(", "));
+        }
+        return unreached.size() == tested.size()
+                ? "the application made no call for a single record"
+                : "it applies to none of the selected calls";
+    }
+
+    private int numberOf(Point point) {
+        return points.indexOf(point) + 1;
+    }
+
+    private String hide(String text) {
+        return stage.plan().secrets().hide(text);
+    }
+
+    /** Returns why a fault can't be tested at any call. */
+    static Optional<Gap> findColumnObstacle(Stage stage, CallFault fault) {
+        if (fault.movesPartitions()
+                && (!stage.traffic().hasJoinedGroup() || stage.plan().input().isHttp())) {
+            return Optional.of(Gap.NO_GROUP);
+        }
+        if (fault.movesPartitions() && stage.instances().wanted().size() < 2) {
+            return Optional.of(Gap.ONE_INSTANCE);
+        }
+        if (fault == CallFault.OVERTAKEN
+                && stage.plan().input().isHttp()
+                && stage.plan().header().keys().isPresent()) {
+            return Optional.of(Gap.ONE_REQUEST);
+        }
+
+        boolean needsSignals = fault.movesPartitions() || fault == CallFault.STOP;
+        return needsSignals && !OperatingSystem.hasSignals() ? Optional.of(Gap.NO_SIGNALS) : Optional.empty();
+    }
+
+    private Optional<Gap> findObstacle(CallFault fault, Point point) {
+        Optional<Gap> general = findColumnObstacle(stage, fault);
+        if (general.isPresent()) {
+            return general;
+        }
+        if (fault == CallFault.OVERTAKEN && point.goesToKafka()) {
+            return Optional.of(Gap.KEEPS_ORDER);
+        }
+
+        Optional<Gap> repetition = selection.isOneCall() ? Optional.empty() : findRepetition(fault, point);
+        if (repetition.isPresent()) {
+            return repetition;
+        }
+        if (unreached.contains(point)) {
+            return Optional.of(Gap.NOT_REACHED);
+        }
+
+        return records.hasSpare(fault == CallFault.OVERTAKEN ? 2 : 1) ? Optional.empty() : Optional.of(Gap.FEW_RECORDS);
+    }
+
+    /** Finds the cells that can't differ from another one. */
+    private Optional<Gap> findRepetition(CallFault fault, Point point) {
+        boolean keepsFailing = fault == CallFault.STOP || fault == CallFault.REBALANCE;
+        if (keepsFailing && point.commitsOffsets() && selection.isWholeTable()) {
+            return Optional.of(fault == CallFault.STOP ? Gap.SAME_AS_CRASH : Gap.SAME_AS_PAUSE);
+        }
+        return keepsFailing && survey.continuesTransaction(point)
+                ? Optional.of(Gap.SAME_AS_PREVIOUS)
+                : Optional.empty();
+    }
+
+    private void test(CallFault fault, Point point) throws Exception {
+        int input = 0;
+        for (int attempt = 0; attempt < ATTEMPTS && records.hasSpare(1); attempt++) {
+            input = stage.input().progress().fed();
+            if (tryHit(fault, point)) {
+                hasHit = true;
+                return;
+            }
+        }
+
+        unreached.add(point);
+        record(fault, point, Optional.of(input), Optional.of(Gap.NOT_REACHED));
+    }
+
+    /** Returns false if the application didn't make the call for this record. */
+    private boolean tryHit(CallFault fault, Point point) throws Exception {
+        StageClock clock = stage.clock();
+        int input = stage.input().progress().fed();
+        Trial trial = newTrial(fault);
+        Trap trap = new Trap(records.nextSequence(), point::equals, trial, records.background, clock.time());
+
+        Optional<Trial.Hit> hit;
+        try (Hook hook = stage.calls().intercept(trap)) {
+            records.feed(1);
+            clock.within(clock.timeouts().patience(), () -> trap.hasFired() || records.isCommitted(input));
+            clock.within(records.handlingTime(), trap::hasFired);
+            hit = trap.disarm().map(call -> new Trial.Hit(input, trial.callerOf(call), trap));
+            if (hit.isPresent()) {
+                follow(trial, hit.get(), fault, point);
+            }
+        } finally {
+            trap.disarm();
+            trial.release();
+        }
+
+        if (hit.isPresent()) {
+            trial.recover(hit.get());
+
+            // A poller may still repeat its work. It has finished once it publishes another record.
+            if (survey.belongsToPoller(point) && records.hasSpare(MAX_POINTS)) {
+                records.feed(1);
+                records.settle();
+            }
+        } else {
+            records.settle();
+        }
+        return hit.isPresent();
+    }
+
+    /** If the application fails meanwhile, the history must still say in which cell. */
+    private void follow(Trial trial, Trial.Hit hit, CallFault fault, Point point) throws Exception {
+        Optional<Gap> gap = Optional.of(Gap.ENDED_EARLY);
+        try {
+            gap = trial.follow(hit);
+        } finally {
+            record(fault, point, Optional.of(hit.input()), gap);
+        }
+    }
+
+    private Trial newTrial(CallFault fault) {
+        return switch (fault) {
+            case CRASH -> new SingleFailures.Crash(stage, records);
+            case ERROR -> new SingleFailures.TemporaryError(stage, records);
+            case LOST_RESPONSE -> new SingleFailures.LostResponse(stage, records);
+            case STOP -> new LastingFailures.Stop(stage, records);
+            case REBALANCE -> new LastingFailures.Rebalance(stage, records);
+            case PAUSE -> new HeldCalls.Pause(stage, records);
+            case OVERTAKEN -> new HeldCalls.Overtaken(stage, records);
+        };
+    }
+
+    /** A crash keeps the entry that earlier releases wrote for it. */
+    private void record(CallFault fault, Point point, Optional<Integer> input, Optional<Gap> gap) {
+        if (fault == CallFault.CRASH && input.isPresent()) {
+            boolean isReached = !gap.equals(Optional.of(Gap.NOT_REACHED));
+            stage.record(new TestedPoint(point.target(), hide(point.describe()), input.get(), isReached));
+        } else {
+            stage.record(new TestedCell(numberOf(point), fault, input, gap.map(Gap::word)));
+        }
+    }
+}

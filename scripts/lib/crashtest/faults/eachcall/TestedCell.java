@@ -1,0 +1,22 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.util.Optional;
+import scripts.lib.crashtest.history.Entry;
+import scripts.lib.crashtest.history.Exemptions;
+import scripts.lib.crashtest.history.Op;
+
+/**
+ * A fault was aimed at one of the calls for a single record, or was left out.
+ *
+ * @param number the position of the call
+ * @param input is absent if no record was fed
+ * @param gap says why the fault was left out, or didn't have its full effect
+ */
+@Op("call-fault")
+public record TestedCell(int number, CallFault fault, Optional<Integer> input, Optional<String> gap) implements Entry {
+    @Override
+    public void exempt(Exemptions exemptions, int period) {
+        exemptions.explainLosses(period);
+        input.filter(index -> fault.failsCall()).ifPresent(exemptions::allowDeadLetter);
+    }
+}

@@ -1,0 +1,97 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.calls.Interceptor;
+import scripts.lib.crashtest.calls.Treatment;
+import scripts.lib.crashtest.history.RunClock;
+
+/** Waits for one of a record's calls, and treats it. This class is thread-safe. */
+final class Trap implements Interceptor {
+    /** What the trap does. Its methods run on a proxy's thread, one at a time. */
+    interface Action {
+        Treatment onHit(Call call);
+
+        /** Sees every later call, including those for other records. */
+        default Treatment afterHit(Call hit, Call later) {
+            return Treatment.Plain.FORWARD;
+        }
+    }
+
+    private final CallSequence sequence;
+    private final Predicate<Point> isTarget;
+    private final Action action;
+
+    /** When each connection began to wait for a response, for the dependency calls after the hit. */
+    private final Map<Object, Long> waitingSinceNanos = new ConcurrentHashMap<>();
+
+    private final Background background;
+    private final RunClock clock;
+    private volatile Optional<Call> hit = Optional.empty();
+    private volatile boolean hasSeenOtherWork;
+    private boolean isArmed = true;
+
+    Trap(CallSequence sequence, Predicate<Point> isTarget, Action action, Background background, RunClock clock) {
+        this.sequence = sequence;
+        this.isTarget = isTarget;
+        this.action = action;
+        this.background = background;
+        this.clock = clock;
+    }
+
+    /** Returns an interceptor that only fills the sequence. */
+    static Interceptor observing(CallSequence sequence) {
+        return new Trap(sequence, point -> false, call -> Treatment.Plain.FORWARD, new Background(), RunClock.SYSTEM);
+    }
+
+    @Override
+    public synchronized Treatment treat(Call call) {
+        if (hit.isPresent()) {
+            if (!background.includes(call) && !call.target().equals(Call.KAFKA)) {
+                hasSeenOtherWork |= !call.endsTransaction() && !call.beginsTransaction() && !sequence.isLateWork(call);
+                waitingSinceNanos.put(call.connection(), clock.nanoTime());
+            }
+            return action.afterHit(hit.get(), call);
+        }
+        if (!isArmed || sequence.add(call).filter(isTarget).isEmpty()) {
+            return Treatment.Plain.FORWARD;
+        }
+
+        Treatment treatment = action.onHit(call);
+        hit = Optional.of(call);
+        return treatment;
+    }
+
+    @Override
+    public void onResponse(Object connection, String bytes) {
+        waitingSinceNanos.remove(connection);
+        if (hit.isEmpty()) {
+            sequence.onResponse(connection, bytes);
+        }
+    }
+
+    boolean hasFired() {
+        return hit.isPresent();
+    }
+
+    /** Keeps the trap from firing later, and returns the call that it has hit. */
+    synchronized Optional<Call> disarm() {
+        isArmed = false;
+        return hit;
+    }
+
+    /** Returns true if the application has called a dependency for some record since the hit. */
+    boolean hasSeenOtherWork() {
+        return hasSeenOtherWork;
+    }
+
+    /** Returns true if a later call has had no response for this long, as when it waits for a lock. */
+    boolean isOtherCallBlocked(Duration time) {
+        return waitingSinceNanos.values().stream()
+                .anyMatch(start -> clock.since(start).compareTo(time) > 0);
+    }
+}

@@ -1,0 +1,50 @@
+package scripts.lib.crashtest.faults.eachcall;
+
+import java.time.Duration;
+import java.util.Optional;
+import scripts.lib.crashtest.app.Instance;
+import scripts.lib.crashtest.calls.Call;
+import scripts.lib.crashtest.faults.Stage;
+import scripts.lib.crashtest.faults.StageClock;
+
+/** One fault at one call for one record. A trial is used once. */
+abstract class Trial implements Trap.Action {
+    /** A call that has no response for this long waits for a lock, which the held call's transaction owns. */
+    static final Duration LOCK_WAIT = Duration.ofMillis(1_500);
+
+    /** This outlasts the usual heartbeat interval. A consumer that retries inside its handler doesn't rejoin. */
+    private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(6);
+
+    /** What a trial knows once its trap has fired. */
+    record Hit(int input, Instance caller, Trap trap) {}
+
+    final Stage stage;
+    final StageClock clock;
+    final SingleRecords records;
+
+    Trial(Stage stage, SingleRecords records) {
+        this.stage = stage;
+        this.records = records;
+        clock = stage.clock();
+    }
+
+    /** Completes the fault while the trap is still in place. Returns the reason if it couldn't have its full effect. */
+    abstract Optional<Gap> follow(Hit hit) throws Exception;
+
+    /** Lets go of a held call. This is called however the trial ends. */
+    void release() {}
+
+    /** Brings the application back to rest, after the trap has been removed. */
+    void recover(Hit hit) throws Exception {
+        records.settle();
+    }
+
+    void awaitRejoin(Instance instance, int earlierJoins) throws Exception {
+        clock.within(REJOIN_TIMEOUT, () -> instance.joins() > earlierJoins);
+        clock.watchFor(SingleRecords.QUIET_TIME);
+    }
+
+    Instance callerOf(Call call) {
+        return stage.instances().all().get(call.instance() - 1);
+    }
+}

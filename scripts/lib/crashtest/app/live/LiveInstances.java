@@ -76,8 +76,13 @@ final class LiveInstances implements Instances {
                 .toList();
     }
 
-    /** Discards the calls of a container that an aimed crash has hit. */
+    /**
+     * Discards a container's calls to its dependencies once an aimed crash has hit it. Its requests to Kafka are
+     * checked earlier, because the commit that triggers the crash must still be delivered.
+     */
     Treatment discardIfCallerDies(Call call) {
-        return instances.get(call.instance() - 1).diesMeanwhile() ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
+        boolean isDiscarded = !call.target().equals(Call.KAFKA)
+                && instances.get(call.instance() - 1).diesMeanwhile();
+        return isDiscarded ? Treatment.Plain.DISCARD : Treatment.Plain.FORWARD;
     }
 }

@@ -204,15 +204,15 @@ class FrameworksTest {
     }
 
     @Test
-    void crashPointsShowTheGapOfADualWrite() throws Exception {
+    void theTableOfCallsShowsTheGapOfADualWrite() throws Exception {
         try (Postgres database = new Postgres()) {
             CrashTestOutcome run =
-                    runOutboxExample(database, "crash-points", "--dual-write").exits(Cli.ANOMALY);
+                    runOutboxExample(database, "calls", "--dual-write").exits(Cli.ANOMALY);
 
             assertTrue(run.text().contains("(db: COMMIT) and call 3 (Kafka: write to invoices) loses"), run.text());
             assertTrue(
                     run.report().contains("class=\"sequence\"") && run.report().contains(">LOST<"));
-            assertEquals(1, run.verdict().whole("lost"));
+            assertEquals(3, run.verdict().whole("lost"));
             String lost = run.verdict().list("firstLost").get(0).toString();
             assertEquals(lost, database.query("SELECT id FROM orders WHERE id = '" + lost + "'"));
         }

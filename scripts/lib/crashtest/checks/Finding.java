@@ -24,6 +24,9 @@ public interface Finding {
     /** A step that repeats a failure more precisely than the period's own step does. The first one counts. */
     record RepeatStep(int period, String step) implements Finding {}
 
+    /** One step has injected this many faults besides its first. */
+    record FurtherFaults(long count) implements Finding {}
+
     record Note(String text) implements Finding {}
 
     /** A few words beside a period's row. */

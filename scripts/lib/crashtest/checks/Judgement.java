@@ -149,8 +149,11 @@ public final class Judgement {
             return counts.subject() + ", so the options fit the application. No fault was injected.";
         }
 
-        String sentence = counts.subject() + " despite "
-                + Quantity.of(history.all(Entry.Injected.class).size(), "fault");
+        long faults = history.all(Entry.Injected.class).size()
+                + all(Finding.FurtherFaults.class).stream()
+                        .mapToLong(Finding.FurtherFaults::count)
+                        .sum();
+        String sentence = counts.subject() + " despite " + Quantity.of(faults, "fault");
         if (history.header.compare() == Compare.FINAL_VALUES) {
             return sentence + ".";
         }

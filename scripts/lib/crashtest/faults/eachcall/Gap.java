@@ -11,6 +11,7 @@ enum Gap {
     SAME_AS_PAUSE(false, "The group itself rejects a commit after a rebalance, as in the column PAUSE."),
     KEEPS_ORDER(false, "Kafka's clients keep their requests in order."),
     ONE_AT_A_TIME(false, "The application began no other record while the call was held."),
+    HELD_BACK(false, "The later records got no output until the held call was done."),
     NO_RESPONSE(false, "The call has no response."),
     NO_GROUP(false, "The application doesn't share its input through a consumer group."),
     ONE_INSTANCE(true, "This needs a second instance. Add --instances 2."),

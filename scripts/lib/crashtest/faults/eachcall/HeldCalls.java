@@ -113,11 +113,11 @@ final class HeldCalls {
                 return Optional.of(Gap.ONE_AT_A_TIME);
             }
 
-            records.awaitOutput(
+            boolean hasEffect = records.awaitOutput(
                     records.handlingTime().multipliedBy(2),
                     () -> hasOutput.getAsBoolean() || hit.trap().isOtherCallBlocked(LOCK_WAIT));
             clock.watchFor(SingleRecords.QUIET_TIME);
-            return Optional.empty();
+            return hasEffect ? Optional.empty() : Optional.of(Gap.HELD_BACK);
         }
     }
 }

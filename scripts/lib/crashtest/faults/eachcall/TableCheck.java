@@ -35,6 +35,11 @@ final class TableCheck implements HistoryCheck {
             TableReader reader = new TableReader(history, fates, period);
             List<Row> rows = reader.rows();
             allRows.addAll(rows);
+            long tested = rows.stream()
+                    .flatMap(row -> row.cells().stream())
+                    .filter(cell -> cell.fate().hasResult())
+                    .count();
+            findings.add(new Finding.FurtherFaults(Math.max(0, tested - 1)));
             for (CallFault fault : CallFault.values()) {
                 Stream.of(Fate.values())
                         .filter(fate -> fate.fails(guarantee))

@@ -64,6 +64,7 @@ final class Design {
     InputThrottle.Rate rate = new InputThrottle.Rate(20, false);
 
     int instances = 1;
+    Optional<Integer> keys = Optional.empty();
 
     boolean hasDatabase;
 
@@ -72,6 +73,9 @@ final class Design {
 
     /** It goes on with other records while a database call waits. */
     boolean isConcurrent;
+
+    /** A concurrent application publishes nothing while one of its calls waits. */
+    boolean publishesInOrder;
 
     boolean isSink;
     boolean sinkNeedsApp;
@@ -114,7 +118,7 @@ final class Design {
                         isSink,
                         false,
                         true,
-                        Optional.empty(),
+                        keys,
                         false),
                 new InputPlan(records, List.of(topic), Optional.empty(), List.of()),
                 instances,

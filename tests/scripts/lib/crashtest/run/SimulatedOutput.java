@@ -41,8 +41,12 @@ final class SimulatedOutput {
 
     void store(String topic, int input) {
         String key = design.hasEqualRecords ? "customer-" + input % 2 : records.id(input);
-        var record =
-                new Stored(new TopicPartition(topic, input % 2), stored.size(), input, period, Inputs.record(key, "x"));
+        var record = new Stored(
+                new TopicPartition(topic, input % design.keys.orElse(2)),
+                stored.size(),
+                input,
+                period,
+                Inputs.record(key, "x"));
         stored.add(record);
         if (!design.isSink) {
             recorder.add(record.partition, record.offset, record.record);

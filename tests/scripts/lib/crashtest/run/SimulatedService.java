@@ -243,7 +243,10 @@ final class SimulatedService {
             };
             marks.set(index);
             if (design.storesInDatabase && isNew) {
-                store("out", index);
+                CompletableFuture.allOf(waitingCalls.stream()
+                                .filter(call -> design.publishesInOrder)
+                                .toArray(CompletableFuture[]::new))
+                        .thenRun(() -> store("out", index));
             }
         });
     }
@@ -279,6 +282,9 @@ final class SimulatedService {
     }
 
     private void store(String topic, int index) {
+        if (!design.isSink) {
+            kafka.writtenTopics.add(topic);
+        }
         recordWrite(topic, index, Entry.WriteState.ACKNOWLEDGED);
         state.clock.schedule(Duration.ofMillis(design.outputDelayMs), () -> output.store(topic, index));
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -162,6 +163,37 @@ class SimulatedTableTest {
 
         assertEquals("pass", verdict.text("verdict"), verdict.toString());
         assertEquals("duplicated", row(verdict, "commit"));
+    }
+
+    @Test
+    void aRecordThatALaterOneOfItsKeyOvertakesIsOutOfOrder() throws Exception {
+        design.isSink = false;
+        design.isConcurrent = true;
+        design.keys = Optional.of(2);
+
+        Event verdict = Simulation.of(design, "inject overtaken at db: INSERT").verdict();
+
+        assertEquals("reordered", row(verdict, "INSERT"), verdict.toString());
+        assertEquals("fail", verdict.text("verdict"));
+    }
+
+    @Test
+    void aRecordThatWasNotOvertakenHasNoResult() throws Exception {
+        design.instances = 1;
+        design.isConcurrent = true;
+        design.publishesInOrder = true;
+
+        Event verdict = Simulation.of(design, "inject overtaken at db: INSERT").verdict();
+
+        assertEquals("held-back", row(verdict, "INSERT"), verdict.toString());
+    }
+
+    @Test
+    void theLastLineCountsEachCellAsAFault() throws Exception {
+        String text =
+                Simulation.of(design, "inject error at each call").verdict().text("text");
+
+        assertTrue(text.contains("despite 2 faults"), text);
     }
 
     private static InputRecords orders(int count) {
